@@ -15,6 +15,7 @@ import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.placement.Misfit;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
@@ -323,7 +324,7 @@ public final class ImmediateStart {
     }
     ArrayRun arrays = new ArrayRun(snapshot);
     for (Job other : snapshot.pendingJobs()) {
-      if (other.preemptorTime() != null
+      if (PreemptionPolicy.awaitsRoom(other)
           && clearsNodesOf(snapshot, other, own)
           && isRival(snapshot, partitionFilter, other, job, now)) {
         return false;

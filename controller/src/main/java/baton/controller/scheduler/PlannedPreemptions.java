@@ -9,6 +9,8 @@ import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
@@ -20,6 +22,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.preemption.PreemptionPolicy.Rank;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.PreemptSettings;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.PreemptableJobs.Candidate;
@@ -70,6 +73,7 @@ final class PlannedPreemptions {
   private final Map<RequestShape, BitSet> promising = new HashMap<>();
   private final Map<Rank, BackfillSchedule> outlooks = new HashMap<>();
   private long searchesLeft;
+  private boolean hasVictims;
 
   /** Null until a preemptor has to wait. */
   private PreemptableJobs running;
@@ -107,6 +111,11 @@ final class PlannedPreemptions {
 
   boolean hasClaim(Job job) {
     return !claims.isEmpty() && claims.containsKey(job.id());
+  }
+
+  /** True if a job has a claim, and an array has one for each of its cleared rooms. */
+  boolean hasAllClaims(Job job) {
+    return hasClaim(job) && claims.get(job.id()) >= job.clearedRooms().size();
   }
 
   /**
@@ -149,6 +158,15 @@ final class PlannedPreemptions {
     return true;
   }
 
+  /** As {@link #claim}, for as many tasks of an array as find room. */
+  boolean claimAll(JobQueue.Entry entry, BitSet closed) {
+    boolean any = false;
+    while (claim(entry, closed)) {
+      any = true;
+    }
+    return any;
+  }
+
   /** Claims room for all components of a heterogeneous job, or for none. */
   boolean claimTogether(HetPlacement placement, List<Job> components) {
     if (searchesLeft <= 0
@@ -161,7 +179,7 @@ final class PlannedPreemptions {
     }
     Map<JobId, Room> rooms = new LinkedHashMap<>();
     List<HetPlacement.ComponentStart> places = List.of();
-    if (components.get(0).preemptorTime() != null) {
+    if (!components.get(0).clearedRooms().isEmpty()) {
       // otherwise one component could take the room that another has cleared
       places = placeTogether(placement, components, rooms, false);
     }
@@ -206,13 +224,13 @@ final class PlannedPreemptions {
   /** Room in which a later plan will start the job; null for none. */
   private Room room(
       Job job, Partition partition, BitSet closed, Supplier<Stream<Candidate>> candidates) {
-    Room room = search(job, partition, closed).among(candidates.get());
+    Room room = inTime(job, partition, closed, candidates);
     if (room != null && powersDown(room)) {
       BitSet marked = (BitSet) closed.clone();
       snapshot.nodes().values().stream()
           .filter(node -> NodeLifecycle.has(node, NodeFlag.POWER_DOWN))
           .forEach(node -> marked.set(snapshot.order().indexOf(node.name())));
-      room = search(job, partition, marked).among(candidates.get());
+      room = inTime(job, partition, marked, candidates);
     }
     if (room == null) {
       return null;
@@ -235,7 +253,74 @@ final class PlannedPreemptions {
                     .noneMatch(id -> JobLifecycle.isRunning(snapshot.jobs().require(id))));
   }
 
-  private VictimSearch search(Job job, Partition partition, BitSet closed) {
+  /**
+   * Room that no reservation closes before its victims' grace times end; null for none. If the
+   * first choice is too late, it tries other nodes, and then victims that leave sooner.
+   */
+  private Room inTime(
+      Job job, Partition partition, BitSet closed, Supplier<Stream<Candidate>> candidates) {
+    Room first = search(job, partition, closed, candidates);
+    if (first == null || isInTime(job, partition, first)) {
+      return first;
+    }
+    Instant late = freeAt(job, first);
+    ReservedNodes reserved = reservedAt(job, partition, late);
+    BitSet avoided = (BitSet) closed.clone();
+    partition.members().stream()
+        .filter(node -> !reserved.isOpen(node) || !reserved.closedPart(node).isNothing())
+        .mapToInt(snapshot.order()::indexOf)
+        .filter(place -> place >= 0)
+        .forEach(avoided::set);
+    Room room = search(job, partition, avoided, candidates);
+    if (room == null || !isInTime(job, partition, room)) {
+      room =
+          search(
+              job,
+              partition,
+              closed,
+              () ->
+                  candidates
+                      .get()
+                      .filter(one -> goneAt(one.components.stream(), job).isBefore(late)));
+    }
+    return room != null && isInTime(job, partition, room) ? room : null;
+  }
+
+  private boolean isInTime(Job job, Partition partition, Room room) {
+    return snapshot.reservations().isEmpty()
+        || reservedAt(job, partition, freeAt(job, room)).allows(room.allocation().nodes());
+  }
+
+  private ReservedNodes reservedAt(Job job, Partition partition, Instant start) {
+    return ReservedNodes.of(
+        snapshot, job, partition, now, start, start.plus(RequestShape.time(job, partition)));
+  }
+
+  /** When the victims, and the jobs that are already leaving the room's cores, have ended. */
+  private Instant freeAt(Job preemptor, Room room) {
+    List<Job> awaited = new ArrayList<>(room.licenseHolders());
+    for (NodeAllocation share : room.allocation().nodes()) {
+      BitSet cores = NodeResources.heldBy(share).cores().toBitSet();
+      snapshot.holdingsOn(share.node()).stream()
+          .filter(
+              held ->
+                  running.isLeaving(held.jobId())
+                      && cores.intersects(held.taken().cores().toBitSet()))
+          .forEach(held -> awaited.add(snapshot.jobs().require(held.jobId())));
+    }
+    return goneAt(Stream.concat(awaited.stream(), room.victimJobs()), preemptor);
+  }
+
+  private Instant goneAt(Stream<Job> victims, Job preemptor) {
+    return victims
+        .map(victim -> policy.graceEnd(victim, preemptor, now))
+        .filter(now::isBefore)
+        .max(Comparator.naturalOrder())
+        .orElse(now);
+  }
+
+  private Room search(
+      Job job, Partition partition, BitSet closed, Supplier<Stream<Candidate>> candidates) {
     searchesLeft--;
     RequestShape shape = RequestShape.of(job, partition);
     // within a plan, a node gains room only by losing a victim
@@ -245,7 +330,18 @@ final class PlannedPreemptions {
             : Clearance.nodesWithRoom(pool);
     nodes.or(running().vacatedNodes());
     NodePool open = pool.during(now, now.plus(shape.time())).without(closed);
-    return new VictimSearch(snapshot, open, running(), limits, job, partition, nodes);
+    Room room =
+        new VictimSearch(snapshot, open, running, limits, job, partition, nodes)
+            .among(candidates.get());
+    NodePool wider = room == null ? open.withSuspension(job, partition).orElse(null) : null;
+    if (wider == null) {
+      return room;
+    }
+    // Suspension frees cores, also of full nodes. Victims must free the memory and devices.
+    BitSet all = new BitSet();
+    all.set(0, snapshot.order().size());
+    return new VictimSearch(snapshot, wider, running, limits, job, partition, all)
+        .among(candidates.get());
   }
 
   private boolean awaitsNextWave(Job job) {
@@ -290,7 +386,9 @@ final class PlannedPreemptions {
   }
 
   private void propose(List<JobStart> starts, List<Candidate> victims, List<Job> licenseHolders) {
-    if (victims.isEmpty()) {
+    hasVictims |= !victims.isEmpty();
+    // a job that fits into what other jobs' victims leave must keep to its room too
+    if (victims.isEmpty() && (!hasVictims || starts.stream().allMatch(this::isStored))) {
       return;
     }
     victims.forEach(running::leave);
@@ -300,6 +398,10 @@ final class PlannedPreemptions {
             .victims(victims.stream().map(PlannedPreemptions::runOf).toList())
             .licenseHolders(licenseHolders.stream().map(Job::id).toList())
             .build());
+  }
+
+  private boolean isStored(JobStart start) {
+    return snapshot.jobs().require(start.jobId()).clearedRooms().contains(start.allocation());
   }
 
   private static Victim runOf(Candidate victim) {

@@ -64,6 +64,7 @@ final class RequestShape {
           request.nodeSwitches(),
           switchWaitEnd == null ? 0 : switchWaitEnd.getEpochSecond(),
           job.qosId().value(),
+          job.clearedRooms().isEmpty() ? 0 : job.id().value(),
           partition.minNodes(),
           partition.maxNodes(),
           (request.contiguous() ? 1 : 0)

@@ -22,6 +22,7 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.select.NodePool;
@@ -396,7 +397,7 @@ final class SchedulingCycle implements Plan.Sequel {
     PendingJob known = waiting.get(job.id());
     if (backfill && known != null && known.isOpenAt(entry)) {
       open.add(entry);
-      if (isPreemptorWithLicenses(job) && !preemptions.hasClaim(job)) {
+      if (isPreemptorWithLicenses(job) && !preemptions.hasAllClaims(job)) {
         // It renews its claim in backfill. Before that, any partition could take its licenses.
         blocked.blockEverything();
       }
@@ -404,7 +405,7 @@ final class SchedulingCycle implements Plan.Sequel {
   }
 
   private static boolean isPreemptorWithLicenses(Job job) {
-    return job.preemptorTime() != null && job.request().licenses() != null;
+    return PreemptionPolicy.awaitsRoom(job) && job.request().licenses() != null;
   }
 
   private boolean isBeforeItsReservation(Job job) {
@@ -450,7 +451,7 @@ final class SchedulingCycle implements Plan.Sequel {
       return false;
     }
     waitingFor(entry.job()).reserved(entry);
-    boolean claims = !isBehindOthers(entry) && preemptions.claim(entry, blocked.awaited());
+    boolean claims = !isBehindOthers(entry) && preemptions.claimAll(entry, blocked.awaited());
     if (claims) {
       waitingFor(entry.job()).refused(entry, JobReason.RESOURCES, null);
       inFront.add(entry.job().id());
@@ -857,12 +858,11 @@ final class SchedulingCycle implements Plan.Sequel {
     Job job = entry.job();
     Partition partition = entry.partition();
     Optional<BackfillSchedule> outlook = preemptions.outlook(entry);
-    boolean more = outlook.map(view -> view.mayHaveRoomNow(entry.asked(), partition)).orElse(true);
-    while (more) {
-      more = preemptions.claim(entry, new BitSet());
+    if (outlook.map(view -> view.mayHaveRoomNow(entry.asked(), partition)).orElse(true)) {
+      preemptions.claimAll(entry, new BitSet());
     }
     PendingJob behind = waiting.get(job.id());
-    more =
+    boolean more =
         reserves
             && !preemptions.hasClaim(job)
             && !arrays.isFull(job)

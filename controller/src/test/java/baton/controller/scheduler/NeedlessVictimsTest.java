@@ -136,6 +136,92 @@ class NeedlessVictimsTest {
   }
 
   @Test
+  void aJobThatIsLeavingABlockDoesNotDelayItsClearing() {
+    site(4);
+    cluster.configure(config -> config.topologies(List.of(TestTopologies.blocks(4, 2))));
+    site.change("low", partition -> partition.graceTimeSeconds(100));
+    JobId narrow = site.planned(job("low", 4).requiredNodes("n1"));
+    JobId wide = site.planned(job("low", 12).requiredNodes("n[2-4]"));
+    site.planned(job("high", 4).requiredNodes("n3"));
+    assertStarts(
+        site.planned(job("high", 4).requiredNodes("n1").shareMode(ShareMode.FOR_TOPOLOGY)),
+        narrow,
+        wide);
+  }
+
+  @Test
+  void aPreemptorLeavesAnothersRoomAlone() {
+    site(3);
+    site.change("low", partition -> partition.graceTimeSeconds(100));
+    JobId slow = site.planned(job("low", 4));
+    JobId quick = site.planned(job("low", 4).timeLimitMinutes(1));
+    site.planned(job("low", 4));
+    JobId first = site.planned(job("high", 4));
+    assertStarts(site.planned(job("high", 4).excludedNodes("n1")), slow, quick);
+    assertEquals(NodeName.of("n1"), cluster.job(first).batchHost());
+  }
+
+  @Test
+  void aPreemptorTakesOtherRoomThatIsFreeSooner() {
+    site(2);
+    site.change("low", partition -> partition.graceTimeSeconds(1000));
+    JobId low = site.planned(job("low", 4));
+    site.planned(job("high", 4).timeLimitMinutes(1));
+    assertStarts(site.planned(job("high", 4)), low);
+  }
+
+  @Test
+  void aPreemptorGivesUpARoomThatIsDrained() {
+    site(2);
+    JobId first = site.planned(job("low", 4));
+    JobId second = site.planned(job("low", 4));
+    JobId high = site.planned(job("high", 4));
+    flag("n1", NodeFlag.DRAIN);
+    assertStarts(high, first, second);
+  }
+
+  @Test
+  void eachTaskThatReclaimsALicenseKeepsItsRoom() {
+    site(2, "Licenses=a:2", RECLAIM);
+    JobId holder = site.planned(job("low", 1).licenses("a:2"));
+    cluster.accepted(job("high", 4).licenses("a").arrayIndexes("1-2"));
+    site.planned(job("low", 4));
+    assertStarts(JobId.of(2), holder);
+  }
+
+  @Test
+  void aContiguousJobClearsAdjacentNodes() {
+    site(3);
+    JobId first = site.planned(job("low", 4));
+    site.planned(job("low", 1));
+    JobId third = site.planned(job("low", 4).requiredNodes("n3"));
+    site.planned(job("low", 3));
+    JobId high = site.planned(job("high", 8).contiguous(true));
+    site.passMinute();
+    assertEquals(JobState.RUNNING, cluster.job(high).state());
+    assertEquals(1, Stream.of(first, third).filter(site.victims()::contains).count());
+  }
+
+  @Test
+  void aGraceTimeMustNotPushTheStartIntoAReservation() {
+    site(2);
+    site.change("low", partition -> partition.graceTimeSeconds(100));
+    site.planned(job("low", 4));
+    JobId second = site.planned(job("low", 4));
+    Reservation soon =
+        Reservation.builder()
+            .name(ReservationName.of("r"))
+            .nodes(nodes("n1"))
+            .start(cluster.now().plusSeconds(3650))
+            .end(cluster.now().plusSeconds(86_400))
+            .build();
+    cluster.show(state -> state.with(soon));
+    assertStarts(site.planned(job("high", 4)), second);
+    site.planned(job("high", 4).timeLimitMinutes(58));
+    assertEquals(List.of(second), site.victims());
+  }
+
+  @Test
   void componentsShareAVictim() {
     site(3);
     JobId wide = site.planned(job("low", 8));

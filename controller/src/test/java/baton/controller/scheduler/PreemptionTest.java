@@ -2,6 +2,7 @@ package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
@@ -12,6 +13,7 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
+import baton.controller.model.CronSchedule;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -26,6 +28,7 @@ import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PreemptFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -36,6 +39,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Plans and applies preemptions on two nodes, with partitions low, mid and high. */
 class PreemptionTest {
@@ -191,6 +197,82 @@ class PreemptionTest {
     JobId large = planned(job("low", 3));
     planned(job("high", 3));
     assertEquals(List.of(large), preempted());
+  }
+
+  /** Only the fourth pass tries the three large jobs without the first. */
+  @ParameterizedTest
+  @CsvSource({"0, 4", "1, 4", "2, 3"})
+  void eachReorderingMaySpareMore(int count, int victims) {
+    cancelling("PreemptParameters=strict_order,reorder_count=" + count);
+    long memoryMiB = cluster.state().config().nodes().get(0).realMemoryMiB();
+    planned(job("high", 4));
+    planned(job("low", 1).memoryMiB(1));
+    planned(job("low", 1).memoryMiB(memoryMiB / 4).arrayIndexes("1-3"));
+    planned(job("high", 1).memoryMiB(memoryMiB - 1));
+    assertEquals(victims, preempted().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"reorder_count=0, 2", "'reorder_count=0,strict_order', 3"})
+  void strictOrderDoesNotFavourTheChosenNodes(String parameters, int victims) {
+    cancelling("PreemptParameters=" + parameters);
+    planned(job("low", 1).requiredNodes("n1"));
+    planned(job("low", 2).minNodes(2).maxNodes(2));
+    planned(job("low", 4).minNodes(2).maxNodes(2).tasksPerNode(2));
+    planned(job("high", 1));
+    planned(job("high", 6).tasksPerNode(3));
+    assertEquals(victims, preempted().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"send_user_signal, 100, 10", "send_user_signal, 0, 10", "strict_order, 100, 15"})
+  void aVictimGetsOneWarning(String parameters, int graceSeconds, int signal) {
+    configure(PreemptMode.CANCEL.bit(), graceSeconds, "PreemptParameters=" + parameters);
+    JobId low = planned(job("low", 8).warnSignal(10).warnTimeSeconds(30));
+    planned(job("high", 1));
+    pass(signal == 10 ? 80 : 1);
+    assertEquals(
+        List.of(18, signal),
+        cluster.state().effectsOf(low).stream()
+            .filter(effect -> effect.kind() == EffectKind.SIGNAL_JOB)
+            .map(Effect::signal)
+            .toList());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CANCEL", "REQUEUE"})
+  void aCrontabJobWaitsForItsNextTime(PreemptMode mode) {
+    configure(mode.bit(), 0);
+    Job low = cluster.job(planned(job("low", 8)));
+    JobRequest line =
+        low.request().toBuilder()
+            .cron(List.of(CronSchedule.builder().build()))
+            .bitFlags(RequestFlag.CRON_JOB.bit())
+            .build();
+    cluster.show(state -> state.with(low.toBuilder().request(line).build()));
+    JobId high = planned(job("high", 1));
+    cleanUp(low.id());
+    assertEquals(JobState.RUNNING, stateOf(high));
+    assertEquals(JobState.PENDING, stateOf(low.id()));
+    assertEquals(1, cluster.job(low.id()).restartCount());
+    assertTrue(cluster.job(low.id()).cronDue());
+  }
+
+  @Test
+  void underGangOneJobIsEndedForItsMemoryAndAnotherSuspended() {
+    configure(PreemptMode.SUSPEND.bit() | PreemptFlag.GANG.bit(), 0);
+    List<Partition> partitions = new ArrayList<>(cluster.state().config().partitions());
+    partitions.set(0, partitions.get(0).toBuilder().preemptMode(PreemptMode.CANCEL.bit()).build());
+    cluster.configure(config -> config.partitions(partitions));
+    long mostMiB = cluster.state().config().nodes().get(0).realMemoryMiB() - 1;
+    JobId mid = planned(job("mid", 4).memoryMiB(1));
+    JobId low = planned(job("low", 4).memoryMiB(mostMiB));
+    JobId high = planned(job("high", 8).memoryMiB(mostMiB));
+    assertEquals(JobState.PREEMPTED, stateOf(low));
+    assertEquals(JobState.RUNNING, stateOf(mid));
+    cleanUp(low);
+    assertEquals(JobState.SUSPENDED, stateOf(mid));
+    assertEquals(JobState.RUNNING, stateOf(high));
   }
 
   @Test

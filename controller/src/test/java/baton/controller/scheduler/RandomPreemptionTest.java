@@ -28,11 +28,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * One preemptor arrives in a busy cluster with random features. If an idle cluster would start it,
- * it must start after one wave of victims. Otherwise it must have none.
+ * Preemptors arrive together in a busy cluster with random features. If an idle cluster would start
+ * one, one must start. Each job that has victims starts without a second wave.
  */
 class RandomPreemptionTest {
   private static final int NODES = 6;
@@ -52,7 +53,8 @@ class RandomPreemptionTest {
     ARRAY,
     REBOOTS,
     OLD_RELEASE,
-    GPUS
+    GPUS,
+    CONTIGUOUS
   }
 
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -60,15 +62,16 @@ class RandomPreemptionTest {
   private TieredCluster site;
   private Fixture cluster;
 
-  @Test
-  void oneWaveOfVictimsStartsThePreemptor() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void oneWaveOfVictimsStartsAPreemptor(int preemptors) {
     List<String> faults = new ArrayList<>();
     for (int seed = 0; seed < Integer.getInteger("preemption.seeds", 300); seed++) {
       random = new Random(new SplittableRandom(seed).nextLong());
       features.clear();
       Arrays.stream(Feature.values()).filter(any -> random.nextInt(5) == 0).forEach(features::add);
       configure();
-      String fault = run();
+      String fault = run(preemptors);
       if (fault != null) {
         faults.add("seed " + seed + " " + features + ": " + fault);
       }
@@ -128,7 +131,7 @@ class RandomPreemptionTest {
                 .toList();
         cluster.configure(c -> c.nodes(nodes));
       }
-      case LICENSES, HETEROGENEOUS, ARRAY -> {}
+      case LICENSES, HETEROGENEOUS, ARRAY, CONTIGUOUS -> {}
     }
   }
 
@@ -151,6 +154,7 @@ class RandomPreemptionTest {
             .memoryMiB(100 + 300L * random.nextInt(3))
             .timeLimitMinutes(30 + random.nextInt(60))
             .tresPerNode(sometimes(Feature.GPUS) ? "gres/gpu:" + (1 + random.nextInt(2)) : null)
+            .contiguous(features.contains(Feature.CONTIGUOUS) && partition.equals("high"))
             .licenses(sometimes(Feature.LICENSES) ? "a" : null)
             .mcsLabel(sometimes(Feature.MCS) ? "label" + random.nextInt(2) : null);
     if (sometimes(Feature.BLOCKS)) {
@@ -185,12 +189,14 @@ class RandomPreemptionTest {
   }
 
   /** What went wrong; null for nothing. */
-  private String run() {
+  private String run(int preemptors) {
     for (int i = 0; i < 14; i++) {
       submit("low");
     }
     cluster.schedule();
-    submit("high");
+    for (int i = 0; i < preemptors; i++) {
+      submit("high");
+    }
     ClusterState idle = cluster.state();
     for (Job job : cluster.state().jobs().values()) {
       idle = isHigh(job) ? idle : idle.without(job.id());
@@ -204,6 +210,10 @@ class RandomPreemptionTest {
     if (victims.isEmpty() && !plan.preemptions().isEmpty()) {
       return "apply refused a current plan";
     }
+    List<Job> first =
+        cluster.state().jobs().values().stream()
+            .filter(job -> job.preemptorTime() != null)
+            .toList();
     for (int i = 0; i < 3; i++) {
       site.passMinute();
     }
@@ -211,6 +221,16 @@ class RandomPreemptionTest {
         .noneMatch(job -> isHigh(job) && !job.allocation().isEmpty())) {
       return !site.victims().isEmpty() ? "victims in vain" : fits ? "no preemption" : null;
     }
-    return victims.equals(site.victims()) ? null : "more victims than " + victims;
+    for (Job before : first) {
+      Job after = cluster.job(before.id());
+      if (!before.preemptorTime().equals(after.preemptorTime())) {
+        return "a second wave for job " + before.id();
+      }
+      if (!after.clearedRooms().isEmpty()) {
+        return "victims in vain for job " + before.id();
+      }
+    }
+    // among several, one that found no room at first may have its wave later
+    return preemptors > 1 || victims.equals(site.victims()) ? null : "more victims than " + victims;
   }
 }

@@ -3,11 +3,14 @@ package baton.controller.apply.array;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
+import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -74,6 +77,7 @@ public final class ArraySplit {
                 change.follows(AccountingRule.SLURMDBD_IS_TOLD) ? 0 : head.databaseIndex())
             .arrayTaskId(task)
             .arrayPendingTasks(null)
+            .clearedRooms(List.of())
             .arrayForgottenTasks(0)
             .arrayLowestExit(0)
             .arrayHighestExit(0)
@@ -81,6 +85,15 @@ public final class ArraySplit {
             .build();
     head = head.toBuilder().listedAs(id).build();
     return split;
+  }
+
+  /** Forgets the cleared room in which a task has started, or else the oldest. */
+  public void useRoom(Allocation started) {
+    if (!head.clearedRooms().isEmpty()) {
+      List<Allocation> rooms = new ArrayList<>(head.clearedRooms());
+      rooms.remove(Math.max(0, rooms.indexOf(started)));
+      head = head.toBuilder().clearedRooms(rooms).build();
+    }
   }
 
   /** Puts what is left of the record. */

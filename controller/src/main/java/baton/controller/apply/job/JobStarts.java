@@ -119,6 +119,7 @@ public final class JobStarts {
       ArraySplit split = splits.computeIfAbsent(job.id(), id -> new ArraySplit(change, job));
       if (split.has(start.arrayTaskId())) {
         split.take(start.arrayTaskId(), task -> start(change, task, start));
+        split.useRoom(start.allocation());
       }
     }
   }
@@ -245,6 +246,7 @@ public final class JobStarts {
             .endTime(end)
             .expectedStart(null)
             .expectedNodes(null)
+            .clearedRooms(List.of())
             .eligibleTime(
                 job.eligibleTime() == null || wasThrottled(change, job) ? now : job.eligibleTime())
             .lastScheduleTime(now)

@@ -89,6 +89,7 @@ public final class NextRun {
         .resizeTime(null)
         .preemptTime(null)
         .preemptorTime(null)
+        .clearedRooms(List.of())
         .beforeSuspendSeconds(0)
         .eligibleTime(request.beginTime())
         .accrueTime(change.follows(JobRule.REQUEUED_JOBS_ACCRUE) ? request.beginTime() : null)

@@ -4,13 +4,17 @@ import baton.controller.apply.change.Change;
 import baton.controller.command.JobStart;
 import baton.controller.command.Preemption;
 import baton.controller.command.Victim;
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,6 +26,9 @@ import java.util.Set;
  * to the next plan: killing only some victims would start nobody.
  */
 final class ProposedPreemptions {
+  /** Each selection for an array tries all its rooms. */
+  private static final int MAX_ROOMS = 16;
+
   private ProposedPreemptions() {}
 
   static void apply(Change change, List<Preemption> proposals, LimitRecheck limits) {
@@ -53,8 +60,20 @@ final class ProposedPreemptions {
     }
     preemptorOf.forEach((id, preemptor) -> Preempting.withGrace(change, change.job(id), preemptor));
     for (JobStart start : starts) {
-      change.put(change.job(start.jobId()).toBuilder().preemptorTime(change.now()));
+      Job job = change.job(start.jobId());
+      change.put(
+          job.toBuilder()
+              .clearedRooms(roomsWith(job, start.allocation()))
+              .preemptorTime(preemptorOf.isEmpty() ? job.preemptorTime() : change.now()));
     }
+  }
+
+  /** The newest rooms, at most one for each task. */
+  private static List<Allocation> roomsWith(Job job, Allocation room) {
+    int tasks = JobArrays.isUnsplit(job) ? job.arrayPendingTasks().cardinality() : 1;
+    List<Allocation> rooms = new ArrayList<>(job.clearedRooms());
+    rooms.add(room);
+    return rooms.subList(Math.max(0, rooms.size() - Math.min(tasks, MAX_ROOMS)), rooms.size());
   }
 
   /** This command may have changed an array's record already, for other tasks. */
@@ -89,6 +108,8 @@ final class ProposedPreemptions {
   private static ClusterState afterDepartures(Change change, Preemption proposal) {
     Set<JobId> gone = new LinkedHashSet<>(proposal.licenseHolders());
     for (JobStart start : proposal.starts()) {
+      ExclusiveBlocks.neighbours(change.state(), start.allocation())
+          .forEach(holding -> gone.add(holding.jobId()));
       for (NodeAllocation share : start.allocation().nodes()) {
         change.holdingsOn(share.node()).forEach(holding -> gone.add(holding.jobId()));
       }

@@ -16,6 +16,7 @@ import baton.controller.rules.topology.Topologies;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** {@code --exclusive=topo} and ExclusiveTopo: a job shares its base blocks with no other job. */
 public final class ExclusiveBlocks {
@@ -81,13 +82,8 @@ public final class ExclusiveBlocks {
       if (topology instanceof BlockLayout layout) {
         UnitIndex blocks = layout.index();
         boolean isExclusive = blocks.equals(of(state, request, partition));
-        List<Integer> places =
-            allocation.nodes().stream().map(share -> state.order().indexOf(share.node())).toList();
         boolean collides =
-            blocks.unitsOf(places).stream()
-                .flatMap(block -> blocks.nodesOf(block).stream())
-                .boxed()
-                .flatMap(place -> holdingsAt(state, place).stream())
+            neighbours(state, blocks, allocation)
                 .filter(other -> !other.suspended())
                 .anyMatch(
                     other ->
@@ -100,6 +96,26 @@ public final class ExclusiveBlocks {
       }
     }
     return true;
+  }
+
+  /** The holdings in all blocks that an allocation touches. */
+  public static Stream<Holding> neighbours(ClusterState state, Allocation allocation) {
+    return state.groups().topologies().all().stream()
+        .flatMap(
+            topology ->
+                topology instanceof BlockLayout layout
+                    ? neighbours(state, layout.index(), allocation)
+                    : Stream.empty());
+  }
+
+  private static Stream<Holding> neighbours(
+      ClusterState state, UnitIndex blocks, Allocation allocation) {
+    List<Integer> places =
+        allocation.nodes().stream().map(share -> state.order().indexOf(share.node())).toList();
+    return blocks.unitsOf(places).stream()
+        .flatMap(block -> blocks.nodesOf(block).stream())
+        .boxed()
+        .flatMap(place -> holdingsAt(state, place).stream());
   }
 
   private static List<Holding> holdingsAt(ClusterState state, int place) {

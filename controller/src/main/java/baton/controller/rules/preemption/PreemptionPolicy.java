@@ -78,6 +78,13 @@ public final class PreemptionPolicy {
     return JobLifecycle.isCompleting(job) || (isInGraceTime(job) && modeOf(job).endsRun());
   }
 
+  /**
+   * True for a pending job that has had victims, or that fits into what another's victims leave.
+   */
+  public static boolean awaitsRoom(Job job) {
+    return job.preemptorTime() != null || !job.clearedRooms().isEmpty();
+  }
+
   /** When preemptors stop waiting for a job that is leaving. */
   public static Instant awaitedUntil(Job job, Instant now) {
     // a job that was suspended ends with the time of its suspension
@@ -262,6 +269,13 @@ public final class PreemptionPolicy {
             && modeOf(job) != PreemptMode.OFF
         ? eligibleTime(job)
         : null;
+  }
+
+  /** When a job ends if it is preempted now. A grace time never restarts, or extends a run. */
+  public Instant graceEnd(Job victim, Job preemptor, Instant now) {
+    Instant end = now.plus(graceTime(victim, preemptor));
+    Instant own = victim.endTime();
+    return own != null && (isLeaving(victim) || own.isBefore(end)) ? own : end;
   }
 
   /** How long a victim may still run. */

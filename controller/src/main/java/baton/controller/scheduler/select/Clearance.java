@@ -101,6 +101,11 @@ public final class Clearance {
     BitSet useless = usefulNodes();
     useless.flip(0, pool.nodes().count());
     Predicate<JobId> gone = leaving.or(id -> turnOfJob.getOrDefault(id, count) < count);
-    return NodeSelector.find(pool.withoutJobs(gone).without(useless), job, partition);
+    NodePool cleared = pool.withoutJobs(gone).without(useless);
+    Allocation found = NodeSelector.find(cleared, job, partition);
+    // A run of nodes may bridge one that it does not use, and no claim would keep that one free.
+    return found != null && job.request().contiguous()
+        ? NodeSelector.find(cleared.within(found), job, partition)
+        : found;
   }
 }

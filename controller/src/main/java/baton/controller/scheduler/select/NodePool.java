@@ -13,24 +13,32 @@ import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.resource.Gres;
+import baton.controller.model.resource.Resources;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gang.Gang;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ExclusiveBlocks;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.profile.AvailabilitySearch;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.Slots;
+import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -54,6 +62,9 @@ public final class NodePool {
   private final Overlap overlap;
 
   private final AbsentJobs absent;
+
+  /** The only cores that a job may get, by node; null for any. */
+  private final Map<NodeName, BitString> room;
 
   /** The pool as it is at {@code now}. */
   public NodePool(ClusterState snapshot, Instant now) {
@@ -91,9 +102,10 @@ public final class NodePool {
     this.heldAt = heldAt;
     this.closed = closed;
     this.overlap = null;
+    this.room = null;
   }
 
-  private NodePool(NodePool pool, Overlap overlap) {
+  private NodePool(NodePool pool, Overlap overlap, Map<NodeName, BitString> room) {
     this.nodes = pool.nodes;
     this.from = pool.from;
     this.until = pool.until;
@@ -101,11 +113,12 @@ public final class NodePool {
     this.closed = pool.closed;
     this.absent = pool.absent;
     this.overlap = overlap;
+    this.room = room;
   }
 
   /** The same pool for one job that may get allocated cores. */
   NodePool overlapping(Overlap allowed) {
-    return new NodePool(this, allowed);
+    return new NodePool(this, allowed, room);
   }
 
   /** Null if the job may overlap nothing. */
@@ -116,6 +129,34 @@ public final class NodePool {
   /** The same pool without the places that begin later. */
   NodePool atThisMoment() {
     return during(from, from).overlapping(overlap);
+  }
+
+  /** The same with the cores that a job can get by suspending others; empty without GANG. */
+  public Optional<NodePool> withSuspension(Job job, Partition partition) {
+    return OverlapSearch.upToOwnTier(this, job, partition);
+  }
+
+  /** The same with only the nodes and cores of an allocation. */
+  NodePool within(Allocation allocation) {
+    BitSet others = nodes.placesOf(allocation);
+    others.flip(0, nodes.count());
+    others.or(closed);
+    Map<NodeName, BitString> cores = new HashMap<>();
+    allocation
+        .nodes()
+        .forEach(share -> cores.put(share.node(), NodeResources.heldBy(share).cores()));
+    return new NodePool(without(others), overlap, cores);
+  }
+
+  boolean isConfined() {
+    return room != null;
+  }
+
+  /** The cores of a node that {@link #within} has closed. */
+  Resources outsideRoom(int place) {
+    BitString cores = nodes.offeredBy(place).cores().andNot(room.get(nodes.at(place).name()));
+    int cpus = cores.cardinality() * NodeCapacity.cpusOfCore(nodes.at(place).definition());
+    return new Resources(cores, cpus, 0, Gres.NONE);
   }
 
   /** What may keep a job from a node's resources. */
@@ -136,7 +177,7 @@ public final class NodePool {
 
   /** The same without some nodes, by their places. */
   public NodePool without(BitSet places) {
-    return new NodePool(nodes, from, until, heldAt, places, absent).overlapping(overlap);
+    return new NodePool(new NodePool(nodes, from, until, heldAt, places, absent), overlap, room);
   }
 
   /** The same with a later end. */
@@ -152,7 +193,23 @@ public final class NodePool {
 
   /** The same as if some running jobs had ended. */
   public NodePool withoutJobs(Predicate<JobId> jobs) {
-    return new NodePool(nodes, from, until, heldAt, closed, new AbsentJobs(jobs));
+    return new NodePool(
+        new NodePool(nodes, from, until, heldAt, closed, new AbsentJobs(jobs)), overlap, room);
+  }
+
+  /** The same without the jobs that preemptors wait for. */
+  NodePool withoutLeavingJobs() {
+    ClusterState state = nodes.snapshot();
+    Instant now = nodes.now();
+    PreemptionPolicy policy = PreemptionPolicy.of(state);
+    return withoutJobs(
+        id ->
+            state
+                .jobs()
+                .get(id)
+                .filter(policy::isLeaving)
+                .filter(job -> PreemptionPolicy.awaitedUntil(job, now).isAfter(now))
+                .isPresent());
   }
 
   private PlannedNodes.Outlook outlook(JobRequest request, Partition partition) {
@@ -264,14 +321,18 @@ public final class NodePool {
     return closed;
   }
 
+  boolean beginsNow() {
+    return from.equals(nodes.now()) && heldAt.equals(from);
+  }
+
   /** True for a job that would begin at this moment, beside all that run. */
   boolean isNow() {
-    return from.equals(nodes.now()) && heldAt.equals(from) && absent.isNone();
+    return beginsNow() && absent.isNone();
   }
 
   /** True if gang scheduling decides which cores a job may share, also once victims have gone. */
   boolean followsGang() {
-    return from.equals(nodes.now()) && heldAt.equals(from) && Gang.isOn(nodes.snapshot());
+    return beginsNow() && Gang.isOn(nodes.snapshot());
   }
 
   /** True if a node can be had at all: it is in order, and not for others. */

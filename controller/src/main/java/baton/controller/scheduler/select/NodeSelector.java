@@ -149,7 +149,7 @@ public final class NodeSelector {
     if (missesNodes) {
       return selector.notAvailable(false);
     }
-    Allocation allocation = selector.allocateOrOverlap(job);
+    Allocation allocation = selector.allocateFor(job);
     if (allocation != null) {
       return new Selected(allocation, null, null);
     }
@@ -291,7 +291,7 @@ public final class NodeSelector {
     NodeSelector selector = of(pool, job, partition);
     boolean never =
         selector.mostNodes() < selector.leastNodes() || selector.reserved.hindrance() != null;
-    return never ? null : selector.allocateOrOverlap(job);
+    return never ? null : selector.allocateFor(job);
   }
 
   /**
@@ -323,6 +323,19 @@ public final class NodeSelector {
             ? FOR_OTHERS
             : "ReqNodeNotAvail, UnavailableNodes:" + HostList.of(names).ranged();
     return new Selected(null, JobReason.NODE_NOT_AVAILABLE, text, waitsForReservation);
+  }
+
+  private Allocation allocateFor(Job job) {
+    return job.clearedRooms().isEmpty() || !pool.beginsNow()
+        ? allocateOrOverlap(job)
+        : pool.nodes()
+            .clearedRooms
+            .allocate(
+                pool,
+                job,
+                partition,
+                part -> of(part, job, partition).allocate(),
+                () -> allocateOrOverlap(job));
   }
 
   private Allocation allocateOrOverlap(Job job) {
@@ -459,7 +472,11 @@ public final class NodeSelector {
   /** What nodes offer to all who ask alike; null where each is to be looked at for this job. */
   private ConsecutiveNodeCache standing(boolean near) {
     Set<NodeName> others = reserved.closedAlone().orElse(null);
-    if (others == null || mayReboot() || !pool.isNow() || pool.nodes().exhaustive) {
+    if (others == null
+        || mayReboot()
+        || pool.isConfined()
+        || !pool.isNow()
+        || pool.nodes().exhaustive) {
       return null;
     }
     return pool.nodes()
@@ -676,7 +693,9 @@ public final class NodeSelector {
       }
       Resources closed = kept ? reserved.closedPart(node.name()) : Resources.NONE;
       NodeOffer offer;
-      if ((!kept || closed.isNothing()) && pool.isVacant(place) && !nodes.exhaustive) {
+      if (pool.isConfined() && !exclusive && !linear) {
+        offer = offer(place, share, closed.plus(pool.outsideRoom(place)));
+      } else if ((!kept || closed.isNothing()) && pool.isVacant(place) && !nodes.exhaustive) {
         int kind = nodes.kindOf(place);
         if (!ofVacant.containsKey(kind)) {
           ofVacant.put(kind, offer(place, share, Resources.NONE));

@@ -1,13 +1,11 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Allocation;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.rules.gang.CoreOverlap;
-import baton.controller.rules.preemption.PreemptionPolicy;
-import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Under gang scheduling, finds allocated cores for a job that has found no idle ones. */
@@ -27,7 +25,7 @@ final class OverlapSearch {
     if (overlap == null || !pool.isNow()) {
       return null;
     }
-    if (job.preemptorTime() != null && select.apply(withoutLeavingJobs(pool)) != null) {
+    if (job.preemptorTime() != null && select.apply(pool.withoutLeavingJobs()) != null) {
       return null; // its victims are making room, and an overlap would cost more of them
     }
     Function<CoreOverlap.Extent, Allocation> within =
@@ -47,17 +45,16 @@ final class OverlapSearch {
         .orElse(any);
   }
 
-  private static NodePool withoutLeavingJobs(NodePool pool) {
-    ClusterState state = pool.nodes().snapshot();
-    Instant now = pool.nodes().now();
-    PreemptionPolicy policy = PreemptionPolicy.of(state);
-    return pool.withoutJobs(
-        id ->
-            state
-                .jobs()
-                .get(id)
-                .filter(policy::isLeaving)
-                .filter(job -> PreemptionPolicy.awaitedUntil(job, now).isAfter(now))
-                .isPresent());
+  /** The pool in which a job may overlap all but higher tiers; empty if it may overlap nothing. */
+  static Optional<NodePool> upToOwnTier(NodePool pool, Job job, Partition partition) {
+    return CoreOverlap.of(pool.nodes().snapshot(), job, partition, pool.nodes().now())
+        .map(
+            overlap -> {
+              CoreOverlap.Extent widest = overlap.widest();
+              CoreOverlap.Extent extent =
+                  new CoreOverlap.Extent(
+                      partition.priorityTier(), widest.rows(), widest.extraRow());
+              return pool.overlapping(new Overlap(overlap, extent));
+            });
   }
 }

@@ -1,5 +1,6 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -80,6 +81,7 @@ final class PlannedNodes {
   final OfferCache offers;
   final GangRoom gangRoom = new GangRoom();
   final NodeExclusivity exclusivity;
+  final ClearedRooms clearedRooms = new ClearedRooms(this);
   final LinearNodeSets linearSets = new LinearNodeSets(this);
 
   /** Whether every node is examined for every job, without caches and the profile. */
@@ -264,6 +266,16 @@ final class PlannedNodes {
 
   int placeOf(NodeName name) {
     return order.indexOf(name);
+  }
+
+  /** The places of an allocation's nodes that still exist. */
+  BitSet placesOf(Allocation allocation) {
+    BitSet places = new BitSet();
+    allocation.nodes().stream()
+        .mapToInt(share -> placeOf(share.node()))
+        .filter(place -> place >= 0)
+        .forEach(places::set);
+    return places;
   }
 
   List<Occupation> occupationsOf(int place) {

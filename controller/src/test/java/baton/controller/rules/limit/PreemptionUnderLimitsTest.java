@@ -1,0 +1,84 @@
+package baton.controller.rules.limit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.EpilogCompleted;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.accounting.QosId;
+import baton.controller.rules.preemption.PreemptMode;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Eight jobs fill the cluster. Four more may preempt them by QOS, as far as limits allow. */
+class PreemptionUnderLimitsTest {
+  private static final QosId HIGH = QosId.of(1);
+  private static final QosId LOW = QosId.of(2);
+
+  private final LimitedCluster site = new LimitedCluster();
+  private final Fixture cluster = site.cluster;
+
+  @BeforeEach
+  void fill() {
+    Parameter byQos = Parameter.builder().name("PreemptType").value("preempt/qos").build();
+    site.configure(
+            config ->
+                config
+                    .preemptMode(PreemptMode.CANCEL.bit())
+                    .parameters(List.of(Fixture.SLURMDBD, byQos)))
+        .alice(alice -> alice.qos(List.of(HIGH, LOW)))
+        .qos(qos -> qos.preempts(List.of(LOW)));
+    for (int i = 0; i < 8; i++) {
+      cluster.accepted(Fixture.batch().qos("ofmain"));
+    }
+    assertEquals(8, cluster.schedule().starts().size());
+    for (int i = 0; i < 4; i++) {
+      cluster.accepted(Fixture.batch().qos("normal"));
+    }
+  }
+
+  private void assertReplaced(int jobs) {
+    for (int round = 0; round < 4; round++) {
+      cluster.schedule();
+      cluster.pass(60);
+      cluster.schedule();
+      for (Job job : cluster.state().jobs().values()) {
+        for (NodeName node : job.completingNodes()) {
+          cluster.apply(
+              EpilogCompleted.builder().time(cluster.now()).jobId(job.id()).node(node).build());
+          cluster.schedule();
+        }
+      }
+    }
+    assertEquals(jobs, count(LOW, JobState.PREEMPTED));
+    assertEquals(jobs, count(HIGH, JobState.RUNNING));
+  }
+
+  private long count(QosId qos, JobState state) {
+    return cluster.state().jobs().values().stream()
+        .filter(job -> job.qosId().equals(qos) && job.state() == state)
+        .count();
+  }
+
+  @Test
+  void claimsCountAgainstTheLimitOfTheirQos() {
+    site.qos(qos -> qos.groupJobs(2));
+    assertReplaced(2);
+  }
+
+  @Test
+  void aLimitThatTheVictimsFillIsNoReasonToPreempt() {
+    site.account(account -> account.groupJobs(8));
+    assertReplaced(0);
+  }
+
+  @Test
+  void eachVictimMakesRoomUnderACommonLimit() {
+    site.account(account -> account.groupJobs(9));
+    assertReplaced(4);
+  }
+}
