@@ -1,6 +1,7 @@
 package baton.controller.apply.gang;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.job.GangOrder;
 import baton.controller.apply.job.SuspendRepeats;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
@@ -86,14 +87,7 @@ public final class GangScheduling {
   }
 
   private static void join(Change change, GangPass pass, Job job) {
-    pass.add(job.gangPlace() == 0 ? moveToBack(change, job) : job);
-  }
-
-  private static Job moveToBack(Change change, Job job) {
-    long place = change.facts().lastGangPlace() + 1;
-    change.put(change.facts().toBuilder().lastGangPlace(place));
-    change.put(job.toBuilder().gangPlace(place));
-    return change.job(job.id());
+    pass.add(job.gangPlace() == 0 ? GangOrder.moveToBack(change, job) : job);
   }
 
   /** True if a job waits and the slice is over. A handback stops the rotation. */
@@ -129,7 +123,8 @@ public final class GangScheduling {
         TASK,
         rotating,
         Job::id,
-        job -> pass.add(job.gangRole() == GangRole.ACTIVE ? moveToBack(change, job) : job));
+        job ->
+            pass.add(job.gangRole() == GangRole.ACTIVE ? GangOrder.moveToBack(change, job) : job));
     pass.run();
   }
 

@@ -259,6 +259,7 @@ public final class JobStarts {
             .hasStepManager(false)
             .stateFlags(flags);
     change.put(JobTres.priced(change.state(), running));
+    GangOrder.jobStarted(change, change.job(job.id()));
     NodeReasons.busy(change, nodes);
     PowerDownOnIdle.jobStarted(change, partition, nodes);
     ReplacedNodes.replace(change, start.replacements());

@@ -16,6 +16,7 @@ import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
+import baton.controller.model.GangRole;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -143,6 +144,18 @@ class GangSchedulingTest {
       assertEquals(expected, states());
     }
     assertEquals(end.plusSeconds(2 * SLICE), cluster.job(jobs.get(0)).endTime());
+  }
+
+  @Test
+  void jobsOfOnePlanTakeTurnsInTheOrderOfTheirStarts() {
+    site(1, 2, PreemptMode.SUSPEND);
+    // the last task keeps the array's id, which is the lowest
+    JobId last = submit(request("low", 4).arrayIndexes("1-2"));
+    assertEquals(2, cluster.state().jobs().values().size());
+    assertEquals("S", states());
+    pass(SLICE);
+    pass(SLICE);
+    assertEquals(GangRole.ACTIVE, cluster.job(last).gangRole());
   }
 
   @Test
