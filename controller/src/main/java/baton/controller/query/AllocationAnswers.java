@@ -11,6 +11,7 @@ import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.NodeLifecycle;
@@ -110,7 +111,7 @@ public final class AllocationAnswers {
             .ntasksPerBoard(request.tasksPerBoard())
             .ntasksPerCore(request.tasksPerCore())
             .ntasksPerSocket(request.tasksPerSocket())
-            .minMemory(minMemory(request))
+            .minMemory(minMemory(LinearFit.withGrantedMemory(state.config(), job, request)))
             .selectPluginId(SelectPlugin.idOf(state.config()))
             .groupId(request.groupId())
             .groupName(request.groupName())

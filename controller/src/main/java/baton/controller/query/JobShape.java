@@ -18,13 +18,13 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.ImplicitNodes;
+import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.fit.NodeCounts;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.limit.NodeRanges;
-import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
@@ -277,18 +277,11 @@ final class JobShape {
     // slurmctld lets go of the memory of its CPUs once a job that counts it by GPU is started
     boolean untouched = pending && job.request().memoryPerTres() != null;
     JobRequest counted = untouched ? job.request() : request;
+    if (!pending) {
+      counted = LinearFit.withGrantedMemory(state.config(), job, counted);
+    }
     info.tresRequested(TresText.of(asked))
         .minMemory(counted.memoryMiB() | (counted.memoryPerCpu() ? MemoryFlag.PER_CPU : 0));
-    if (!pending
-        && !job.allocation().isEmpty()
-        && NodeCapacity.wantsAllMemory(counted)
-        && SelectPlugin.isLinear(state.config())) {
-      // select/linear shows --mem=0 as the memory of the job's smallest node
-      job.allocation().get(0).nodes().stream()
-          .mapToLong(share -> NodeResources.heldBy(share).memoryMiB())
-          .min()
-          .ifPresent(info::minMemory);
-    }
   }
 
   private void allocated(JobInfo.Builder info) {

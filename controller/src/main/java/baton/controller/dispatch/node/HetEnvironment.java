@@ -7,6 +7,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Qos;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.ReportedCpus;
@@ -43,7 +44,8 @@ final class HetEnvironment {
 
   private static void component(
       List<String> variables, ClusterState state, Job job, String suffix, Release release) {
-    JobRequest request = GpuDefaults.of(state, job);
+    JobRequest request =
+        LinearFit.withGrantedMemory(state.config(), job, GpuDefaults.of(state, job));
     set(variables, "SLURM_JOB_ACCOUNT" + suffix, request.account());
     set(
         variables,

@@ -15,6 +15,7 @@ import baton.controller.model.flag.KillFlag;
 import baton.controller.query.WireGres;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.TaskCount;
@@ -63,7 +64,8 @@ final class NodeMessages {
       byte[] script,
       byte[] environment) {
     JobRequest request = job.request();
-    long memory = minMemory(GpuDefaults.of(state, job));
+    long memory =
+        minMemory(LinearFit.withGrantedMemory(state.config(), job, GpuDefaults.of(state, job)));
     Allocation allocation = Credentials.allocation(job);
     RunLengths cpus = new RunLengths();
     for (NodeAllocation share : allocation.nodes()) {

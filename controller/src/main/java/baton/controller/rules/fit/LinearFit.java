@@ -2,6 +2,7 @@ package baton.controller.rules.fit;
 
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeResources;
@@ -83,6 +84,23 @@ public final class LinearFit {
     return gres == null || memoryMiB > free.memoryMiB()
         ? null
         : new Resources(cores, node.cpus(), memoryMiB, gres);
+  }
+
+  /**
+   * The request as a started job reports it: {@code --mem=0} becomes its smallest node's memory.
+   */
+  public static JobRequest withGrantedMemory(ClusterConfig config, Job job, JobRequest request) {
+    if (!SelectPlugin.isLinear(config)
+        || job.allocation().isEmpty()
+        || !NodeCapacity.wantsAllMemory(request)) {
+      return request;
+    }
+    long smallest =
+        job.allocation().get(0).nodes().stream()
+            .mapToLong(share -> NodeResources.heldBy(share).memoryMiB())
+            .min()
+            .orElse(0);
+    return request.toBuilder().memoryMiB(smallest).build();
   }
 
   private static long memoryMiB(
