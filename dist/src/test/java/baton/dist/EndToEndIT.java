@@ -28,9 +28,7 @@ class EndToEndIT {
   /** What bin/differential exits with when it found some. */
   private static final int DIFFERENCES = 3;
 
-  /**
-   * Without features, life and partitions, which wait for minutes: docs/engineer/differential.md.
-   */
+  /** docs/engineer/differential.md lists the topics that the build skips, and why. */
   private static final List<String> TOPICS =
       List.of(
           "accounting",
@@ -42,25 +40,31 @@ class EndToEndIT {
           "constraints",
           "counted",
           "dependencies",
+          "dynamic",
           "enforcement",
           "errors",
           "expand",
+          "gang",
           "gpus",
           "gres",
           "het",
-          "inherited",
           "idle",
+          "inherited",
           "licenses",
           "limits",
+          "linear",
           "named",
           "nodes",
           "parts",
           "placement",
+          "preemption-qos",
           "questions",
           "reservations",
+          "scheduler-slots",
           "shapes",
           "steps",
           "texts",
+          "topology-tree",
           "triggers",
           "updates",
           "whole");
