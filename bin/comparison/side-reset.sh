@@ -42,13 +42,13 @@ reset_accounting() {
 
 reset_nodes() {
   local nodes rest features weight modes='' mode=''
-  [ ! -e "$dir/conf/$release/helpers.conf" ] || modes=,plain,turbo mode=,plain
+  [ ! -e "$dir/conf/$release/helpers.conf" ] || modes=plain,turbo, mode=plain,
   while read -r nodes rest; do
     [[ $nodes = NodeName=* ]] || continue
     features='' weight=1
     [[ ! $rest =~ Features?=([^ ]+) ]] || features=${BASH_REMATCH[1]}
     [[ ! $rest =~ Weight=([0-9]+) ]] || weight=${BASH_REMATCH[1]}
-    quietly "scontrol update '$nodes' AvailableFeatures=$features$modes ActiveFeatures=$features$mode Weight=$weight Comment= Extra=" </dev/null
+    quietly "scontrol update '$nodes' AvailableFeatures=$modes$features ActiveFeatures=$mode$features Weight=$weight Comment= Extra=" </dev/null
   done <"$dir/conf/slurm.conf"
   quietly 'for node in $(sinfo -a -h -o %n); do scontrol update NodeName=$node State=RESUME; done'
   within 30 all_nodes_idle || die "nodes do not become idle with ${controller##*/}: $(as_root sinfo -a -N)"
