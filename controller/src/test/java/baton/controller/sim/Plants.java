@@ -20,9 +20,9 @@ enum Plants {
   /** A launch that may have arrived is given up without a word to the node. */
   LAUNCH_NOT_FENCED(6, ChannelPlants.LaunchNotFenced::new),
   /** What a node had of a job when it was given up goes on there. */
-  ABORT_NOT_SENT(1175, ChannelPlants.AbortNotSent::new),
+  ABORT_NOT_SENT(1342, ChannelPlants.AbortNotSent::new),
   /** A launch whose answer was lost is taken for one that did not arrive, and sent again. */
-  LOST_ANSWER_IS_REFUSAL(1068, ChannelPlants.LostAnswerIsRefusal::new),
+  LOST_ANSWER_IS_REFUSAL(2122, ChannelPlants.LostAnswerIsRefusal::new),
   /** A submission is answered as soon as the leader has made up its mind. */
   ACKNOWLEDGED_BEFORE_COMMIT(2, LogPlants.AcknowledgedBeforeCommit::new),
   /** A leader that was deposed goes on, and takes for committed what it cannot commit. */
