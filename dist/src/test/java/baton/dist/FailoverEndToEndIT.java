@@ -50,6 +50,11 @@ class FailoverEndToEndIT {
   }
 
   @Test
+  void preemptedAndSuspendedJobsSurviveMigrationAndFailover() throws Exception {
+    run(20, "bin/migration/preemption", "22.05");
+  }
+
+  @Test
   void aGroupOfThreeControllers() throws Exception {
     run(20, "bin/drills/group");
   }
