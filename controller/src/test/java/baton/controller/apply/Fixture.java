@@ -70,7 +70,7 @@ public final class Fixture {
   }
 
   /** A cluster whose log is in that format. */
-  static Fixture withNodes(int count, Format format) {
+  public static Fixture withNodes(int count, Format format) {
     Fixture fixture = new Fixture();
     fixture.state = fixture.state.with(fixture.state.facts().toBuilder().format(format).build());
     fixture.apply(Configure.builder().time(fixture.now).config(config(count)).start(true).build());

@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Allocation;
+import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
@@ -43,7 +44,7 @@ final class LinearOffers {
         continue;
       }
       if (!other.holding().suspended()) {
-        room = other.shares() ? room - 1 : 0;
+        room = sharesWith(pool, other, partition) ? room - 1 : 0;
       }
       if (room == 0 || NodeOffer.excludes(pool, other.holding(), request, partition)) {
         return null;
@@ -57,6 +58,13 @@ final class LinearOffers {
     NodeCapacity capacity = new NodeCapacity(defined, share, false, false, 0, Long.MAX_VALUE);
     return new NodeOffer(
         node, place, capacity, LinearFit.cpus(request, defined), null, null, share.cores());
+  }
+
+  /** Before JobRule.LINEAR_HAS_ITS_OWN_FIT, apply refuses to share a node across partitions. */
+  private static boolean sharesWith(NodePool pool, Occupation other, Partition partition) {
+    return other.shares()
+        && (pool.nodes().snapshot().facts().format().atLeast(Format.V5)
+            || other.holding().partition().equals(partition.name()));
   }
 
   static Allocation allocation(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
+import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** select/linear with CR_Memory, on four nodes of 4 CPUs and 1000 MiB. */
 final class LinearTest {
-  private final Fixture cluster = Fixture.withNodes(4);
+  private Fixture cluster = Fixture.withNodes(4);
 
   @BeforeEach
   void configure() {
@@ -62,6 +63,15 @@ final class LinearTest {
     assertEquals("n1", nodesOf(in("force").requiredNodes("n1")));
     assertEquals("n1", nodesOf(in("yes").requiredNodes("n1").shareMode(ShareMode.SHARED)));
     assertEquals("", nodesOf(in("force").requiredNodes("n1")));
+  }
+
+  @Test
+  void beforeFormat5AJobSharesWithinItsPartition() {
+    cluster = Fixture.withNodes(2, Format.V4);
+    configure();
+    assertEquals("n1", nodesOf(in("yes").shareMode(ShareMode.SHARED)));
+    assertEquals("n2", nodesOf(in("force")));
+    assertEquals("n2", nodesOf(in("force")));
   }
 
   @Test
