@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.AdoptFormat;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobStart;
@@ -16,6 +17,7 @@ import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
+import baton.controller.model.Format;
 import baton.controller.model.GangRole;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -49,12 +51,13 @@ import org.junit.jupiter.api.Test;
 class GangSchedulingTest {
   private static final int SLICE = 30;
 
+  private Format format = Format.newest();
   private Fixture cluster;
   private final List<JobId> jobs = new ArrayList<>();
 
   /** Partitions low and peer have tier 1, and high has tier 2. All are FORCE:rows. */
   private void site(int nodes, int rows, PreemptMode mode, Parameter... more) {
-    cluster = Fixture.withNodes(nodes);
+    cluster = Fixture.withNodes(nodes, format);
     jobs.clear();
     Partition.Builder base =
         cluster.state().config().partitions().get(0).toBuilder()
@@ -180,6 +183,26 @@ class GangSchedulingTest {
     cancel(submit("high", 4));
     pass(SLICE);
     assertEquals("RC", states());
+  }
+
+  @Test
+  void adoptingFormat5StartsTheRotationAndEndsNoJob() {
+    format = Format.V4;
+    site(1, 2, PreemptMode.CANCEL);
+    JobId first = submit(request("low", 4));
+    JobId second = submit(request("low", 4));
+    submit(request("high", 4));
+    assertEquals(List.of(first, second), runningJobs());
+    cluster.apply(AdoptFormat.builder().time(cluster.now()).format(Format.V5).build());
+    assertEquals(List.of(first), runningJobs());
+    pass(SLICE);
+    pass(SLICE);
+    assertEquals(List.of(second), runningJobs());
+    assertTrue(JobLifecycle.isSuspended(cluster.job(first)));
+  }
+
+  private List<JobId> runningJobs() {
+    return jobs.stream().filter(id -> JobLifecycle.isRunning(cluster.job(id))).toList();
   }
 
   @Test
