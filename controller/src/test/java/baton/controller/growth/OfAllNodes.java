@@ -90,21 +90,21 @@ final class OfAllNodes {
                       .state(NodeState.DOWN.value())
                       .build());
             }),
-        Event.ofAll(
-            "nodes leave slurm.conf that are owed something",
-            size -> {
-              Fixture cluster = Events.cluster(size);
-              for (int i = 0; i < size; i++) {
-                cluster.accepted(Fixture.batch().minCpus(4));
-              }
-              cluster.schedule();
-              return Events.command(
-                  cluster,
-                  Configure.builder()
-                      .time(cluster.now())
-                      .config(ofOneNode(cluster.state().config()))
-                      .build());
-            }));
+        Event.ofAll("nodes leave slurm.conf that are owed something", OfAllNodes::removingNodes));
+  }
+
+  private static Runnable removingNodes(int size) {
+    Fixture cluster = Events.cluster(size);
+    for (int i = 0; i < size; i++) {
+      cluster.accepted(Fixture.batch().minCpus(4));
+    }
+    cluster.schedule();
+    return Events.command(
+        cluster,
+        Configure.builder()
+            .time(cluster.now())
+            .config(ofOneNode(cluster.state().config()))
+            .build());
   }
 
   private static ClusterConfig ofOneNode(ClusterConfig config) {
