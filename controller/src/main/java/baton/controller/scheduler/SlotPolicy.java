@@ -27,7 +27,7 @@ final class SlotPolicy {
     return SchedulerParameters.BF_LICENSES.in(config) && hasBackfill(config);
   }
 
-  /** False while a job has been eligible for less than bf_min_age_reserve. */
+  /** Applies bf_min_age_reserve. The age counts from eligibility, not from submission. */
   static boolean isOldEnough(ClusterConfig config, Job job, Instant now) {
     long seconds = SchedulerParameters.BF_MIN_AGE_RESERVE_SECONDS.in(config);
     return seconds == 0

@@ -62,9 +62,7 @@ final class OversubscriptionGuard {
         return false;
       }
     }
-    int rows =
-        Math.max(
-            1, change.partition(start.partition()).maxShare() & ~OverSubscribeFlag.FORCE.bit());
+    int rows = OverSubscribeFlag.jobCount(change.partition(start.partition()).maxShare());
     boolean memoryCounts =
         SelectTypeParameter.CR_MEMORY.isIn(change.config().selectTypeParameters());
     return (memoryCounts ? amounts : amounts.withMemory(0)).fitsIn(NodeResources.of(node))

@@ -10,6 +10,11 @@ public enum OverSubscribeFlag implements WireFlag {
     this.bit = bit;
   }
 
+  /** How many jobs a partition's OverSubscribe lets hold one resource; at least one. */
+  public static int jobCount(int maxShare) {
+    return Math.max(1, maxShare & ~FORCE.bit);
+  }
+
   @Override
   public int bit() {
     return bit;

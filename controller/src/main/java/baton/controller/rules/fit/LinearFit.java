@@ -58,7 +58,7 @@ public final class LinearFit {
     boolean shares =
         OverSubscribeFlag.FORCE.isIn(partition.maxShare())
             || request.shareMode() == ShareMode.SHARED;
-    return shares ? Math.max(1, partition.maxShare() & ~OverSubscribeFlag.FORCE.bit()) : 1;
+    return shares ? OverSubscribeFlag.jobCount(partition.maxShare()) : 1;
   }
 
   /** Marks an allocation as exclusive, or as shared with the jobs that its share mode allows. */

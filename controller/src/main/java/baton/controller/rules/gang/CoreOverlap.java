@@ -6,6 +6,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.SharedCores;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
@@ -84,7 +85,8 @@ public final class CoreOverlap {
   public Extent widest() {
     boolean byQos = policy.type() == PreemptType.QOS;
     boolean forced = OverSubscribeFlag.FORCE.isIn(partition.maxShare());
-    boolean asks = forced || (Gang.rows(partition) > 1 && job.request().shareMode() == 1);
+    boolean asks =
+        forced || (Gang.rows(partition) > 1 && job.request().shareMode() == ShareMode.SHARED);
     boolean isProtected =
         !linear
             && policy.type() == PreemptType.PARTITION_PRIO
@@ -143,7 +145,7 @@ public final class CoreOverlap {
 
   /** The other job is pending if the current plan has given it this holding. */
   private boolean mayOverlap(Holding held, Job other, Partition theirs) {
-    boolean needsAllGres = linear || job.request().shareMode() == 0;
+    boolean needsAllGres = linear || job.request().shareMode() == ShareMode.ALONE;
     return theirs.maxShare() != 0
         && !HetGroups.isComponent(other)
         && !JobLifecycle.isCompleting(other)
@@ -186,6 +188,6 @@ public final class CoreOverlap {
       return false;
     }
     int shareMode = one.request().shareMode();
-    return linear ? !(hasRows && shareMode == 1) : shareMode == 0;
+    return linear ? !(hasRows && shareMode == ShareMode.SHARED) : shareMode == ShareMode.ALONE;
   }
 }

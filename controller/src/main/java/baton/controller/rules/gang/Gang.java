@@ -42,7 +42,7 @@ public final class Gang {
 
   /** How many of a partition's jobs may hold one core. */
   public static int rows(Partition partition) {
-    return Math.max(1, partition.maxShare() & ~OverSubscribeFlag.FORCE.bit());
+    return OverSubscribeFlag.jobCount(partition.maxShare());
   }
 
   /** When a job ends if it gets only its share of the time slices. */

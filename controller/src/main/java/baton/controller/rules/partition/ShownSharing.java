@@ -60,7 +60,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
 
   private static boolean isForced(Partition partition) {
     int most = partition.maxShare();
-    return OverSubscribeFlag.FORCE.isIn(most) && (most & ~OverSubscribeFlag.FORCE.bit()) > 1;
+    return OverSubscribeFlag.FORCE.isIn(most) && OverSubscribeFlag.jobCount(most) > 1;
   }
 
   /** Up to 25.11: 0 alone, 1 shared, 2 with the same user, 3 with the same label, or no say. */

@@ -10,6 +10,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.model.topology.Topology;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Longs;
@@ -37,7 +38,7 @@ public final class TaskRanks {
     if (config.topologies().isEmpty()
         || allocation.nodes().size() < 2
         || !Behaviour.TOPOLOGIES_RANK_TASKS.in(EmulatedRelease.of(config))
-        || "select/linear".equals(config.selectType())
+        || SelectPlugin.isLinear(config)
         || SelectTypeParameter.CR_NO_DIST_TOPO_BLOCK.isIn(config.selectTypeParameters())) {
       return allocation;
     }

@@ -11,8 +11,8 @@ import java.util.List;
  */
 record ConsecutiveStrategy(boolean firstFit) implements SelectionStrategy {
   /**
-   * As with slurmctld, a run that follows one of another weight is of none so far: required nodes
-   * at its begin do not draw in those next to them.
+   * As with slurmctld, a run that begins at a change of weight matches no weight at first. Required
+   * nodes at its start therefore do not attract their neighbours.
    */
   private static final long NO_NODES_WEIGHT = -2;
 

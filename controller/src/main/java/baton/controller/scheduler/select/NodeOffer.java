@@ -101,7 +101,7 @@ record NodeOffer(
     List<BitString> shared = new ArrayList<>();
     long byPartition = 0;
     boolean untouched = true;
-    int rows = share ? Math.max(1, partition.maxShare() & ~OverSubscribeFlag.FORCE.bit()) : 1;
+    int rows = share ? OverSubscribeFlag.jobCount(partition.maxShare()) : 1;
     for (Occupation occupation : pool.obstaclesOn(place)) {
       if (!pool.concerns(occupation)) {
         continue;
@@ -279,7 +279,7 @@ record NodeOffer(
   /** True if the job may use cores that others of its partition use. */
   static boolean sharesCores(JobRequest request, Partition partition) {
     boolean forced = OverSubscribeFlag.FORCE.isIn(partition.maxShare());
-    boolean offered = (partition.maxShare() & ~OverSubscribeFlag.FORCE.bit()) > 1;
+    boolean offered = OverSubscribeFlag.jobCount(partition.maxShare()) > 1;
     return offered && request.shareMode() != 0 && (forced || request.shareMode() == 1);
   }
 }

@@ -28,7 +28,7 @@ final class SharingSeparation {
 
   SharingSeparation(ClusterState snapshot) {
     for (Partition partition : snapshot.partitions().values()) {
-      if ((partition.maxShare() & ~OverSubscribeFlag.FORCE.bit()) > 1) {
+      if (OverSubscribeFlag.jobCount(partition.maxShare()) > 1) {
         sharing.add(partition.name());
       } else if (OverSubscribeFlag.FORCE.isIn(partition.maxShare())) {
         forcedToOne.add(partition.name());
