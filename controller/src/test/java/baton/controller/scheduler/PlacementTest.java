@@ -7,12 +7,19 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.model.GresLine;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.TopologyDefinition;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -66,6 +73,36 @@ final class PlacementTest {
             SlurmError.valueOf("ESLURM_REQUESTED_" + blamed + "_CONFIG_UNAVAILABLE"),
             null),
         cluster.submit(nodes(4).build()));
+  }
+
+  @Test
+  void memoryDoesNotLimitGpusWhereThePartitionDoesNotAllocateIt() {
+    Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.toBuilder().gres("gpu:2").build())
+            .toList();
+    Partition cores =
+        cluster.state().config().partitions().get(0).toBuilder()
+            .crType(SelectTypeParameter.CR_CORE.bit())
+            .build();
+    cluster.configure(
+        config -> config.parameters(List.of(types)).nodes(nodes).partitions(List.of(cores)));
+    GresLine two = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
+    cluster.register(NodeName.of("n1"), said -> said.gres(List.of(two)));
+    use("24.11", TREE);
+    long all = nodes.get(0).realMemoryMiB();
+
+    assertEquals(
+        "n1",
+        placed(
+            nodes(1)
+                .taskCount(2)
+                .tasksPerNode(2)
+                .minCpus(2)
+                .memoryPerCpu(true)
+                .memoryMiB(all)
+                .tresPerNode("gres/gpu:2")));
   }
 
   @Test

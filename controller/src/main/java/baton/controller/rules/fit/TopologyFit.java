@@ -5,9 +5,9 @@ import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
-import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.topology.Topology;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.placement.CountedDemand;
 import baton.controller.rules.placement.CountedDemand.IdleNode;
@@ -133,7 +133,7 @@ final class TopologyFit {
 
   private boolean hasGres(IntStream places) {
     GresFit gres = new GresFit(state.config(), request, state.facts().format(), most);
-    boolean memory = SelectTypeParameter.CR_MEMORY.isIn(state.config().selectTypeParameters());
+    boolean memory = SelectPlugin.allocatesMemory(state.config(), partition);
     return places
         .mapToObj(place -> state.nodes().require(state.order().names().get(place)))
         .anyMatch(
