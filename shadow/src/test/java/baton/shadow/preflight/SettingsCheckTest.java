@@ -86,7 +86,6 @@ final class SettingsCheckTest {
         Verdict.WARN,
         "slurm.conf:2 JobSubmitPlugins=lua",
         of("ClusterName=c", "JobSubmitPlugins=lua"));
-    one(Verdict.WARN, "slurm.conf:1 Alternate=x", of("PartitionName=a Nodes=ALL Alternate=x"));
     one(Verdict.NO_GO, "slurm.conf:1 AuthType=auth/slurm", of("AuthType=auth/slurm"));
     one(Verdict.NO_GO, "slurm.conf:1 FrontendName=f1", of("FrontendName=f1"));
     String ranked = "TopologyPlugin=topology/hypercube";
@@ -108,13 +107,18 @@ final class SettingsCheckTest {
   void manyPlacesAreOneFinding() throws IOException {
     one(
         Verdict.WARN,
-        "slurm.conf:1 Alternate=x, %1$s/slurm.conf:2 Alternate=x, %1$s/slurm.conf:3 Alternate=x and 1 more"
+        "slurm.conf:1 BcastAddr=x, %1$s/slurm.conf:2 BcastAddr=x, %1$s/slurm.conf:3 BcastAddr=x and 1 more"
             .formatted(directory),
         of(
-            "PartitionName=a Alternate=x",
-            "PartitionName=b Alternate=x",
-            "PartitionName=c Alternate=x",
-            "PartitionName=d Alternate=x"));
+            "NodeName=a BcastAddr=x",
+            "NodeName=b BcastAddr=x",
+            "NodeName=c BcastAddr=x",
+            "NodeName=d BcastAddr=x"));
+  }
+
+  @Test
+  void anAlternatePartitionGoes() throws IOException {
+    assertEquals(Verdict.GO, of("PartitionName=a Nodes=ALL Alternate=x").get(0).verdict());
   }
 
   @Test
@@ -127,11 +131,11 @@ final class SettingsCheckTest {
   void programsAreToldOfAllPlaces() throws IOException {
     String[] lines = new String[10];
     for (int i = 0; i < lines.length; i++) {
-      lines[i] = "PartitionName=p" + i + " Alternate=x";
+      lines[i] = "NodeName=p" + i + " BcastAddr=x";
     }
     List<Finding> findings = of(lines);
     assertTrue(findings.get(0).brief().endsWith("and 7 more"), findings::toString);
-    assertTrue(findings.get(0).found().endsWith("slurm.conf:10 Alternate=x"), findings::toString);
+    assertTrue(findings.get(0).found().endsWith("slurm.conf:10 BcastAddr=x"), findings::toString);
   }
 
   @Test
