@@ -85,6 +85,9 @@ public final class Replay {
   /** The CPU time of jobs on both sides since the last state. */
   private final Map<Decisions.Member, Totals> used = new HashMap<>();
 
+  /** The seconds that slurmctld has kept jobs suspended since the state before. */
+  private final Map<JobId, Long> suspended = new HashMap<>();
+
   /**
    * @param before what was counted earlier
    */
@@ -138,6 +141,7 @@ public final class Replay {
     learn(saved.jobs().values());
     ClusterState real = priorities.follow(withGres(saved), now);
     SortedMap<JobId, Job> jobs = tasks.apart(real.jobs().values());
+    noteSuspensions(jobs, now);
     if (world == null) {
       world = with(real, atFirst(jobs, now));
       moments.add(now);
@@ -246,12 +250,25 @@ public final class Replay {
     return cpus;
   }
 
+  private void noteSuspensions(Map<JobId, Job> jobs, Instant now) {
+    suspended.clear();
+    jobs.forEach(
+        (id, job) -> {
+          ReplayedJob track = tracks.get(id);
+          long seconds = track == null ? 0 : track.takeSuspendedSeconds(job, now);
+          if (seconds > 0) {
+            suspended.put(id, seconds);
+          }
+        });
+  }
+
   /** What jobs had of CPUs under slurmctld since the state before. */
   private void countTheirs(Map<JobId, Job> jobs, Instant now) {
     jobs.forEach(
         (id, job) -> {
           long seconds =
               job.allocation().isEmpty() ? 0 : track(id).ranWithin(last, now).toSeconds();
+          seconds -= suspended.getOrDefault(id, 0L);
           if (seconds > 0) {
             count(job, seconds, 0);
           }
@@ -263,7 +280,15 @@ public final class Replay {
     Instant from = last == null ? until : last;
     Instant start =
         job.startTime() != null && job.startTime().isAfter(from) ? job.startTime() : from;
-    count(job, 0, Duration.between(start, until).toSeconds());
+    long seconds = Duration.between(start, until).toSeconds();
+    // The replay follows slurmctld's suspensions, and its own plans may add some.
+    long idle = suspended.getOrDefault(job.id(), 0L);
+    if (JobLifecycle.isSuspended(job)
+        && job.suspendTime() != null
+        && !job.suspendTime().isBefore(start)) {
+      idle = Math.max(idle, Duration.between(job.suspendTime(), until).toSeconds());
+    }
+    count(job, 0, idle == 0 ? seconds : Math.max(0, seconds - idle));
   }
 
   private void count(Job job, long theirSeconds, long ourSeconds) {

@@ -45,6 +45,7 @@ final class ReplayedJob {
 
   private int unfinishedRun = -1;
   private long limitSeconds;
+  private long suspendedSeconds;
 
   private Duration turnover = Duration.ZERO;
   private boolean counted;
@@ -108,6 +109,18 @@ final class ReplayedJob {
     Instant begin = started.isAfter(from) ? started : from;
     Instant end = ended != null && ended.isBefore(to) ? ended : to;
     return end.isAfter(begin) ? Duration.between(begin, end) : Duration.ZERO;
+  }
+
+  /** The seconds that slurmctld has kept it suspended since the previous call. */
+  long takeSuspendedSeconds(Job job, Instant now) {
+    long before = suspendedSeconds;
+    suspendedSeconds = 0;
+    if (job.suspendTime() != null && job.startTime() != null) {
+      Instant until = JobLifecycle.isSuspended(job) ? now : job.suspendTime();
+      suspendedSeconds = ranWithin(job.startTime(), until).toSeconds() - job.beforeSuspendSeconds();
+    }
+    suspendedSeconds = Math.max(0, suspendedSeconds);
+    return Math.max(0, suspendedSeconds - before);
   }
 
   /** Whether it was ever in the replay, or had its run before. */

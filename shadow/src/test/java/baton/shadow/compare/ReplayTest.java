@@ -544,6 +544,32 @@ class ReplayTest {
   }
 
   @Test
+  void aSuspendedJobUsesNoCpuTime() {
+    cluster.waits(1, 2, 0);
+    cluster.runs(1, 0);
+    observe(0);
+    cluster.jobs.replaceAll(
+        (id, job) ->
+            job.toBuilder()
+                .state(JobState.SUSPENDED)
+                .suspendTime(at(5))
+                .beforeSuspendSeconds(5)
+                .build());
+    cluster.waits(2, 2, 5);
+    cluster.runs(2, 5);
+    observe(10);
+    observe(20);
+    cluster.ends(2, 28);
+    cluster.jobs.computeIfPresent(
+        JobId.of(1),
+        (id, job) -> job.toBuilder().state(JobState.RUNNING).suspendTime(at(28)).build());
+    observe(30);
+    observe(40);
+    assertEquals(100, replay.decisions().utilisation());
+    assertEquals(100, replay.decisions().wouldHaveUtilisation());
+  }
+
+  @Test
   void anExtendedOrResumedJobLeavesALongerGapForBackfill() {
     cluster.waits(1, 1, 0);
     cluster.runs(1, 0);
