@@ -77,13 +77,11 @@ public final class AllocationHandlers {
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }
-    return incoming
-        .of(request, asked)
-        .thenCompose(
-            job ->
-                job == null
-                    ? Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL)
-                    : submit(request, submission(request, asked, answered(request, job))));
+    return incoming.handle(
+        request,
+        asked,
+        job -> submission(request, asked, answered(request, job)),
+        command -> submit(request, command));
   }
 
   /** It has no script, but a client that waits for its nodes. */

@@ -178,7 +178,7 @@ public final class HetJobHandlers {
     for (SubmitJob one : components) {
       JobRequest job = labels.labelled(one.request());
       if (job == null) {
-        return Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL);
+        return McsLabels.refuse(context.snapshots().current(), one);
       }
       labelled.add(one.toBuilder().request(job).build());
     }

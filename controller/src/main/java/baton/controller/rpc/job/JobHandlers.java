@@ -75,25 +75,23 @@ public final class JobHandlers {
     if (asked.environment().isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_ENVIRONMENT_MISSING);
     }
-    return incoming.of(request, asked).thenCompose(job -> submit(request, asked, job));
+    return incoming.handle(request, asked, job -> submission(request, asked, job), this::propose);
   }
 
-  /**
-   * @param job null if it may not have its MCS label
-   */
-  private CompletionStage<Answer> submit(Request request, JobDescription asked, JobRequest job) {
-    if (job == null) {
-      return Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL);
-    }
+  private SubmitJob submission(Request request, JobDescription asked, JobRequest job) {
     ClusterState state = context.snapshots().current();
-    SubmitJob command =
-        SubmitJob.builder()
-            .time(context.now())
-            .caller(RequestAuthorization.caller(request, state))
-            .request(job)
-            .script(JobDescriptions.script(asked))
-            .environment(JobDescriptions.environment(asked))
-            .build();
+    return SubmitJob.builder()
+        .time(context.now())
+        .caller(RequestAuthorization.caller(request, state))
+        .request(job)
+        .script(JobDescriptions.script(asked))
+        .environment(JobDescriptions.environment(asked))
+        .build();
+  }
+
+  private CompletionStage<Answer> propose(SubmitJob command) {
+    ClusterState state = context.snapshots().current();
+    JobRequest job = command.request();
     return context
         .commands()
         .submit(command)

@@ -1,12 +1,18 @@
 package baton.controller.rpc.job;
 
+import baton.controller.apply.StateMachine;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.SubmitJob;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.rpc.handler.Identities;
+import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.setting.Settings;
+import baton.protocol.error.SlurmError;
+import baton.protocol.net.server.Answer;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
@@ -91,6 +97,24 @@ final class McsLabels {
       return plugin.equals("mcs/group") ? null : job;
     }
     return job.toBuilder().mcsLabel(possible.get(0)).build();
+  }
+
+  /**
+   * Refuses a job whose label is invalid, with the first error that slurmctld would find. It checks
+   * the label just before the dependency. A trial with a malformed dependency therefore runs
+   * exactly the earlier checks. Nothing is logged.
+   */
+  static CompletionStage<Answer> refuse(ClusterState state, SubmitJob submission) {
+    JobRequest job = submission.request().toBuilder().dependency("malformed").build();
+    SubmitJob trial = submission.toBuilder().request(job).build();
+    return CompletableFuture.supplyAsync(() -> StateMachine.apply(state, trial).reply())
+        .thenApply(
+            reply ->
+                reply instanceof Reply.Rejected first
+                        && first.error() != SlurmError.ESLURM_DEPENDENCY
+                    ? first
+                    : Reply.rejected(SlurmError.ESLURM_INVALID_MCS_LABEL))
+        .thenApply(reply -> Replies.submitted(reply, job, state));
   }
 
   /**

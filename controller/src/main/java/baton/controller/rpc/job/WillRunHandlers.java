@@ -52,23 +52,19 @@ public final class WillRunHandlers {
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }
-    return incoming
-        .of(request, asked)
-        .thenCompose(
-            job ->
-                job == null
-                    ? Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL)
-                    : answer(request, state, job));
+    return incoming.handle(
+        request,
+        asked,
+        job -> submission(request, state, job),
+        command -> CompletableFuture.supplyAsync(() -> answer(state, command, request.release())));
   }
 
-  private CompletionStage<Answer> answer(Request request, ClusterState state, JobRequest job) {
-    SubmitJob submission =
-        SubmitJob.builder()
-            .time(context.requester(request, state, 0).now())
-            .caller(RequestAuthorization.caller(request, state))
-            .request(job)
-            .build();
-    return CompletableFuture.supplyAsync(() -> answer(state, submission, request.release()));
+  private SubmitJob submission(Request request, ClusterState state, JobRequest job) {
+    return SubmitJob.builder()
+        .time(context.requester(request, state, 0).now())
+        .caller(RequestAuthorization.caller(request, state))
+        .request(job)
+        .build();
   }
 
   /** What is refused is not looked at; nothing else that keeps a job waiting counts. */
