@@ -10,6 +10,7 @@ import static baton.controller.model.flag.ShareMode.SHARED;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.OverSubscribeFlag;
@@ -40,6 +41,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
     boolean tried =
         !job.allocation().isEmpty()
             || (job.priority() != 0
+                && !(SelectPlugin.isLinear(state.config()) && awaitsFirstTrial(job))
                 && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(
                     EmulatedRelease.of(state.config())));
     if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {
@@ -56,6 +58,13 @@ public record ShownSharing(JobRequest request, Partition partition) {
       }
     }
     return new ShownSharing(request, partition);
+  }
+
+  /** slurmctld tries a job at submission, or once it heads the queue if it was submitted held. */
+  private static boolean awaitsFirstTrial(Job job) {
+    return job.request().priorityAsked() == 0
+        && job.restartCount() == 0
+        && job.reason() != JobReason.RESOURCES;
   }
 
   private static boolean isForced(Partition partition) {

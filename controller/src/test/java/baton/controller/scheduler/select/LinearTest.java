@@ -7,12 +7,15 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.model.Format;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -37,6 +40,19 @@ final class LinearTest {
                         partition("main").maxCpusPerNode(2).build(),
                         partition("yes").maxShare(3).build(),
                         partition("force").maxShare(0x8002).build())));
+  }
+
+  @Test
+  void aReleasedJobShowsItsSharingOnceItHeadsTheQueue() {
+    Job held = cluster.job(cluster.accepted(in("main").priorityAsked(0)));
+    assertEquals("OK", sharing(held, JobReason.PRIORITY));
+    assertEquals("NO", sharing(held, JobReason.RESOURCES));
+    assertEquals("NO", sharing(cluster.job(cluster.accepted(in("main"))), JobReason.PRIORITY));
+  }
+
+  private String sharing(Job job, JobReason reason) {
+    return ShownSharing.of(cluster.state(), job.toBuilder().priority(1).reason(reason).build())
+        .sharedWord();
   }
 
   @Test
