@@ -26,6 +26,7 @@ import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.GenericResources;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.license.ClusterLicenses;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.ReservationAccess;
@@ -54,7 +55,7 @@ public final class SubmissionCheck {
     SlurmError refusal =
         checksFeaturesFirst(change)
             ? constraints(change, Defaults.withNormalFeatures(asked))
-            : null;
+            : changeableFeatures(change, asked);
     if (refusal != null) {
       return refusal;
     }
@@ -331,6 +332,20 @@ public final class SubmissionCheck {
         && Behaviour.FEATURES_ARE_CHECKED_FIRST.in(EmulatedRelease.of(change.config()));
   }
 
+  /** Even a release that checks features last applies the rules of helpers.conf first. */
+  private static SlurmError changeableFeatures(Change change, JobRequest asked) {
+    if (change.config().featureHelpers() == null) {
+      return null;
+    }
+    JobRequest request = Defaults.withNormalFeatures(asked);
+    if (FeatureRequest.hasInvalidCombination(change.config(), request.features())) {
+      return SlurmError.ESLURM_INVALID_FEATURE;
+    }
+    return FeatureRequest.hasInvalidCombination(change.config(), request.prefer())
+        ? SlurmError.ESLURM_INVALID_PREFER
+        : null;
+  }
+
   private static SlurmError constraints(Change change, JobRequest request) {
     if (request.features() == null && request.prefer() == null) {
       return null;
@@ -364,11 +379,11 @@ public final class SubmissionCheck {
     return SchedulerParameters.IGNORE_PREFER_VALIDATION.in(change.config());
   }
 
-  /** The features that some node has, in force or not, or is defined with. */
+  /** The features that some node has, in force or not, or that the configuration defines. */
   public static Set<String> features(Change change) {
     NodeGroups groups = change.state().groups();
     return change.follows(JobRule.DEFINED_FEATURES_STAY_KNOWN)
-        ? groups.knownFeatures().keys()
+        ? ChangeableFeatures.addedTo(change.config(), groups.knownFeatures().keys())
         : groups.features().keys();
   }
 }

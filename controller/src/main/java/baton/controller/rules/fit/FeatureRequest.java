@@ -42,6 +42,16 @@ public final class FeatureRequest {
     return new FeatureRequest(config, expression, ChangeableFeatures.mayChange(config, user));
   }
 
+  /** Whether an expression combines changeable features in a way that no user may. */
+  public static boolean hasInvalidCombination(ClusterConfig config, String expression) {
+    if (config.featureHelpers() == null
+        || Constraints.refusal(expression, null, EmulatedRelease.of(config)) != null) {
+      return false;
+    }
+    FeatureRequest request = new FeatureRequest(config, expression, true);
+    return request.namesChangeable() && !request.mayReboot();
+  }
+
   /** Whether helpers.conf forbids an expression that is otherwise valid. */
   public static boolean isForbidden(ClusterState state, String expression, Uid user) {
     ClusterConfig config = state.config();

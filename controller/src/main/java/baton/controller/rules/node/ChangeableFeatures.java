@@ -29,6 +29,17 @@ public final class ChangeableFeatures {
         && config.featureHelpers().changeable().contains(feature);
   }
 
+  /** Adds all changeable features: slurmctld still knows those that the nodes have lost. */
+  public static Set<String> addedTo(ClusterConfig config, Set<String> known) {
+    FeatureHelpers helpers = config.featureHelpers();
+    if (helpers == null || known.containsAll(helpers.changeable())) {
+      return known;
+    }
+    Set<String> all = new HashSet<>(known);
+    all.addAll(helpers.changeable());
+    return all;
+  }
+
   /** AllowUserBoot. */
   public static boolean mayChange(ClusterConfig config, Uid user) {
     FeatureHelpers helpers = config.featureHelpers();

@@ -14,6 +14,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
@@ -61,6 +62,38 @@ class FeatureRebootsTest {
 
   private List<Effect> orders() {
     return cluster.state().effects().values().stream().filter(FeatureReboots::isOrder).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "b*1,,ESLURM_INVALID_FEATURE",
+    "a&b,,ESLURM_INVALID_FEATURE",
+    ",a&b,ESLURM_INVALID_PREFER",
+    "b,,ESLURM_INVALID_PARTITION_NAME",
+    "other,,ESLURM_INVALID_PARTITION_NAME",
+    "((other,,ESLURM_INVALID_PARTITION_NAME"
+  })
+  void in2205OnlyCombinationsAreCheckedBeforeThePartition(
+      String constraint, String prefer, SlurmError error) {
+    cluster.configure(config -> config.release("22.05"));
+    JobRequest.Builder job = Fixture.batch().partitions(List.of(PartitionName.of("missing")));
+    assertEquals(error, errorOf(job.features(constraint).prefer(prefer)));
+  }
+
+  @Test
+  void aFeatureThatAllNodesHaveLostStaysKnown() {
+    for (NodeName node : List.of(N1, N2)) {
+      cluster.register(node, said -> said.featuresAvailable("a").bootTime(firstBoot));
+    }
+    assertEquals(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, errorOf(modeB()));
+    assertEquals(SlurmError.ESLURM_INVALID_FEATURE, errorOf(Fixture.batch().features("c")));
+  }
+
+  private SlurmError errorOf(JobRequest.Builder job) {
+    Reply reply = cluster.submit(job.build());
+    return reply instanceof Reply.JobFailed failed
+        ? failed.error()
+        : ((Reply.Rejected) reply).error();
   }
 
   @Test
