@@ -17,6 +17,7 @@ import baton.importer.SlurmctldEnd;
 import baton.importer.read.StateSource;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.PartitionInfo;
+import baton.shadow.preflight.UnsupportedJobs;
 import baton.shadow.running.LaunchBurst;
 import baton.shadow.running.RunningController;
 import baton.shadow.takeover.Interruption.Runner;

@@ -1,18 +1,16 @@
-package baton.shadow.takeover;
+package baton.shadow.preflight;
 
 import baton.controller.conf.SlurmConf;
 import baton.importer.JobReview;
 import baton.protocol.state.SavedJob;
-import baton.shadow.preflight.Finding;
-import baton.shadow.preflight.JobNeeds;
 import java.io.IOException;
 import java.util.StringJoiner;
 
 /** Refuses a takeover if jobs need features that Baton lacks. */
-final class UnsupportedJobs implements JobReview {
+public final class UnsupportedJobs implements JobReview {
   private final JobNeeds needs;
 
-  UnsupportedJobs(SlurmConf conf) {
+  public UnsupportedJobs(SlurmConf conf) {
     needs = new JobNeeds(conf);
   }
 
