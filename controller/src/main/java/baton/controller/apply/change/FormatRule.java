@@ -9,7 +9,13 @@ import baton.controller.model.Format;
  * rule goes, and the old way with it, when no data of its format is opened any more.
  */
 public sealed interface FormatRule
-    permits AccountingRule, ClusterRule, JobRule, NodeRule, ReservationRule, StepRule {
+    permits AccountingRule,
+        ClusterRule,
+        JobRule,
+        JobUpdateRule,
+        NodeRule,
+        ReservationRule,
+        StepRule {
   /** The first format in which the rule holds. */
   Format since();
 

@@ -2,7 +2,7 @@ package baton.controller.apply.change;
 
 import baton.controller.model.Format;
 
-/** Rules of jobs, from submission to end. */
+/** Rules of jobs, from submission to end. Those of updates are in {@link JobUpdateRule}. */
 public enum JobRule implements FormatRule {
   /** Each job has an SLUID from its submission on, and another one each time it is requeued. */
   JOBS_HAVE_SLUIDS(Format.V2),
@@ -29,9 +29,6 @@ public enum JobRule implements FormatRule {
   /** Only what a node could not run counts as failed, not each script with an exit code. */
   SCRIPTS_COMPLETE_HOWEVER_THEY_END(Format.V2),
 
-  /** A comment or name that is set to nothing is empty, and no longer none. */
-  EMPTY_TEXTS_STAY(Format.V2),
-
   /**
    * Mail follows from what became of a job, and is owed after what its rule owes; before, some ways
    * to end were not told of, and a cancelled task of an array passed for one that ended well.
@@ -41,9 +38,6 @@ public enum JobRule implements FormatRule {
   /** Jobs and reservations may ask for licences, which were always refused. */
   LICENSES_ARE_COUNTED(Format.V2),
 
-  /** An update cannot give a running job more licenses than the cluster has. */
-  RUNNING_JOBS_GET_ONLY_EXISTING_LICENSES(Format.V5),
-
   /** A requeued job names each license once, with its count, where slurmctld does. */
   REQUEUES_REWRITE_LICENSES(Format.V5),
 
@@ -52,9 +46,6 @@ public enum JobRule implements FormatRule {
 
   /** With a short cred_expire, too, a requeued job waits until late messages cannot end it. */
   REQUEUED_JOBS_AWAIT_LATE_MESSAGES(Format.V5),
-
-  /** {@code scontrol update OverSubscribe=no} does not make a job exclusive. */
-  NOT_TO_SHARE_IS_NOT_EXCLUSIVE(Format.V5),
 
   /** A node that gives a launch up as it cannot answer it leaves nothing that may come late. */
   UNANSWERED_LAUNCHES_ARE_OVER(Format.V5),
@@ -73,15 +64,6 @@ public enum JobRule implements FormatRule {
 
   /** --signal=R: is refused where nothing preempts, as by slurmctld. */
   YIELDING_JOBS_WANT_PREEMPTION(Format.V5),
-
-  /** Under priority/multifactor a held job stays held when its nice value changes. */
-  NICE_ENDS_NO_HOLDS(Format.V5),
-
-  /** A job's update is refused that says to which clusters of a federation it may go. */
-  NO_JOB_IS_FEDERATED(Format.V5),
-
-  /** A waiting job whose tasks change, in number or in size, gets the CPUs for them. */
-  NEW_TASKS_GET_CPUS(Format.V5),
 
   /** srun and salloc are told that PrologSlurmctld has failed. */
   CLIENTS_HEAR_OF_FAILED_PROLOGS(Format.V5),
@@ -132,17 +114,11 @@ public enum JobRule implements FormatRule {
   /** A job's time does not pass while its nodes boot or PrologSlurmctld runs. */
   TIME_WAITS_FOR_NODES(Format.V5),
 
-  /** What AllowSpecResourcesUsage lets jobs ask for can be changed; it was always refused. */
-  CORES_ARE_KEPT_FOR_THE_SYSTEM(Format.V5),
-
   /** After 65,535 restarts of a job its count begins anew; no snapshot had room for more. */
   RESTARTS_ARE_COUNTED_ANEW(Format.V5),
 
   /** The node list of an arbitrary distribution keeps its repetitions, and fits the counts. */
   ARBITRARY_LISTS_ARE_KEPT(Format.V5),
-
-  /** The most nodes that slurmctld derived from a job's tasks do not limit a change of its size. */
-  IMPLIED_NODE_LIMITS_GIVE_WAY(Format.V5),
 
   /** The controller's scripts are not told of threads that a job leaves out; they were. */
   SCRIPTS_ARE_TOLD_USABLE_CPUS(Format.V5),
@@ -188,44 +164,14 @@ public enum JobRule implements FormatRule {
    */
   REQUESTS_RISE_TO_MIN_NODES(Format.V5),
 
-  /** Other CPUs for a task are said in its TRES, too; srun failed where the two differed. */
-  TRES_FOLLOW_CPUS_PER_TASK(Format.V5),
-
   /** A job whose --time-min fits its partition runs for the partition's MaxTime; it never ran. */
   TIME_LIMITS_SHRINK_TO_THE_PARTITION(Format.V5),
 
   /** A QOS with PartitionTimeLimit allows any --time-min. */
   QOS_MAY_LIFT_TIME_MIN(Format.V5),
 
-  /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
-  UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5),
-
-  /** StdErr and StdIn, like StdOut, can change only while a job is pending. */
-  STARTED_JOBS_KEEP_THEIR_FILES(Format.V5),
-
-  /** A started job's Prefer, ExcNodeList, wckey and files cannot be cleared, even if unset. */
-  EMPTY_TEXTS_ARE_CHANGES(Format.V5),
-
-  /**
-   * An update can change CpusPerTres, MemPerTres, TresBind, TresFreq, Network, MCSLabel, the tasks
-   * per socket and the accrue time. The job's CPU count follows its CPUs per GPU.
-   */
-  UPDATES_COVER_ALL_FIELDS(Format.V5),
-
-  /** An update that repeats a running job's --nodelist may leave it its other nodes. */
-  SAME_NODE_LIST_IS_NO_RESIZE(Format.V5),
-
-  /** An update that names all of a running job's nodes is recorded as a resize; it was ignored. */
-  FULL_NODE_LISTS_ARE_RESIZES(Format.V5),
-
-  /** ArrayTaskThrottle needs an array's id where slurmctld does; it was ignored for other jobs. */
-  ONLY_ARRAYS_ARE_THROTTLED(Format.V5),
-
   /** DefMemPerCPU=0 gives a job no memory; it gave all of a node's, or the cluster's default. */
   DEFAULT_MEMORY_MAY_BE_NONE(Format.V5),
-
-  /** An updated job has its partition's current default memory at once; before, from its start. */
-  UPDATED_JOBS_TAKE_DEFAULT_MEMORY(Format.V5),
 
   /** Imported tasks whose likes (aftercorr) have ended are judged one by one, not as an array. */
   IMPORTED_TASKS_FOLLOW_THEIR_LIKES(Format.V5),
@@ -241,9 +187,6 @@ public enum JobRule implements FormatRule {
 
   /** A pending component that is cancelled with its leader keeps the reason why it waited. */
   CANCELLED_COMPONENTS_KEEP_THEIR_REASON(Format.V5),
-
-  /** scontrol top takes a task that has no record of its own for its array; it was refused. */
-  WAITING_TASKS_GO_TO_THE_TOP(Format.V5),
 
   /** A run begins without the last one's exit code; RequeueExit could requeue a job for ever. */
   RUNS_BEGIN_WITHOUT_A_RESULT(Format.V5),
@@ -283,9 +226,6 @@ public enum JobRule implements FormatRule {
 
   /** MaxMemPerCPU adds no CPUs to a new job while its partition is down. */
   DOWN_PARTITIONS_ADD_NO_CPUS(Format.V5),
-
-  /** MaxMemPerCPU also holds for the new memory of a job that it has already given CPUs. */
-  NEW_MEMORY_IS_SHAPED_AGAIN(Format.V5),
 
   /** The CPUs that MaxMemPerCPU adds count in each priority of a job but its first. */
   ADDED_CPUS_RANK_AFTER_SUBMISSION(Format.V5),
@@ -349,14 +289,8 @@ public enum JobRule implements FormatRule {
   /** From 24.05, a new job's partitions are ordered by tier alone, whichever could run it. */
   ONLY_TIERS_ORDER_PARTITIONS(Format.V5),
 
-  /** An update ends a reason that a waiting job would otherwise keep behind other jobs. */
-  UPDATES_END_KEPT_REASONS(Format.V5),
-
   /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
-  STARTS_ARE_ADMITTED_AGAIN(Format.V5),
-
-  /** With 22.05 a job needs all nodes of an updated list; it got as many as it had asked for. */
-  UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5);
+  STARTS_ARE_ADMITTED_AGAIN(Format.V5);
 
   private final Format since;
 

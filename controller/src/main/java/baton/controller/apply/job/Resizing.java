@@ -2,7 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.StepRule;
 import baton.controller.apply.step.Steps;
 import baton.controller.model.Allocation;
@@ -48,7 +48,7 @@ public final class Resizing {
       return SlurmError.ESLURM_INVALID_NODE_NAME;
     }
     List<NodeName> gone = has.stream().filter(name -> !kept.contains(name)).toList();
-    if (gone.isEmpty() && change.follows(JobRule.FULL_NODE_LISTS_ARE_RESIZES)) {
+    if (gone.isEmpty() && change.follows(JobUpdateRule.FULL_NODE_LISTS_ARE_RESIZES)) {
       JobTres.priced(change.state(), next.resizeTime(change.now()));
     }
     giveBack(change, job, gone, false, next);

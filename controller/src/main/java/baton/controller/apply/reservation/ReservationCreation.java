@@ -3,11 +3,12 @@ package baton.controller.apply.reservation;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
+import baton.controller.apply.reservation.nodes.NodeConflicts;
 import baton.controller.apply.reservation.nodes.ReplacedNodes;
 import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.apply.reservation.nodes.StoredReservations;
+import baton.controller.apply.submission.FeatureCheck;
 import baton.controller.apply.submission.PartitionChoice;
-import baton.controller.apply.submission.SubmissionCheck;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.NodeName;
@@ -189,13 +190,13 @@ final class ReservationCreation {
       if (nodes == null || nodes.isEmpty()) {
         return SlurmError.ESLURM_INVALID_NODE_NAME;
       }
-      made.nodes(nodes).flags(ReservationUpdates.named(draft.flags(), wanted.nodes()));
+      made.nodes(nodes).flags(ChangedFlags.named(draft.flags(), wanted.nodes()));
     }
     if (ReservationParts.areAskedFor(change, wanted)) {
       return ReservationParts.reserve(change, wanted, made);
     }
     if (named) {
-      return ReservationNodes.refusal(change, made.build());
+      return NodeConflicts.refusal(change, made.build());
     }
     if (Reservations.has(draft, ReservationFlag.ANY_NODES)) {
       // it is for licences alone
@@ -225,7 +226,7 @@ final class ReservationCreation {
       return Constraints.isReadable(text);
     }
     Release release = EmulatedRelease.of(change.config());
-    return Constraints.refusal(text, SubmissionCheck.features(change), release) == null
+    return Constraints.refusal(text, FeatureCheck.features(change), release) == null
         && !Constraints.of(text).wantsOneOfAll();
   }
 

@@ -3,7 +3,7 @@ package baton.controller.apply.reservation;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
-import baton.controller.apply.reservation.nodes.ReservationNodes;
+import baton.controller.apply.reservation.nodes.NodeConflicts;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
@@ -44,7 +44,7 @@ final class ReservationParts {
     SlurmError refusal = ReservationCreation.usualPartition(change, made);
     boolean named = !made.build().nodes().isEmpty();
     if (refusal == null && named) {
-      refusal = ReservationNodes.overlap(change, made.build());
+      refusal = NodeConflicts.overlap(change, made.build());
     }
     if (refusal != null) {
       return refusal;

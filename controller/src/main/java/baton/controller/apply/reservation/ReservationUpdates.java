@@ -3,6 +3,7 @@ package baton.controller.apply.reservation;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
+import baton.controller.apply.reservation.nodes.NodeConflicts;
 import baton.controller.apply.reservation.nodes.ReplacedNodes;
 import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.apply.reservation.nodes.StoredReservations;
@@ -33,33 +34,6 @@ public final class ReservationUpdates {
   /** How far times may lie in the past. */
   static final long YEAR_MINUTES = 365L * 24 * 60;
 
-  /** Flags that are kept as they are asked for. */
-  private static final long SETTABLE =
-      ReservationFlag.MAINTENANCE.bit()
-          | ReservationFlag.FLEXIBLE.bit()
-          | ReservationFlag.OVERLAP.bit()
-          | ReservationFlag.IGNORE_JOBS.bit()
-          | ReservationFlag.REPEATING
-          | ReservationFlag.STATIC.bit()
-          | ReservationFlag.ANY_NODES.bit()
-          | ReservationFlag.PARTITION_NODES.bit()
-          | ReservationFlag.FLOATING.bit()
-          | ReservationFlag.PURGE_WHEN_IDLE.bit()
-          | ReservationFlag.NO_HOLD_JOBS.bit();
-
-  /** What earlier formats refuse. */
-  private static final long ADAPTING = ReservationFlag.REPLACING | ReservationFlag.MAGNETIC.bit();
-
-  /** Those that another bit of a change, the next one, clears. */
-  private static final long CLEARABLE =
-      ReservationFlag.MAINTENANCE.bit()
-          | ReservationFlag.FLEXIBLE.bit()
-          | ReservationFlag.IGNORE_JOBS.bit()
-          | ReservationFlag.REPEATING
-          | ReservationFlag.STATIC.bit()
-          | ReservationFlag.ANY_NODES.bit()
-          | ReservationFlag.PARTITION_NODES.bit();
-
   private ReservationUpdates() {}
 
   public static Reply update(Change change, UpdateReservation command) {
@@ -71,25 +45,16 @@ public final class ReservationUpdates {
     boolean ofCores =
         ReservationNodes.isGiven(wanted.coreCount())
             && !change.follows(ReservationRule.PARTS_ARE_RESERVED);
-    boolean adapts = (asked & ADAPTING) != 0 && !change.follows(ReservationRule.RESERVATIONS_ADAPT);
+    boolean adapts =
+        (asked & ChangedFlags.ADAPTING) != 0 && !change.follows(ReservationRule.RESERVATIONS_ADAPT);
     if (adapts || ofCores) {
       return new Reply.Rejected(
           SlurmError.ESLURM_NOT_SUPPORTED,
           "flags REPLACE, REPLACE_DOWN and MAGNETIC of reservations are not honoured yet");
     }
     return command.create()
-        ? ReservationCreation.create(change, wanted, asked & settable(change))
+        ? ReservationCreation.create(change, wanted, asked & ChangedFlags.settable(change))
         : change(change, wanted, asked);
-  }
-
-  /** What the flags say about where nodes come from. */
-  static long named(long flags, String nodes) {
-    boolean all = nodes.equalsIgnoreCase("ALL");
-    long kept = all ? flags : flags & ~ReservationFlag.PARTITION_NODES.bit();
-    boolean ofCluster = all && !ReservationFlag.PARTITION_NODES.isIn(kept);
-    return (kept & ~ReservationFlag.ALL_NODES.bit())
-        | ReservationFlag.NAMED_NODES.bit()
-        | (ofCluster ? ReservationFlag.ALL_NODES.bit() : 0);
   }
 
   static void others(ReservationChanges wanted, Reservation.Builder next) {
@@ -164,7 +129,8 @@ public final class ReservationUpdates {
 
   private static Reply changeAndStore(
       Change change, Reservation before, ReservationChanges wanted, long asked) {
-    Reservation.Builder next = before.toBuilder().flags(flags(change, before.flags(), asked));
+    Reservation.Builder next =
+        before.toBuilder().flags(ChangedFlags.applied(change, before.flags(), asked));
     others(wanted, next);
     if ("".equals(wanted.features())
         && change.follows(ReservationRule.RESERVED_FEATURES_ARE_CLEARED)) {
@@ -235,41 +201,6 @@ public final class ReservationUpdates {
         : null;
   }
 
-  private static long settable(Change change) {
-    long adapting = change.follows(ReservationRule.RESERVATIONS_ADAPT) ? ADAPTING : 0;
-    return SETTABLE | adapting | userDelete(change) | ofParts(change);
-  }
-
-  /** How parts of nodes are meant, in the words that the release knows. */
-  private static long ofParts(Change change) {
-    if (!change.follows(ReservationRule.PARTS_ARE_RESERVED)) {
-      return 0;
-    }
-    return Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(EmulatedRelease.of(change.config()))
-        ? ReservationFlag.PER_NODE.bit()
-        : ReservationFlag.FIRST_CORES.bit();
-  }
-
-  /** The flag, where Slurm knows it. */
-  private static long userDelete(Change change) {
-    boolean known =
-        change.follows(ReservationRule.RESERVATIONS_CAN_BE_THEIR_USERS)
-            && Behaviour.USERS_MAY_DELETE_RESERVATIONS.in(EmulatedRelease.of(change.config()));
-    return known ? ReservationFlag.USER_DELETE.bit() : 0;
-  }
-
-  private static long flags(Change change, long before, long asked) {
-    long magnetic =
-        change.follows(ReservationRule.RESERVATIONS_ADAPT) ? ReservationFlag.MAGNETIC.bit() : 0;
-    long cleared = (asked >> 1) & (CLEARABLE | magnetic | userDelete(change)) & ~asked;
-    long down = ReservationFlag.REPLACE.isIn(asked) ? ReservationFlag.REPLACE_DOWN.bit() : 0;
-    long set = asked & settable(change) & ~(ReservationFlag.FLOATING.bit() | down);
-    long flags = (before & ~cleared) | set;
-    return ReservationFlag.KEEP_WHEN_IDLE.isIn(asked)
-        ? flags & ~ReservationFlag.PURGE_WHEN_IDLE.bit()
-        : flags;
-  }
-
   private static SlurmError changedPartition(
       Change change, ReservationChanges wanted, Reservation.Builder next) {
     if (wanted.partition() == null) {
@@ -299,7 +230,7 @@ public final class ReservationUpdates {
       boolean ofPartition = change.partition(draft.partition()) != null;
       next.nodes(named)
           .flags(
-              named(
+              ChangedFlags.named(
                   ofPartition ? flags : flags & ~ReservationFlag.PARTITION_NODES.bit(),
                   wanted.nodes()));
     }
@@ -308,7 +239,7 @@ public final class ReservationUpdates {
             ? wanted.nodeCount() != NoVal.NO_VAL
             : orNull(wanted.nodes()) == null && ReservationNodes.isGiven(wanted.nodeCount());
     SlurmError refusal = counted ? resized(change, wanted.nodeCount(), next) : null;
-    return refusal == null ? ReservationNodes.refusal(change, next.build()) : refusal;
+    return refusal == null ? NodeConflicts.refusal(change, next.build()) : refusal;
   }
 
   /** Only one that grows needs a partition. */

@@ -46,9 +46,7 @@ final class RunnableCheck {
 
   static Feasibility.Infeasible verdict(Change change, JobRequest asked, Job job) {
     JobRequest request =
-        SubmissionCheck.ignoresConstraint(change)
-            ? asked.toBuilder().features(null).build()
-            : asked;
+        FeatureCheck.ignoresConstraint(change) ? asked.toBuilder().features(null).build() : asked;
     if (request.minNodes() != 0
         && ReservationAccess.denialEverywhere(change.state(), JobQos.each(change.state(), job))
             != null) {
@@ -60,7 +58,7 @@ final class RunnableCheck {
       return new Feasibility.Infeasible(
           SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, null, false);
     }
-    boolean again = verdict != null && SubmissionCheck.ignoresPreference(change);
+    boolean again = verdict != null && FeatureCheck.ignoresPreference(change);
     return again ? check(change, request) : verdict;
   }
 

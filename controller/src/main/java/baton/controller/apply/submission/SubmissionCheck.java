@@ -6,7 +6,6 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.model.CountedFor;
 import baton.controller.model.JobRequest;
-import baton.controller.model.NodeGroups;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
@@ -18,15 +17,11 @@ import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.ArbitraryLayout;
-import baton.controller.rules.fit.BatchFeatures;
-import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.ExtraConstraint;
-import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.GenericResources;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.license.ClusterLicenses;
-import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.ReservationAccess;
@@ -53,9 +48,9 @@ public final class SubmissionCheck {
   /** Checks that need no partition; null if all is well. */
   static SlurmError before(Change change, JobRequest asked) {
     SlurmError refusal =
-        checksFeaturesFirst(change)
-            ? constraints(change, Defaults.withNormalFeatures(asked))
-            : changeableFeatures(change, asked);
+        FeatureCheck.checksFeaturesFirst(change)
+            ? FeatureCheck.constraints(change, Defaults.withNormalFeatures(asked))
+            : FeatureCheck.changeableFeatures(change, asked);
     if (refusal != null) {
       return refusal;
     }
@@ -285,7 +280,8 @@ public final class SubmissionCheck {
 
   /** Checks that come after the dependency's. */
   static SlurmError last(Change change, JobRequest request) {
-    SlurmError refusal = checksFeaturesFirst(change) ? null : constraints(change, request);
+    SlurmError refusal =
+        FeatureCheck.checksFeaturesFirst(change) ? null : FeatureCheck.constraints(change, request);
     refusal = refusal == null ? extra(change, request.extra()) : refusal;
     if (refusal != null) {
       return refusal;
@@ -293,7 +289,7 @@ public final class SubmissionCheck {
     boolean placed =
         change.follows(JobRule.SCRIPTS_RUN_BY_FEATURES)
             && request.batchFeatures() != null
-            && hasValidBatchFeatures(change, request);
+            && FeatureCheck.hasValidBatchFeatures(change, request);
     if (request.batchFeatures() != null && !placed) {
       return SlurmError.ESLURM_BATCH_CONSTRAINT;
     }
@@ -309,81 +305,5 @@ public final class SubmissionCheck {
     return isChecked && ExtraConstraint.parse(extra).isEmpty()
         ? SlurmError.ESLURM_INVALID_EXTRA
         : null;
-  }
-
-  private static boolean hasValidBatchFeatures(Change change, JobRequest request) {
-    if (request.prefer() == null || !change.follows(JobRule.BATCH_FEATURES_MATCH_EACH_LIST)) {
-      return BatchFeatures.areValid(request, request.features(), features(change));
-    }
-    return !omitsBatchFeatures(change, request, request.features())
-        && !omitsBatchFeatures(change, request, request.prefer());
-  }
-
-  /** True if a constraint or preference is given, and lacks what {@code --batch} names. */
-  public static boolean omitsBatchFeatures(Change change, JobRequest request, String list) {
-    return list != null
-        && request.batchFeatures() != null
-        && change.follows(JobRule.BATCH_FEATURES_MATCH_EACH_LIST)
-        && !BatchFeatures.areValid(request, list, features(change));
-  }
-
-  private static boolean checksFeaturesFirst(Change change) {
-    return change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
-        && Behaviour.FEATURES_ARE_CHECKED_FIRST.in(EmulatedRelease.of(change.config()));
-  }
-
-  /** Even a release that checks features last applies the rules of helpers.conf first. */
-  private static SlurmError changeableFeatures(Change change, JobRequest asked) {
-    if (change.config().featureHelpers() == null) {
-      return null;
-    }
-    JobRequest request = Defaults.withNormalFeatures(asked);
-    if (FeatureRequest.hasInvalidCombination(change.config(), request.features())) {
-      return SlurmError.ESLURM_INVALID_FEATURE;
-    }
-    return FeatureRequest.hasInvalidCombination(change.config(), request.prefer())
-        ? SlurmError.ESLURM_INVALID_PREFER
-        : null;
-  }
-
-  private static SlurmError constraints(Change change, JobRequest request) {
-    if (request.features() == null && request.prefer() == null) {
-      return null;
-    }
-    Set<String> known = features(change);
-    Release release = EmulatedRelease.of(change.config());
-    SlurmError refusal =
-        Constraints.refusal(request.features(), ignoresConstraint(change) ? null : known, release);
-    if (refusal != null) {
-      return refusal;
-    }
-    Set<String> judged = ignoresPreference(change) ? null : known;
-    refusal = Constraints.refusalOfPreference(request.prefer(), judged, release);
-    if (FeatureRequest.isForbidden(change.state(), request.features(), request.userId())) {
-      return SlurmError.ESLURM_INVALID_FEATURE;
-    }
-    return refusal == null
-            && FeatureRequest.isForbidden(change.state(), request.prefer(), request.userId())
-        ? SlurmError.ESLURM_INVALID_PREFER
-        : refusal;
-  }
-
-  /** True if only the syntax of {@code --constraint} is checked. */
-  public static boolean ignoresConstraint(Change change) {
-    return Constraints.areUnchecked(change.config())
-        && change.follows(JobRule.VALIDATION_MAY_BE_RELAXED);
-  }
-
-  /** SchedulerParameters=ignore_prefer_validation: what no node has can be preferred. */
-  public static boolean ignoresPreference(Change change) {
-    return SchedulerParameters.IGNORE_PREFER_VALIDATION.in(change.config());
-  }
-
-  /** The features that some node has, in force or not, or that the configuration defines. */
-  public static Set<String> features(Change change) {
-    NodeGroups groups = change.state().groups();
-    return change.follows(JobRule.DEFINED_FEATURES_STAY_KNOWN)
-        ? ChangeableFeatures.addedTo(change.config(), groups.knownFeatures().keys())
-        : groups.features().keys();
   }
 }

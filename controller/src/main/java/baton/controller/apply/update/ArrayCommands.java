@@ -4,6 +4,7 @@ import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.job.Requeueing;
@@ -267,7 +268,7 @@ public final class ArrayCommands {
   private static boolean isMisplacedThrottle(Change change, UpdateJob command) {
     return command.changes().arrayThrottle() != NoVal.NO_VAL
         && (command.arrayTasks() != null || !ArrayRecords.isArray(change, command.jobId()))
-        && change.follows(JobRule.ONLY_ARRAYS_ARE_THROTTLED)
+        && change.follows(JobUpdateRule.ONLY_ARRAYS_ARE_THROTTLED)
         && Behaviour.ONLY_ARRAYS_ARE_THROTTLED.in(EmulatedRelease.of(change.config()));
   }
 

@@ -2,6 +2,7 @@ package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.job.Resizing;
 import baton.controller.command.JobChanges;
@@ -47,7 +48,8 @@ final class JobFields {
     }
     String reservation = request.build().reservation();
     // The reason of a held job says who may release it.
-    boolean held = job.priority() == 0 && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
+    boolean held =
+        job.priority() == 0 && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
     if (JobLifecycle.isPending(job)
         && !held
         && !Objects.equals(reservation, job.request().reservation())) {
@@ -62,11 +64,11 @@ final class JobFields {
     if (refusal == null) {
       refusal = size(change, job, wanted, next, request);
     }
-    if (refusal == null && change.follows(JobRule.NEW_TASKS_GET_CPUS)) {
+    if (refusal == null && change.follows(JobUpdateRule.NEW_TASKS_GET_CPUS)) {
       NewSize.serveAllTasks(job.request(), wanted, request);
     }
     if (wanted.cpusPerTask() != NoVal.NO_VAL16
-        && change.follows(JobRule.TRES_FOLLOW_CPUS_PER_TASK)) {
+        && change.follows(JobUpdateRule.TRES_FOLLOW_CPUS_PER_TASK)) {
       request.tresPerTask(TresPerTask.agreed(request.build()).tresPerTask());
     }
     if (change.follows(JobRule.NODE_COUNTS_ARE_LISTED)) {
@@ -94,13 +96,13 @@ final class JobFields {
       Job.Builder next,
       JobRequest.Builder request) {
     SlurmError refusal = memory(job, wanted, request);
-    if (refusal == null && change.follows(JobRule.NEW_MEMORY_IS_SHAPED_AGAIN)) {
+    if (refusal == null && change.follows(JobUpdateRule.NEW_MEMORY_IS_SHAPED_AGAIN)) {
       cpusForNewMemory(change, job, request);
     }
     if (refusal == null) {
       refusal = JobPlacement.change(change, caller, job, wanted, next, request);
     }
-    if (refusal == null && change.follows(JobRule.UPDATES_COVER_ALL_FIELDS)) {
+    if (refusal == null && change.follows(JobUpdateRule.UPDATES_COVER_ALL_FIELDS)) {
       refusal = JobOptions.change(change, caller, job, wanted, next, request);
     }
     if (refusal == null) {
@@ -123,7 +125,7 @@ final class JobFields {
     if (wanted.requiredNodes() != null && holds) {
       boolean repeated =
           wanted.requiredNodes().equals(job.request().requiredNodes())
-              && change.follows(JobRule.SAME_NODE_LIST_IS_NO_RESIZE)
+              && change.follows(JobUpdateRule.SAME_NODE_LIST_IS_NO_RESIZE)
               && Behaviour.SAME_NODE_LIST_IS_NO_RESIZE.in(EmulatedRelease.of(change.config()));
       SlurmError refusal =
           repeated ? null : Resizing.toNodes(change, job, wanted.requiredNodes(), next);
@@ -154,7 +156,7 @@ final class JobFields {
       Change change, Job job, JobChanges wanted, Job.Builder next, JobRequest.Builder request) {
     boolean nodes = wanted.minNodes() != NoVal.NO_VAL || wanted.maxNodes() != NoVal.NO_VAL;
     boolean tasksGetCpus =
-        change.follows(JobRule.NEW_TASKS_GET_CPUS)
+        change.follows(JobUpdateRule.NEW_TASKS_GET_CPUS)
             && Behaviour.NEW_TASKS_GET_CPUS.in(EmulatedRelease.of(change.config()));
     boolean asked =
         nodes
@@ -173,11 +175,11 @@ final class JobFields {
       return sizeAfterStart(change, wanted, nodes, next);
     }
     JobRequest before = job.request();
-    if (change.follows(JobRule.UPDATES_COVER_ALL_FIELDS)) {
+    if (change.follows(JobUpdateRule.UPDATES_COVER_ALL_FIELDS)) {
       // The same update may have counted the CPUs of the job's GPUs again.
       before = before.toBuilder().minCpus(request.minCpus()).build();
     }
-    if (change.follows(JobRule.IMPLIED_NODE_LIMITS_GIVE_WAY)
+    if (change.follows(JobUpdateRule.IMPLIED_NODE_LIMITS_GIVE_WAY)
         && RequestFlag.IMPLICIT_MAX_NODES.isIn(before.bitFlags())) {
       before = before.toBuilder().maxNodes(0).build();
       request.bitFlags(request.build().bitFlags() & ~RequestFlag.IMPLICIT_MAX_NODES.bit());

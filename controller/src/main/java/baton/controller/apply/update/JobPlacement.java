@@ -1,9 +1,10 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.NextRun;
+import baton.controller.apply.submission.FeatureCheck;
 import baton.controller.apply.submission.SubmissionCheck;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
@@ -51,7 +52,7 @@ final class JobPlacement {
     }
     if (refusal == null
         && wanted.clusterFeatures() != null
-        && change.follows(JobRule.NO_JOB_IS_FEDERATED)) {
+        && change.follows(JobUpdateRule.NO_JOB_IS_FEDERATED)) {
       refusal = SlurmError.SLURM_ERROR;
     }
     if (refusal == null && !JobLifecycle.isPending(job) && changesTexts(change, job, wanted)) {
@@ -73,7 +74,7 @@ final class JobPlacement {
     boolean otherFiles =
         isChanged(change, wanted.standardError(), request.standardError())
             || isChanged(change, wanted.standardInput(), request.standardInput());
-    return (otherFiles && change.follows(JobRule.STARTED_JOBS_KEEP_THEIR_FILES))
+    return (otherFiles && change.follows(JobUpdateRule.STARTED_JOBS_KEEP_THEIR_FILES))
         || isChanged(change, wanted.workDir(), request.workDir())
         || isChanged(change, wanted.standardOutput(), request.standardOutput())
         || isChanged(change, wanted.wckey(), request.wckey());
@@ -81,7 +82,7 @@ final class JobPlacement {
 
   /** Clearing an unset text counts as a change, so it is refused for a started job. */
   static boolean isChanged(Change change, String wanted, String before) {
-    return change.follows(JobRule.EMPTY_TEXTS_ARE_CHANGES)
+    return change.follows(JobUpdateRule.EMPTY_TEXTS_ARE_CHANGES)
         ? wanted != null && !wanted.equals(before)
         : JobSettings.isChanged(wanted, before);
   }
@@ -120,7 +121,7 @@ final class JobPlacement {
   private static int apart(Change change, Job job) {
     int before = job.request().shareMode();
     boolean open = before == ShareMode.SHARED || before == ShareMode.UNSET;
-    return !change.follows(JobRule.NOT_TO_SHARE_IS_NOT_EXCLUSIVE)
+    return !change.follows(JobUpdateRule.NOT_TO_SHARE_IS_NOT_EXCLUSIVE)
         ? ShareMode.ALONE
         : open ? ShareMode.APART : before;
   }
@@ -153,7 +154,7 @@ final class JobPlacement {
     boolean may =
         caller.may(Permission.FAVOUR_JOBS)
             && SystemCores.mayBeAsked(change.config())
-            && change.follows(JobRule.CORES_ARE_KEPT_FOR_THE_SYSTEM);
+            && change.follows(JobUpdateRule.CORES_ARE_KEPT_FOR_THE_SYSTEM);
     SlurmError refusal = allowed(job, may);
     if (refusal == null) {
       boolean none = wanted.coreSpecialization() == NoVal.INFINITE16;
@@ -178,10 +179,10 @@ final class JobPlacement {
     request.features(features);
     Release release = EmulatedRelease.of(change.config());
     Set<String> known =
-        SubmissionCheck.ignoresConstraint(change) ? null : SubmissionCheck.features(change);
+        FeatureCheck.ignoresConstraint(change) ? null : FeatureCheck.features(change);
     SlurmError refusal = Constraints.refusal(features, known, release);
     return refusal == null
-            && (SubmissionCheck.omitsBatchFeatures(change, job.request(), features)
+            && (FeatureCheck.omitsBatchFeatures(change, job.request(), features)
                 || FeatureRequest.isForbidden(change.state(), features, job.request().userId()))
         ? SlurmError.ESLURM_INVALID_FEATURE
         : refusal;
@@ -198,10 +199,10 @@ final class JobPlacement {
     String prefer = Constraints.normal(wanted.prefer());
     request.prefer(prefer);
     Set<String> known =
-        SubmissionCheck.ignoresPreference(change) ? null : SubmissionCheck.features(change);
+        FeatureCheck.ignoresPreference(change) ? null : FeatureCheck.features(change);
     SlurmError refusal = Constraints.refusal(prefer, known, EmulatedRelease.of(change.config()));
     return refusal == null
-            && !SubmissionCheck.omitsBatchFeatures(change, job.request(), prefer)
+            && !FeatureCheck.omitsBatchFeatures(change, job.request(), prefer)
             && !FeatureRequest.isForbidden(change.state(), prefer, job.request().userId())
         ? null
         : SlurmError.ESLURM_INVALID_PREFER;
@@ -248,7 +249,7 @@ final class JobPlacement {
 
   /** Without a database no account is known, and slurmctld passes a change to one over. */
   static void texts(Change change, JobChanges wanted, JobRequest.Builder request) {
-    boolean stays = change.follows(JobRule.EMPTY_TEXTS_STAY);
+    boolean stays = change.follows(JobUpdateRule.EMPTY_TEXTS_STAY);
     set(wanted.adminComment(), stays, request::adminComment);
     set(wanted.comment(), stays, request::comment);
     set(wanted.name(), stays, request::name);

@@ -2,6 +2,7 @@ package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.submission.RequestedGres;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
@@ -103,7 +104,7 @@ final class JobSettings {
             wanted.tresPerNode(),
             wanted.tresPerSocket(),
             wanted.tresPerTask());
-    boolean allFields = change.follows(JobRule.UPDATES_COVER_ALL_FIELDS);
+    boolean allFields = change.follows(JobUpdateRule.UPDATES_COVER_ALL_FIELDS);
     boolean perGpu = allFields && (wanted.cpusPerTres() != null || wanted.memoryPerTres() != null);
     if (!perGpu && texts.stream().allMatch(Objects::isNull)) {
       return null;
@@ -161,7 +162,7 @@ final class JobSettings {
     if (checked.refusal() == null
         || asked.tresPerTask() == null
         || asked.taskCount() != NoVal.NO_VAL
-        || !change.follows(JobRule.UPDATES_COVER_ALL_FIELDS)) {
+        || !change.follows(JobUpdateRule.UPDATES_COVER_ALL_FIELDS)) {
       return checked;
     }
     long tasks = Counts.kept(asked.minNodes() * Math.max(1, asked.tasksPerNode()));
@@ -193,7 +194,8 @@ final class JobSettings {
       Change change, Access caller, Job job, String wanted, JobRequest.Builder request) {
     boolean pending = JobLifecycle.isPending(job);
     boolean none = wanted.isEmpty();
-    boolean mustExist = pending || change.follows(JobRule.RUNNING_JOBS_GET_ONLY_EXISTING_LICENSES);
+    boolean mustExist =
+        pending || change.follows(JobUpdateRule.RUNNING_JOBS_GET_ONLY_EXISTING_LICENSES);
     if (!none
         && (!change.follows(JobRule.LICENSES_ARE_COUNTED)
             || ClusterLicenses.asked(change.state(), wanted, mustExist).isEmpty())) {

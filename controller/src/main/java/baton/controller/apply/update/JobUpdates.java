@@ -3,6 +3,7 @@ package baton.controller.apply.update;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.job.Priorities;
@@ -47,7 +48,7 @@ final class JobUpdates {
     if (refusal == null) {
       refusal = NewPartitions.change(change, caller, job, wanted, next, request);
     }
-    if (refusal == null && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+    if (refusal == null && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewAssociation.first(change, caller, job, wanted, next, request);
     }
     if (refusal == null) {
@@ -79,7 +80,7 @@ final class JobUpdates {
       return Reply.rejected(refusal);
     }
     Job updated = next.request(request.build()).build();
-    if (change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+    if (change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewAssociation.last(change, caller, job, wanted, next);
       note = note == null ? NewPartitions.warning(change, job, next.build()) : note;
     } else if (AccountingSettings.isOn(change.config())) {
@@ -115,7 +116,9 @@ final class JobUpdates {
               true;
           default -> false;
         };
-    if (isKept && JobLifecycle.isPending(job) && change.follows(JobRule.UPDATES_END_KEPT_REASONS)) {
+    if (isKept
+        && JobLifecycle.isPending(job)
+        && change.follows(JobUpdateRule.UPDATES_END_KEPT_REASONS)) {
       next.reason(JobReason.PRIORITY).stateDescription(null);
     }
   }
@@ -247,7 +250,8 @@ final class JobUpdates {
     if (!caller.may(Permission.FAVOUR_JOBS) && wanted.nice() < Nice.OFFSET) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
-    if (!Multifactor.isConfigured(change.config()) || !change.follows(JobRule.NICE_ENDS_NO_HOLDS)) {
+    if (!Multifactor.isConfigured(change.config())
+        || !change.follows(JobUpdateRule.NICE_ENDS_NO_HOLDS)) {
       long priority = Math.max(2, job.priority() + before - wanted.nice());
       next.priority(Math.min(priority, NoVal.NO_VAL - 1));
     }

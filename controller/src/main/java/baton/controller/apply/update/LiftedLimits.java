@@ -1,7 +1,7 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -36,7 +36,7 @@ final class LiftedLimits {
         now.timeLimitMinutes() != before.timeLimitMinutes()
             || wanted.endTime() != null
             || wanted.deadline() != null;
-    JobRequest counted = change.follows(JobRule.NEW_MEMORY_IS_SHAPED_AGAIN) ? sized : asked;
+    JobRequest counted = change.follows(JobUpdateRule.NEW_MEMORY_IS_SHAPED_AGAIN) ? sized : asked;
     boolean cpus = counted.minCpus() != was.minCpus() || counted.maxCpus() != was.maxCpus();
     boolean nodes = asked.minNodes() != was.minNodes() || asked.maxNodes() != was.maxNodes();
     // A list may begin with the QOS that the job has, and still bring others. An operator may name
@@ -45,7 +45,7 @@ final class LiftedLimits {
         JobQos.isList(wanted.qos()) || (wanted.qos() != null && caller.may(Permission.FAVOUR_JOBS));
     boolean qos =
         !now.qosId().equals(before.qosId())
-            || (named && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE));
+            || (named && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE));
     int touched =
         (time ? LiftedLimit.TIME : 0)
             | (qos ? LiftedLimit.QOS : 0)

@@ -4,7 +4,7 @@ import baton.controller.apply.accounting.DerivedTimeLimits;
 import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -144,7 +144,7 @@ final class NewAssociation {
         .build();
   }
 
-  /** All three at once, as before {@link JobRule#UPDATES_ARE_JUDGED_AS_A_WHOLE}. */
+  /** All three at once, as before {@link JobUpdateRule#UPDATES_ARE_JUDGED_AS_A_WHOLE}. */
   static SlurmError anew(Change change, Access caller, Job job, Job.Builder next) {
     Job updated = next.build();
     if (!isForOthers(job.request(), updated.request())) {

@@ -2,6 +2,7 @@ package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.submission.PartitionChoice;
 import baton.controller.apply.submission.SubmissionCheck;
@@ -59,7 +60,7 @@ final class NewPartitions {
       return choice.refusal();
     }
     List<PartitionName> ordered = ordered(change, choice.names());
-    if (!change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+    if (!change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       SlurmError refusal =
           SubmissionCheck.admitted(
               change, caller, job.request(), CountedFor.of(job), choice.names());
@@ -84,7 +85,7 @@ final class NewPartitions {
    */
   static SlurmError admitted(
       Change change, Access caller, Job job, JobChanges wanted, Job next, JobRequest sized) {
-    if (!change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
+    if (!change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
         || caller.may(Permission.FAVOUR_JOBS)
         || !AccountingSettings.enforcesLimits(change.config())
         || !NewAssociation.isMoved(job, next.toBuilder().request(sized).build())) {
@@ -183,7 +184,7 @@ final class NewPartitions {
   static void takeDefaultMemory(Change change, Job.Builder next) {
     Job job = next.build();
     Partition partition = change.partition(job.partition());
-    if (change.follows(JobRule.UPDATED_JOBS_TAKE_DEFAULT_MEMORY)
+    if (change.follows(JobUpdateRule.UPDATED_JOBS_TAKE_DEFAULT_MEMORY)
         && partition != null
         && JobLifecycle.isPending(job)
         && new PartitionAdmission(change.state()).fitsMemory(job, partition)) {

@@ -4,6 +4,7 @@ import static baton.controller.apply.update.JobFields.or;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -44,7 +45,7 @@ final class NewTimes {
       return SlurmError.ESLURM_JOB_FINISHED;
     }
     if (asked != NoVal.NO_VAL && asked != job.timeLimitMinutes()) {
-      Job there = change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE) ? next.build() : job;
+      Job there = change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE) ? next.build() : job;
       Partition partition = change.partition(there.partition());
       boolean within =
           JobLifecycle.isPending(job) && partition != null && partition.maxTimeMinutes() >= asked;

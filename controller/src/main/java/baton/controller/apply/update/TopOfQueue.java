@@ -2,7 +2,7 @@ package baton.controller.apply.update;
 
 import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.TopJobs;
 import baton.controller.model.Job;
@@ -150,7 +150,7 @@ public final class TopOfQueue {
     }
     long number = Long.parseLong(text.substring(task + 1));
     boolean waits =
-        change.follows(JobRule.WAITING_TASKS_GO_TO_THE_TOP)
+        change.follows(JobUpdateRule.WAITING_TASKS_GO_TO_THE_TOP)
             && number <= Integer.MAX_VALUE
             && ArrayRecords.unsplit(change, id).get((int) number);
     return waits ? change.job(id) : change.arrays().task(id, number).map(change::job).orElse(null);

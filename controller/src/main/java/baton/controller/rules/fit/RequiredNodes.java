@@ -39,7 +39,7 @@ public record RequiredNodes(HostList all, HostList any) {
    * submission has that room, but an update may name more nodes or ask for fewer.
    */
   public static JobRequest covered(ClusterState state, JobRequest request) {
-    // JobRule.UPDATED_NODE_LISTS_ARE_NO_CHOICE
+    // JobUpdateRule.UPDATED_NODE_LISTS_ARE_NO_CHOICE
     if (request.requiredNodes() == null
         || Behaviour.NAMED_NODES_ARE_A_CHOICE.in(EmulatedRelease.of(state.config()))
         || !state.facts().format().atLeast(Format.V5)) {

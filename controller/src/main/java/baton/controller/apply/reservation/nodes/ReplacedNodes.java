@@ -145,7 +145,7 @@ public final class ReplacedNodes {
   private static boolean isFree(Change change, Reservation one, NodeReplacement replacement) {
     if (replacement.cores().isEmpty()) {
       return replacement.coming().stream()
-          .allMatch(name -> ReservationNodes.isFreeFor(change, one, name));
+          .allMatch(name -> NodeConflicts.isFreeFor(change, one, name));
     }
     return ReservedNodes.besides(change.state(), one, change.now()).leaves(replacement.cores())
         && (Reservations.has(one, ReservationFlag.IGNORE_JOBS)
@@ -159,6 +159,6 @@ public final class ReplacedNodes {
   private static boolean isUsed(Change change, Reservation one, ReservedCores part) {
     return change.holdingsOn(part.node()).stream()
         .filter(holding -> holding.taken().cores().intersects(NodeResources.heldBy(part).cores()))
-        .anyMatch(holding -> ReservationNodes.isInTheWay(change, one, holding));
+        .anyMatch(holding -> NodeConflicts.isInTheWay(change, one, holding));
   }
 }

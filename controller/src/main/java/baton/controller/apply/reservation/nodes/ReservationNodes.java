@@ -4,8 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.ReservationChanges;
-import baton.controller.model.Holding;
-import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
@@ -13,7 +11,6 @@ import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
-import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.ReservationOverlap;
 import baton.controller.rules.reservation.Reservations;
@@ -215,9 +212,9 @@ public final class ReservationNodes {
     boolean areShared = ReservedNodes.areShared(change.config());
     Map<NodeName, Tier> tiers = new HashMap<>();
     for (Reservation other : change.reservations().values()) {
-      if (counts(change, wanted, other, true)
+      if (NodeConflicts.counts(change, wanted, other, true)
           && ReservationOverlap.meet(change.state(), wanted, other, change.now())) {
-        if (areShared && !counts(change, wanted, other, false)) {
+        if (areShared && !NodeConflicts.counts(change, wanted, other, false)) {
           other.nodes().forEach(name -> tiers.putIfAbsent(name, Tier.SHARED));
         } else {
           other.nodes().forEach(name -> tiers.put(name, Tier.RESERVED));
@@ -258,7 +255,8 @@ public final class ReservationNodes {
                 ? reserved.getOrDefault(name, Tier.FREE)
                 : Tier.OUT_OF_ORDER;
         long weight = byWeight ? node.weight() : 0;
-        found.add(new Candidate(name, tier, isUsed(change, wanted, List.of(name)), weight));
+        found.add(
+            new Candidate(name, tier, NodeConflicts.isUsed(change, wanted, List.of(name)), weight));
       }
     }
     Tier last = lastTier(change, wanted);
@@ -270,84 +268,6 @@ public final class ReservationNodes {
                 .thenComparing(Candidate::used)
                 .thenComparingLong(Candidate::weight))
         .toList();
-  }
-
-  /** Why the reservation cannot have its nodes; null if it can. */
-  public static SlurmError refusal(Change change, Reservation wanted) {
-    SlurmError overlap = overlap(change, wanted);
-    if (overlap != null) {
-      return overlap;
-    }
-    boolean ignores = Reservations.has(wanted, ReservationFlag.IGNORE_JOBS);
-    return !ignores && isUsed(change, wanted, wanted.nodes()) ? SlurmError.ESLURM_NODES_BUSY : null;
-  }
-
-  /** Refuses nodes that another reservation has as a whole; null if none has. */
-  public static SlurmError overlap(Change change, Reservation wanted) {
-    boolean tolerant =
-        Reservations.hasAny(wanted, ReservationFlag.MAINTENANCE, ReservationFlag.OVERLAP);
-    return !tolerant && overlapping(change, wanted, wanted.nodes(), false) != null
-        ? SlurmError.ESLURM_RESERVATION_OVERLAP
-        : null;
-  }
-
-  /** Another reservation that has one of the nodes at that time; null for none. */
-  private static Reservation overlapping(
-      Change change, Reservation wanted, List<NodeName> nodes, boolean all) {
-    for (Reservation other : change.reservations().values()) {
-      if (counts(change, wanted, other, all)
-          && Reservations.hasAny(other, nodes)
-          && ReservationOverlap.meet(change.state(), wanted, other, change.now())) {
-        return other;
-      }
-    }
-    return null;
-  }
-
-  /**
-   * @param all whether those count too that allow an overlap
-   */
-  private static boolean counts(Change change, Reservation wanted, Reservation other, boolean all) {
-    return other.id() != wanted.id()
-        && (Reservations.hasWholeNodes(other)
-            || !change.follows(ReservationRule.PARTS_ARE_RESERVED))
-        && (all
-            || !Reservations.hasAny(other, ReservationFlag.MAINTENANCE, ReservationFlag.OVERLAP));
-  }
-
-  /** Whether a job, other than its own, runs on one of the nodes beyond its start. */
-  private static boolean isUsed(Change change, Reservation wanted, List<NodeName> nodes) {
-    for (NodeName name : nodes) {
-      for (Holding holding : change.holdingsOn(name)) {
-        if (isInTheWay(change, wanted, holding)) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  /** True if a job from outside the reservation still runs when it begins. */
-  static boolean isInTheWay(Change change, Reservation wanted, Holding holding) {
-    Job job = change.job(holding.jobId());
-    return JobLifecycle.isRunning(job)
-        && job.endTime().isAfter(Reservations.span(wanted, change.now()).start())
-        && !Reservations.isNamedBy(wanted, job.request());
-  }
-
-  /**
-   * Whether neither a job nor a reservation that allows no overlap has a node when this one holds.
-   */
-  public static boolean isFreeFor(Change change, Reservation one, NodeName name) {
-    List<NodeName> nodes = List.of(name);
-    boolean used =
-        Reservations.has(one, ReservationFlag.REPLACE)
-            ? !change.holdingsOn(name).isEmpty()
-            : !Reservations.has(one, ReservationFlag.IGNORE_JOBS) && isUsed(change, one, nodes);
-    boolean ofAll =
-        !change.follows(ReservationRule.COUNTED_NODES_MAY_OVERLAP)
-            || !ReservedNodes.areShared(change.config());
-    return !used && overlapping(change, one, nodes, ofAll) == null;
   }
 
   public static List<NodeName> ordered(Change change, Set<NodeName> nodes) {

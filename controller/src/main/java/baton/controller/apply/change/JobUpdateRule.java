@@ -1,0 +1,83 @@
+package baton.controller.apply.change;
+
+import baton.controller.model.Format;
+
+/** Rules of updates to a job, as by {@code scontrol update}. */
+public enum JobUpdateRule implements FormatRule {
+  /** A comment or name that is set to nothing is empty, and no longer none. */
+  EMPTY_TEXTS_STAY(Format.V2),
+
+  /** An update cannot give a running job more licenses than the cluster has. */
+  RUNNING_JOBS_GET_ONLY_EXISTING_LICENSES(Format.V5),
+
+  /** {@code scontrol update OverSubscribe=no} does not make a job exclusive. */
+  NOT_TO_SHARE_IS_NOT_EXCLUSIVE(Format.V5),
+
+  /** Under priority/multifactor a held job stays held when its nice value changes. */
+  NICE_ENDS_NO_HOLDS(Format.V5),
+
+  /** A job's update is refused that says to which clusters of a federation it may go. */
+  NO_JOB_IS_FEDERATED(Format.V5),
+
+  /** A waiting job whose tasks change, in number or in size, gets the CPUs for them. */
+  NEW_TASKS_GET_CPUS(Format.V5),
+
+  /** What AllowSpecResourcesUsage lets jobs ask for can be changed; it was always refused. */
+  CORES_ARE_KEPT_FOR_THE_SYSTEM(Format.V5),
+
+  /** The most nodes that slurmctld derived from a job's tasks do not limit a change of its size. */
+  IMPLIED_NODE_LIMITS_GIVE_WAY(Format.V5),
+
+  /** Other CPUs for a task are said in its TRES, too; srun failed where the two differed. */
+  TRES_FOLLOW_CPUS_PER_TASK(Format.V5),
+
+  /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
+  UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5),
+
+  /** StdErr and StdIn, like StdOut, can change only while a job is pending. */
+  STARTED_JOBS_KEEP_THEIR_FILES(Format.V5),
+
+  /** A started job's Prefer, ExcNodeList, wckey and files cannot be cleared, even if unset. */
+  EMPTY_TEXTS_ARE_CHANGES(Format.V5),
+
+  /**
+   * An update can change CpusPerTres, MemPerTres, TresBind, TresFreq, Network, MCSLabel, the tasks
+   * per socket and the accrue time. The job's CPU count follows its CPUs per GPU.
+   */
+  UPDATES_COVER_ALL_FIELDS(Format.V5),
+
+  /** An update that repeats a running job's --nodelist may leave it its other nodes. */
+  SAME_NODE_LIST_IS_NO_RESIZE(Format.V5),
+
+  /** An update that names all of a running job's nodes is recorded as a resize; it was ignored. */
+  FULL_NODE_LISTS_ARE_RESIZES(Format.V5),
+
+  /** ArrayTaskThrottle needs an array's id where slurmctld does; it was ignored for other jobs. */
+  ONLY_ARRAYS_ARE_THROTTLED(Format.V5),
+
+  /** An updated job has its partition's current default memory at once; before, from its start. */
+  UPDATED_JOBS_TAKE_DEFAULT_MEMORY(Format.V5),
+
+  /** scontrol top takes a task that has no record of its own for its array; it was refused. */
+  WAITING_TASKS_GO_TO_THE_TOP(Format.V5),
+
+  /** MaxMemPerCPU also holds for the new memory of a job that it has already given CPUs. */
+  NEW_MEMORY_IS_SHAPED_AGAIN(Format.V5),
+
+  /** An update ends a reason that a waiting job would otherwise keep behind other jobs. */
+  UPDATES_END_KEPT_REASONS(Format.V5),
+
+  /** With 22.05 a job needs all nodes of an updated list; it got as many as it had asked for. */
+  UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5);
+
+  private final Format since;
+
+  JobUpdateRule(Format since) {
+    this.since = since;
+  }
+
+  @Override
+  public Format since() {
+    return since;
+  }
+}
