@@ -6,6 +6,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.scheduler.queue.RequestShape;
 import baton.protocol.type.Uid;
 import java.util.BitSet;
 import java.util.HashMap;

@@ -9,6 +9,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.Behaviour;

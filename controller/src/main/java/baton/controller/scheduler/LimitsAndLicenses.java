@@ -12,6 +12,8 @@ import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.PoweredNodes;
+import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.PartitionName;
+import baton.controller.scheduler.queue.JobQueue;
 import java.util.ArrayList;
 import java.util.List;
 

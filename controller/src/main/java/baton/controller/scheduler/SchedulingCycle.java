@@ -25,6 +25,9 @@ import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.scheduler.queue.Eligibility;
+import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.Behaviour;
@@ -49,8 +52,6 @@ import java.util.function.Supplier;
  * and which partitions have a job waiting in front. Not for sharing between threads.
  */
 final class SchedulingCycle implements Plan.Sequel {
-  /** What is done for each job, as a failure names it. */
-  static final String TASK = "planning job";
 
   /** Tasks that start of an array that arrives during a plan. */
   private static final int MOST_OF_ARRAY = 20;
@@ -353,7 +354,7 @@ final class SchedulingCycle implements Plan.Sequel {
       }
     } catch (RuntimeException | StackOverflowError cause) {
       starts.leaveOut(entry.job(), before);
-      failures.add(TASK, entry.job().id(), entry.job(), cause);
+      failures.add(JobQueue.TASK, entry.job().id(), entry.job(), cause);
     }
   }
 
@@ -680,7 +681,7 @@ final class SchedulingCycle implements Plan.Sequel {
         pendingReport.put(job, held.otherwise().reason(), held.otherwise().text());
       }
     } catch (RuntimeException | StackOverflowError cause) {
-      failures.add(TASK, job.id(), job, cause);
+      failures.add(JobQueue.TASK, job.id(), job, cause);
     }
   }
 
@@ -887,7 +888,7 @@ final class SchedulingCycle implements Plan.Sequel {
     try {
       tell(behind.job(), behind);
     } catch (RuntimeException | StackOverflowError cause) {
-      failures.add(TASK, behind.job().id(), behind.job(), cause);
+      failures.add(JobQueue.TASK, behind.job().id(), behind.job(), cause);
     }
   }
 

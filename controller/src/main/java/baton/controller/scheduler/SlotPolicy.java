@@ -7,6 +7,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 

@@ -12,6 +12,7 @@ import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.BitSet;

@@ -30,6 +30,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.preemption.PreemptMode;
+import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;

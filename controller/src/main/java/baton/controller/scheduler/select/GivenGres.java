@@ -11,6 +11,7 @@ import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.fit.DeviceChoice;
 import baton.controller.rules.gres.fit.GresRules;
+import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Node;
+import baton.controller.scheduler.select.strategy.NodeOffer;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

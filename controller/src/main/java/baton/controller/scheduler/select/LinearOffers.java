@@ -13,6 +13,7 @@ import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.scheduler.select.strategy.NodeOffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,7 +47,7 @@ final class LinearOffers {
       if (!other.holding().suspended()) {
         room = sharesWith(pool, other, partition) ? room - 1 : 0;
       }
-      if (room == 0 || NodeOffer.excludes(pool, other.holding(), request, partition)) {
+      if (room == 0 || NodeOffers.excludes(pool, other.holding(), request, partition)) {
         return null;
       }
       free = free.minus(other.taken().withoutCores());

@@ -216,7 +216,7 @@ public final class NodePool {
     boolean shares =
         nodes.rules.wholeNodes()
             ? LinearFit.jobsPerNode(request, partition) > 1
-            : NodeOffer.sharesCores(request, partition);
+            : NodeOffers.sharesCores(request, partition);
     return new PlannedNodes.Outlook(
         entersReservations(request), absent, shares ? Gang.rows(partition) : 1);
   }

@@ -42,6 +42,12 @@ import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.Topologies;
 import baton.controller.scheduler.profile.NodeDemand;
+import baton.controller.scheduler.select.strategy.ConsecutiveNodeCache;
+import baton.controller.scheduler.select.strategy.FeatureChoice;
+import baton.controller.scheduler.select.strategy.NodeChoice;
+import baton.controller.scheduler.select.strategy.NodeOffer;
+import baton.controller.scheduler.select.strategy.SelectionStrategy;
+import baton.controller.scheduler.select.strategy.Tally;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
@@ -111,7 +117,7 @@ public final class NodeSelector {
     this.partition = partition;
     this.named = RequiredNodes.of(request);
     this.required = named.all();
-    this.exclusive = NodeOffer.isExclusive(pool, request, partition);
+    this.exclusive = NodeOffers.isExclusive(pool, request, partition);
     this.gresAsked = GresRequest.of(request);
 
     this.strategy = SelectionStrategies.of(pool, request, partition);
@@ -399,7 +405,7 @@ public final class NodeSelector {
     if (pool.followsGang()) {
       return false; // OverlapSearch decides
     }
-    return !exclusive && NodeOffer.sharesCores(request, partition);
+    return !exclusive && NodeOffers.sharesCores(request, partition);
   }
 
   /** The largest listed number of nodes that fits, even where a smaller would need no sharing. */
@@ -638,7 +644,7 @@ public final class NodeSelector {
         .nodes(shares)
         .wholeNode(exclusive ? 1 : wholeNode(mode))
         .memoryPerCpu(request.memoryPerCpu())
-        .oversubscribed(NodeOffer.sharesCores(request, partition))
+        .oversubscribed(NodeOffers.sharesCores(request, partition))
         .build();
   }
 
@@ -729,7 +735,7 @@ public final class NodeSelector {
   private NodeOffer offer(int place, boolean share, Resources closed) {
     return linear
         ? LinearOffers.of(pool, place, request, partition, closed)
-        : NodeOffer.of(pool, place, request, gresAsked, partition, share, closed);
+        : NodeOffers.of(pool, place, request, gresAsked, partition, share, closed);
   }
 
   /** The least that the job needs: where there is less need not be looked at. */

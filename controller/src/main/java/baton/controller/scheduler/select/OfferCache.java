@@ -7,6 +7,8 @@ import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.scheduler.profile.ResourceProfile.Region;
+import baton.controller.scheduler.select.strategy.ConsecutiveNodeCache;
+import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.BitSet;
@@ -46,7 +48,7 @@ final class OfferCache {
   private boolean haveUsers;
 
   /**
-   * All that {@link NodeOffer#of} asks of a request that wants no devices.
+   * All that {@link NodeOffers#of} asks of a request that wants no devices.
    *
    * @param user null where a node may be shared by all
    */

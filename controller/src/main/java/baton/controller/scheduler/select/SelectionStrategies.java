@@ -7,6 +7,10 @@ import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.placement.Placement;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.placement.SwitchWait;
+import baton.controller.scheduler.select.strategy.ConsecutiveStrategy;
+import baton.controller.scheduler.select.strategy.OrderedStrategy;
+import baton.controller.scheduler.select.strategy.SelectionStrategy;
+import baton.controller.scheduler.select.strategy.TopologyStrategy;
 
 /** Picks the strategy for a job. */
 final class SelectionStrategies {

@@ -5,6 +5,7 @@ import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.stream.IntStream;

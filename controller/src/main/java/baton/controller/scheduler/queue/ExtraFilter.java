@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.queue;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -16,24 +16,24 @@ import java.util.function.Predicate;
  * Applies extra_constraints by excluding the nodes that do not match, so that node selection need
  * not know of it. Lives within one planning.
  */
-final class ExtraFilter {
+public final class ExtraFilter {
   private final ClusterState snapshot;
   private final Map<String, NodeExtra> parsed = new HashMap<>();
   private final Map<String, String> mismatches = new HashMap<>();
 
-  ExtraFilter(ClusterState snapshot) {
+  public ExtraFilter(ClusterState snapshot) {
     this.snapshot = snapshot;
   }
 
   /** Controllers of earlier formats could not read the reason {@code Constraints}. */
-  static boolean concerns(ClusterState snapshot, Job job) {
+  public static boolean concerns(ClusterState snapshot, Job job) {
     return job.request().extra() != null
         && ExtraConstraint.isEnabled(snapshot.config())
         && snapshot.facts().format().atLeast(Format.V5);
   }
 
   /** The job as nodes are selected for it. */
-  Job narrowed(Job job) {
+  public Job narrowed(Job job) {
     JobRequest request = job.request();
     String more =
         concerns(snapshot, job)

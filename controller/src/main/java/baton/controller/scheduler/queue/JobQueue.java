@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.queue;
 
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
@@ -32,7 +32,10 @@ import java.util.Optional;
  * priority, id and task. A job for several partitions or with several QOS stands there once for
  * each, with its priority there, and once more for each reservation that draws it in.
  */
-final class JobQueue {
+public final class JobQueue {
+  /** What is done for each job, as a failure names it. */
+  public static final String TASK = "planning job";
+
   private JobQueue() {}
 
   /**
@@ -44,7 +47,7 @@ final class JobQueue {
    * @param prefers whether {@code asked} has what it prefers (--prefer) for its constraint
    * @param partition where it is looked at; null if there is no such partition any more
    */
-  record Entry(
+  public record Entry(
       Job job,
       Job asked,
       boolean prefers,
@@ -89,7 +92,7 @@ final class JobQueue {
    *
    * @param failures takes those that have none because of a bug
    */
-  static List<Entry> of(
+  public static List<Entry> of(
       ClusterState snapshot, Collection<Job> jobs, Instant now, Failures failures) {
     Multifactor factors =
         Multifactor.isConfigured(snapshot.config()) ? Multifactor.of(snapshot) : null;
@@ -105,7 +108,7 @@ final class JobQueue {
         }
       } catch (RuntimeException | StackOverflowError cause) {
         waiting.subList(before, waiting.size()).clear();
-        failures.add(SchedulingCycle.TASK, job.id(), job, cause);
+        failures.add(TASK, job.id(), job, cause);
       }
     }
     waiting.sort(JobQueue::compare);
@@ -180,7 +183,7 @@ final class JobQueue {
   }
 
   /** The partition as it is for this job; null if it is gone. */
-  static Partition partition(ClusterState snapshot, Job job, PartitionName name) {
+  public static Partition partition(ClusterState snapshot, Job job, PartitionName name) {
     return JobsPartition.of(snapshot, job, snapshot.partitions().get(name).orElse(null));
   }
 
@@ -217,7 +220,7 @@ final class JobQueue {
   }
 
   /** Partitions in the order in which one job tries them; those that are gone are left out. */
-  static List<Partition> byTier(ClusterState snapshot, Job job) {
+  public static List<Partition> byTier(ClusterState snapshot, Job job) {
     List<Partition> partitions = new ArrayList<>();
     for (PartitionName name : job.request().partitions()) {
       Partition partition = partition(snapshot, job, name);
@@ -229,7 +232,7 @@ final class JobQueue {
     return partitions;
   }
 
-  static Job preferring(Job job) {
+  public static Job preferring(Job job) {
     String prefer = job.request().prefer();
     return job.toBuilder().request(job.request().toBuilder().features(prefer).build()).build();
   }

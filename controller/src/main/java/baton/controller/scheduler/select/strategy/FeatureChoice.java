@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * must be, or that all are of one kind. In slurmctld's order: first the nodes that counts want,
  * then those and the rest, of the first alternative that has enough.
  */
-final class FeatureChoice {
+public final class FeatureChoice {
   private final Function<Node, Set<String>> features;
   private final Constraints wanted;
   private final boolean exclusive;
@@ -26,7 +26,7 @@ final class FeatureChoice {
    * @param features what a node has
    * @param offers nodes that the job may have, in the cluster's node order
    */
-  FeatureChoice(
+  public FeatureChoice(
       Function<Node, Set<String>> features,
       Constraints wanted,
       boolean exclusive,
@@ -40,7 +40,7 @@ final class FeatureChoice {
   }
 
   /** Places in the cluster of the nodes that counts want; null if there are too few. */
-  Set<Integer> counted(JobRequest request, int most) {
+  public Set<Integer> counted(JobRequest request, int most) {
     Set<Integer> all = new HashSet<>();
     Set<Integer> needed = new HashSet<>();
     for (Constraints.Count count : wanted.counts()) {
@@ -72,7 +72,7 @@ final class FeatureChoice {
    * @param required nodes that must be among them, by their place in the cluster
    * @return CPUs by place in the cluster; null if the offers do not suffice
    */
-  Map<Integer, Integer> choose(
+  public Map<Integer, Integer> choose(
       JobRequest request, Set<Integer> required, int least, int most, int wish) {
     return among(offers, request, required, least, most, wish, wanted.isApart());
   }

@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.queue;
 
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -8,16 +8,16 @@ import baton.controller.rules.job.JobLifecycle;
 import java.time.Instant;
 
 /** Whether a waiting job may be considered at all. */
-final class Eligibility {
+public final class Eligibility {
   private Eligibility() {}
 
   /** True for a job that waits for its start and whose last run, if any, is cleaned up. */
-  static boolean isWaiting(Job job) {
+  public static boolean isWaiting(Job job) {
     return JobLifecycle.isPending(job) && !JobLifecycle.isCompleting(job);
   }
 
   /** Why a job may not be considered yet; null if it may. */
-  static JobReason reason(Job job, Instant now) {
+  public static JobReason reason(Job job, Instant now) {
     if (job.priority() == 0) {
       boolean says =
           job.reason() == JobReason.HELD_BY_USER

@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import java.util.List;
 import java.util.function.Predicate;

@@ -5,7 +5,6 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
-import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
@@ -18,55 +17,16 @@ import baton.controller.rules.gres.RestrictedCores;
 import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.gres.fit.GresRules;
 import baton.controller.rules.node.NodeCapacity;
-import baton.controller.rules.node.NodeLifecycle;
-import baton.controller.rules.placement.Candidate;
+import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/**
- * What one node can give one job.
- *
- * @param node the node
- * @param index its place in the cluster's node order
- * @param capacity what is free there
- * @param cpus CPUs that the job can use there
- * @param gres generic resources; null if it asks for none
- * @param share what it can have of them beside certain cores; null until those are chosen
- * @param allCores the free cores, near its devices or not: what it gets with the whole node
- */
-record NodeOffer(
-    Node node,
-    int index,
-    NodeCapacity capacity,
-    int cpus,
-    GresOffer gres,
-    GresOffer.Share share,
-    BitString allCores)
-    implements Candidate {
-  private static final long POWER_UP_WEIGHT = 0xfffffffeL;
-
-  private static final int MOST_GPUS = 0xff;
-
-  /**
-   * Nodes that would have to be powered up first come last; of equal ones those with more GPUs
-   * beside free cores come first.
-   */
-  @Override
-  public long weight() {
-    return weightOf(node) * (MOST_GPUS + 1) + MOST_GPUS - (gres == null ? 0 : gres.nearGpus());
-  }
-
-  static long weightOf(Node node) {
-    return NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) ? POWER_UP_WEIGHT : node.weight();
-  }
-
-  /** A {@link #weight} without the part that counts GPUs. */
-  static long withoutGpus(long weight) {
-    return weight / (MOST_GPUS + 1);
-  }
+/** Computes what a node of a pool offers to a job. */
+final class NodeOffers {
+  private NodeOffers() {}
 
   /**
    * The offer of a node, or null if it can give this job nothing. All that matters of the request
@@ -209,48 +169,6 @@ record NodeOffer(
                     capacity.free().cores().toBitSet(),
                     exclusive));
     return enough ? new NodeOffer(node, place, capacity, cpus, gres, null, free.cores()) : null;
-  }
-
-  /** The CPUs that the job must have here for its devices; 0 for no say. */
-  int leastCpus() {
-    return share == null ? 0 : share.leastCpus();
-  }
-
-  /** CPUs beyond these serve no task, as the node has no devices for more. */
-  long cpusOfServedTasks(JobRequest request) {
-    boolean limited = share != null && share.mostTasks() > 0 && request.cpusPerTres() == null;
-    return limited ? share.mostTasks() * NodeCapacity.cpusPerTask(request) : Long.MAX_VALUE;
-  }
-
-  /** True if the job gets the cores beside its devices, though its tasks need fewer. */
-  boolean bringsCores(JobRequest request) {
-    return gres != null && gres.bringsCores(request);
-  }
-
-  /** True if the job is to have only cores near its devices, though it need not. */
-  boolean isNear() {
-    return share != null && share.near();
-  }
-
-  /**
-   * The same with the cores that the job may use beside its devices.
-   *
-   * @param near whether it is to have only cores near them, if it need not
-   * @return null if there are too few
-   */
-  NodeOffer bound(JobRequest request, boolean near) {
-    GresOffer.Share beside = gres.share(request, cpus, capacity.free().cores().toBitSet(), near);
-    if (beside == null) {
-      return null;
-    }
-    BitString cores = BitString.of(capacity.free().cores().size(), beside.cores());
-    return new NodeOffer(
-        node, index, capacity.withCores(cores), beside.cpus(), gres, beside, allCores);
-  }
-
-  /** What another node offers that is built like this one, when nobody uses either. */
-  NodeOffer ofTwin(Node twin, int place) {
-    return new NodeOffer(twin, place, capacity, cpus, gres, share, allCores);
   }
 
   static boolean excludes(NodePool pool, Holding other, JobRequest request, Partition partition) {

@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.JobRequest;
 import baton.controller.rules.node.NodeCapacity;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The nodes that a job has taken during one selection, and what it still lacks. */
-final class Tally implements Demand<NodeOffer> {
+public final class Tally implements Demand<NodeOffer> {
   private final JobRequest request;
   private final boolean exclusive;
   private final Set<Integer> required;
@@ -40,7 +40,7 @@ final class Tally implements Demand<NodeOffer> {
    * @param required the places of the nodes that the job must have
    * @param wantedNodes how many nodes the job takes if they are free
    */
-  Tally(
+  public Tally(
       JobRequest request,
       boolean exclusive,
       Set<Integer> required,
@@ -56,7 +56,7 @@ final class Tally implements Demand<NodeOffer> {
     this.gres = new GresQuota(request);
   }
 
-  JobRequest request() {
+  public JobRequest request() {
     return request;
   }
 
@@ -65,7 +65,7 @@ final class Tally implements Demand<NodeOffer> {
     return required;
   }
 
-  boolean isRequired(NodeOffer offer) {
+  public boolean isRequired(NodeOffer offer) {
     return !required.isEmpty() && required.contains(offer.index());
   }
 
@@ -74,11 +74,11 @@ final class Tally implements Demand<NodeOffer> {
     return minNodes;
   }
 
-  int maxNodes() {
+  public int maxNodes() {
     return maxNodes;
   }
 
-  int wantedNodes() {
+  public int wantedNodes() {
     return wantedNodes;
   }
 
@@ -103,7 +103,7 @@ final class Tally implements Demand<NodeOffer> {
   }
 
   /** Returns all nodes, for a new attempt. */
-  void begin() {
+  public void begin() {
     restart(wantedNodes);
   }
 

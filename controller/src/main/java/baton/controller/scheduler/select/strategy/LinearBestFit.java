@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -12,9 +12,9 @@ import java.util.NavigableMap;
  * suffices, else the largest runs. If small nodes would raise the job's node count, it takes the
  * largest nodes wherever they are.
  */
-final class LinearBestFit implements SelectionStrategy {
+public final class LinearBestFit implements SelectionStrategy {
   /** The same choice as {@link #select}, among some cached offers and without a pass over them. */
-  boolean selectAmong(Tally tally, ConsecutiveNodeCache offers, BitSet open) {
+  public boolean selectAmong(Tally tally, ConsecutiveNodeCache offers, BitSet open) {
     NavigableMap<Long, BitSet> bySize = offers.bySize(open);
     if (needsLargeNodes(tally, bySize.firstKey(), bySize.lastKey())) {
       for (BitSet places : bySize.descendingMap().values()) {

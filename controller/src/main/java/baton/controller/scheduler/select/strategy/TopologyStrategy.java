@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import baton.controller.rules.placement.Misfit;
 import baton.controller.rules.placement.Placement;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Selects by a tree or block {@link Placement}. It remembers failures, so it serves one job. */
-final class TopologyStrategy implements SelectionStrategy {
+public final class TopologyStrategy implements SelectionStrategy {
   /** Beyond so many, {@link NodeChoice} drops all nodes of a size at once. */
   private static final int MOST_DROPPED = 32;
 
@@ -23,7 +23,7 @@ final class TopologyStrategy implements SelectionStrategy {
   /**
    * @param outside applies if no offer is in the topology; null if the job then cannot start
    */
-  TopologyStrategy(Placement placement, SelectionStrategy outside, Release release) {
+  public TopologyStrategy(Placement placement, SelectionStrategy outside, Release release) {
     this.placement = placement;
     this.outside = outside;
     this.release = release;

@@ -1,10 +1,10 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.queue;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.rules.preemption.PreemptType;
 import baton.controller.rules.preemption.PreemptionPolicy;
-import baton.controller.scheduler.JobQueue.Entry;
+import baton.controller.scheduler.queue.JobQueue.Entry;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

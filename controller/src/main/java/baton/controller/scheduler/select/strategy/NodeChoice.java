@@ -1,15 +1,15 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import baton.controller.rules.placement.SmallNodes;
 import java.util.List;
 import java.util.Map;
 
 /** Chooses a job's nodes: runs a {@link SelectionStrategy} until the {@link Tally} is met. */
-final class NodeChoice {
+public final class NodeChoice {
   private final SelectionStrategy strategy;
   private final Tally tally;
 
-  NodeChoice(SelectionStrategy strategy, Tally tally) {
+  public NodeChoice(SelectionStrategy strategy, Tally tally) {
     this.strategy = strategy;
     this.tally = tally;
   }
@@ -20,7 +20,7 @@ final class NodeChoice {
    * @param offers in the cluster's node order
    * @return CPUs by place in the cluster; null if the offers do not suffice
    */
-  Map<Integer, Integer> choose(List<NodeOffer> offers) {
+  public Map<Integer, Integer> choose(List<NodeOffer> offers) {
     if (offers.size() < tally.minNodes() || !offersRequired(offers)) {
       return null;
     }
@@ -39,7 +39,7 @@ final class NodeChoice {
    *
    * @return CPUs by place in the cluster; null if the first choice of nodes does not do
    */
-  Map<Integer, Integer> choose(ConsecutiveNodeCache offers) {
+  public Map<Integer, Integer> choose(ConsecutiveNodeCache offers) {
     tally.begin();
     return strategy.selectCached(tally, offers) && tally.taken().size() >= tally.minNodes()
         ? tally.taken()

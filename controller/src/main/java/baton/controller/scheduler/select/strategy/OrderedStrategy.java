@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.ClusterState;
 import java.util.Comparator;
@@ -10,19 +10,19 @@ import java.util.function.ToDoubleFunction;
  *
  * @param order a total order that depends only on the offers, so that a cache can keep it
  */
-record OrderedStrategy(Comparator<NodeOffer> order) implements SelectionStrategy {
+public record OrderedStrategy(Comparator<NodeOffer> order) implements SelectionStrategy {
   /** {@code --spread-job}. */
-  static final OrderedStrategy SPREAD = by(offer -> 0);
+  public static final OrderedStrategy SPREAD = by(offer -> 0);
 
   /** pack_serial_at_end. */
-  static final OrderedStrategy FROM_THE_END = by(offer -> -offer.index());
+  public static final OrderedStrategy FROM_THE_END = by(offer -> -offer.index());
 
   /** LLN: the largest share of free cores first. */
-  static final OrderedStrategy LEAST_LOADED =
+  public static final OrderedStrategy LEAST_LOADED =
       by(offer -> -offer.allCores().cardinality() / (double) offer.allCores().size());
 
   /** bf_busy_nodes: nodes that are idle now stay free for backfill. */
-  static OrderedStrategy busyFirst(ClusterState state) {
+  public static OrderedStrategy busyFirst(ClusterState state) {
     return by(offer -> state.holdingsOn(offer.node().name()).isEmpty() ? 1 : 0);
   }
 

@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.topology.UnitIndex;
 import baton.controller.rules.placement.Supply;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * kept from one such job to the next: a start changes the nodes that it takes, and no look at the
  * others is needed. Not for sharing.
  */
-final class ConsecutiveNodeCache {
+public final class ConsecutiveNodeCache {
   /** By the node's place in the cluster; null for one that has nothing to offer. */
   private final NodeOffer[] offers;
 
@@ -85,7 +85,7 @@ final class ConsecutiveNodeCache {
    * @param nodes how many there are in the cluster
    * @param found what some of them offer, in the cluster's node order
    */
-  ConsecutiveNodeCache(int nodes, List<NodeOffer> found) {
+  public ConsecutiveNodeCache(int nodes, List<NodeOffer> found) {
     offers = new NodeOffer[nodes];
     found.forEach(offer -> offers[offer.index()] = offer);
     found.forEach(offer -> places(offer).set(offer.index()));
@@ -116,12 +116,12 @@ final class ConsecutiveNodeCache {
   }
 
   /** Somebody has got something of a node. */
-  void taken(int place) {
+  public void taken(int place) {
     stale.set(place);
   }
 
   /** Looks anew at nodes that somebody has got something of. */
-  void refresh(IntFunction<NodeOffer> anew) {
+  public void refresh(IntFunction<NodeOffer> anew) {
     stale.stream().forEach(place -> replace(place, anew.apply(place)));
     stale.clear();
   }
@@ -198,7 +198,7 @@ final class ConsecutiveNodeCache {
   }
 
   /** The places of the nodes that offer something; the set is the caller's. */
-  BitSet offered() {
+  public BitSet offered() {
     BitSet all = new BitSet();
     bySize.values().forEach(all::or);
     return all;
@@ -238,12 +238,12 @@ final class ConsecutiveNodeCache {
     return supplies.computeIfAbsent(units, key -> new Supply<>(units, all(), this::at));
   }
 
-  NodeOffer at(int place) {
+  public NodeOffer at(int place) {
     return offers[place];
   }
 
   /** In the cluster's node order. */
-  List<NodeOffer> all() {
+  public List<NodeOffer> all() {
     return runs.values().stream().flatMap(run -> run.members.stream()).toList();
   }
 }

@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.JobRequest;
 import baton.controller.rules.gres.GresCpus;

@@ -1,10 +1,10 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import baton.controller.rules.placement.Misfit;
 import java.util.List;
 
-/** Decides which of the offered nodes a job takes. {@link SelectionStrategies} picks one. */
-interface SelectionStrategy {
+/** Decides which of the offered nodes a job takes. {@code SelectionStrategies} picks one. */
+public interface SelectionStrategy {
   /**
    * Takes nodes into an empty tally, the required ones included.
    *

@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.rules.placement.SwitchWait;
@@ -17,7 +17,7 @@ import java.util.PriorityQueue;
  *
  * @param dragonfly whether the job is spread evenly over those leaves
  */
-record LinearTreeFit(SwitchTree tree, boolean dragonfly) implements SelectionStrategy {
+public record LinearTreeFit(SwitchTree tree, boolean dragonfly) implements SelectionStrategy {
   /** The candidates below one switch that the job has not taken. */
   private static final class Branch {
     private final int number;

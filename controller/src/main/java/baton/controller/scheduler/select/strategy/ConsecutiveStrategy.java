@@ -1,4 +1,4 @@
-package baton.controller.scheduler.select;
+package baton.controller.scheduler.select.strategy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param firstFit whether a job that may have only one node gets the first that fits
  */
-record ConsecutiveStrategy(boolean firstFit) implements SelectionStrategy {
+public record ConsecutiveStrategy(boolean firstFit) implements SelectionStrategy {
   /**
    * As with slurmctld, a run that begins at a change of weight matches no weight at first. Required
    * nodes at its start therefore do not attract their neighbours.

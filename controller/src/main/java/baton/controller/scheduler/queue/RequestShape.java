@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.queue;
 
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -16,7 +16,7 @@ import java.util.Arrays;
  * What matters of a job for where and when it can run. Where one job of a shape found no place,
  * another need not be tried. There may be a million jobs, so it is compared quickly.
  */
-final class RequestShape {
+public final class RequestShape {
   private static final long YEAR_MINUTES = 365L * 24 * 60;
 
   private final Duration time;
@@ -31,7 +31,7 @@ final class RequestShape {
     this.hash = 31 * (31 * time.hashCode() + Arrays.hashCode(counts)) + Arrays.hashCode(texts);
   }
 
-  static RequestShape of(Job job, Partition partition) {
+  public static RequestShape of(Job job, Partition partition) {
     JobRequest request = job.request();
     Instant switchWaitEnd = SwitchWait.end(job);
     return new RequestShape(
@@ -96,7 +96,7 @@ final class RequestShape {
         : job.eligibleTime().getEpochSecond() + delay;
   }
 
-  Duration time() {
+  public Duration time() {
     return time;
   }
 
@@ -115,7 +115,7 @@ final class RequestShape {
   }
 
   /** How long the job may run; never less than a minute. */
-  static Duration time(Job job, Partition partition) {
+  public static Duration time(Job job, Partition partition) {
     return Duration.ofMinutes(Math.max(1, minutes(job, partition)));
   }
 
