@@ -91,6 +91,7 @@
                 <argument>--schema</argument><argument>${project.basedir}/src/main/schema</argument>
                 <argument>--package</argument><argument>model=baton.controller.model</argument>
                 <argument>--package</argument><argument>machine=baton.controller.model.machine</argument>
+                <argument>--package</argument><argument>topology=baton.controller.model.topology</argument>
                 <argument>--package</argument><argument>command=baton.controller.command</argument>
                 <argument>--codecs</argument><argument>baton.controller.journal.wire</argument>
                 <argument>--release</argument><argument>baton.controller.model.Format</argument>
@@ -98,6 +99,7 @@
                 <argument>--types</argument><argument>baton.protocol.type</argument>
                 <argument>--types</argument><argument>baton.controller.model</argument>
                 <argument>--types</argument><argument>baton.controller.model.accounting</argument>
+                <argument>--types</argument><argument>baton.controller.model.job</argument>
                 <argument>--types</argument><argument>baton.controller.model.machine</argument>
                 <argument>--types</argument><argument>baton.controller.command</argument>
                 <argument>--types-source</argument><argument>${project.basedir}/src/main/java</argument>

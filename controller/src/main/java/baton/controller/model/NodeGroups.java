@@ -1,7 +1,6 @@
 package baton.controller.model;
 
 import baton.controller.model.collection.SortedTable;
-import baton.controller.model.topology.TopologyIndex;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.Arrays;

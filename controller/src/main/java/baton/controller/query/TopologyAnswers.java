@@ -1,10 +1,10 @@
 package baton.controller.query;
 
 import baton.controller.model.ClusterState;
-import baton.controller.model.TopologyUnit;
 import baton.controller.model.topology.BlockLayout;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TopologyUnit;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.message.TopologyBlock;
 import baton.protocol.message.TopologyInfoResponse;

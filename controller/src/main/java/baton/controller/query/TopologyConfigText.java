@@ -1,9 +1,9 @@
 package baton.controller.query;
 
 import baton.controller.model.ClusterState;
-import baton.controller.model.TopologyDefinition;
-import baton.controller.model.TopologyUnit;
 import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TopologyDefinition;
+import baton.controller.model.topology.TopologyUnit;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Behaviour;
 import java.util.Objects;

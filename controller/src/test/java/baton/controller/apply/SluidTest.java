@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import baton.controller.command.RequeueJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
-import baton.controller.model.Sluid;
+import baton.controller.model.job.Sluid;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,9 @@ final class SluidTest {
   @Test
   void theClustersNumberStandsInFront() {
     JobId id = cluster.accepted(Fixture.batch());
-    int number = Sluid.clusterNumber(cluster.state().config(), cluster.state().facts());
+    int number =
+        Sluid.clusterNumber(
+            cluster.state().config().clusterName(), cluster.state().facts().clusterNumber());
     assertEquals(number, cluster.job(id).sluid().value() >>> 52);
   }
 }

@@ -1,8 +1,8 @@
 package baton.controller.apply;
 
-import baton.controller.model.TopologyDefinition;
-import baton.controller.model.TopologyUnit;
 import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TopologyDefinition;
+import baton.controller.model.topology.TopologyUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.SuspendJob;
 import baton.controller.model.JobState;
-import baton.controller.model.LaunchState;
+import baton.controller.model.job.LaunchState;
 import baton.controller.replication.leadership.ProvenLeadership;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.SendFailure.Reason;

@@ -10,7 +10,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.Job;
-import baton.controller.model.LaunchState;
+import baton.controller.model.job.LaunchState;
 import baton.controller.model.machine.ControllerProcess;
 import baton.controller.replication.proposal.CommitOutcome;
 import java.util.concurrent.CompletableFuture;

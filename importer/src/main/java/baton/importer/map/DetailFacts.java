@@ -2,7 +2,7 @@ package baton.importer.map;
 
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.MemoryFlag;
-import baton.controller.rules.fit.NodeCounts;
+import baton.controller.rules.placement.NodeCounts;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.BitString;

@@ -9,8 +9,8 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
+import baton.controller.model.TopologyIndex;
 import baton.controller.model.collection.SortedTable;
-import baton.controller.model.topology.NodeLookup;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.setting.Settings;
@@ -157,7 +157,7 @@ public final class NodeTable {
                     release,
                     config.topologies(),
                     Settings.TOPOLOGY_PARAM.in(config),
-                    () -> NodeLookup.of(config.nodes()))
+                    () -> TopologyIndex.lookupOf(config.nodes()))
                 .orElseGet(() -> NodeOrder.ofTable(release, Settings.TOPOLOGY_PLUGIN.in(config))));
     Map<String, Integer> places = new HashMap<>();
     saved.forEach(node -> places.putIfAbsent(node.nodeName(), places.size()));

@@ -14,11 +14,11 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
-import baton.controller.model.Sluid;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.ShowFlag;
+import baton.controller.model.job.Sluid;
 import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
 import baton.controller.rules.job.JobArrays;
@@ -107,7 +107,10 @@ public final class StateExport {
             new SavedTresIds(tres),
             background
                 .cluster()
-                .orElseGet(() -> Sluid.clusterNumber(state.config(), state.facts())),
+                .orElseGet(
+                    () ->
+                        Sluid.clusterNumber(
+                            state.config().clusterName(), state.facts().clusterNumber())),
             background.qos().stream()
                 .filter(qos -> qos.name() != null)
                 .collect(Collectors.toMap(QosRecord::name, QosRecord::id, (a, b) -> a)),

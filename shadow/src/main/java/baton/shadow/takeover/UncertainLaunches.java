@@ -3,7 +3,7 @@ package baton.shadow.takeover;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
-import baton.controller.model.LaunchState;
+import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.UnseenScript;

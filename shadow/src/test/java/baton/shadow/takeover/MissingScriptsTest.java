@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
+import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.JobLifecycle;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
-import baton.controller.model.Sluid;
+import baton.controller.model.job.Sluid;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.job.BackedUpRuns;
@@ -213,7 +213,8 @@ final class RunRecords {
         MessageType.DBD_JOB_COMPLETE,
         JobRecords.resized(change.state(), before, change.now()));
     if (isNumbered()) {
-      int cluster = Sluid.clusterNumber(change.config(), change.facts());
+      int cluster =
+          Sluid.clusterNumber(change.config().clusterName(), change.facts().clusterNumber());
       long last = JobRecords.index(change.before(), before);
       change.putRecordIndex(job, Sluid.ofResized(cluster, job.id(), change.now(), last).value());
     } else {

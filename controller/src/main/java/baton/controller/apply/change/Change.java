@@ -9,9 +9,9 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.ReservationName;
-import baton.controller.model.Sluid;
 import baton.controller.model.StepKey;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.job.Sluid;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
@@ -247,7 +247,7 @@ public final class Change extends ChangingState {
   public Sluid newSluid(JobId id, Instant submitted) {
     Instant since = submitted == null ? now : submitted;
     return follows(JobRule.JOBS_HAVE_SLUIDS)
-        ? Sluid.of(Sluid.clusterNumber(config(), facts()), id, since)
+        ? Sluid.of(Sluid.clusterNumber(config().clusterName(), facts().clusterNumber()), id, since)
         : Sluid.NONE;
   }
 

@@ -2,8 +2,8 @@ package baton.controller.apply.change;
 
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
-import baton.controller.model.LaunchState;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.JobConsequence;
 import baton.controller.rules.job.JobLifecycle;
 

@@ -2,12 +2,12 @@ package baton.controller.conf.topology;
 
 import baton.controller.conf.text.ConfLine;
 import baton.controller.conf.text.ConfProblems;
-import baton.controller.model.TopologyDefinition;
-import baton.controller.model.TopologyUnit;
 import baton.controller.model.topology.BlockLayout;
 import baton.controller.model.topology.NodeLookup;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TopologyDefinition;
+import baton.controller.model.topology.TopologyUnit;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;

@@ -1,6 +1,5 @@
 package baton.controller.model.topology;
 
-import baton.controller.model.TopologyDefinition;
 import baton.protocol.type.BitString;
 import java.util.List;
 import java.util.stream.IntStream;

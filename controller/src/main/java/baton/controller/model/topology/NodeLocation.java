@@ -10,8 +10,8 @@ import java.util.List;
  * @param topology the topology's name
  * @param path a block, or switches from an existing one down to a leaf
  */
-record NodeLocation(String topology, List<String> path) {
-  static List<NodeLocation> parse(String text) {
+public record NodeLocation(String topology, List<String> path) {
+  public static List<NodeLocation> parse(String text) {
     List<NodeLocation> locations = new ArrayList<>();
     for (String item : parts(text, ",")) {
       List<String> names = parts(item, ":");

@@ -1,6 +1,5 @@
 package baton.controller.model.topology;
 
-import baton.controller.model.NodeDefinition;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import java.util.BitSet;
@@ -20,10 +19,6 @@ public final class NodeLookup {
       indices.put(names.get(i), i);
       indices.putIfAbsent(hostName.apply(nodes.get(i)), i);
     }
-  }
-
-  public static NodeLookup of(List<NodeDefinition> nodes) {
-    return new NodeLookup(nodes, node -> node.name().value(), NodeDefinition::hostName);
   }
 
   /** Expands a host list that the file's reader has checked; null has no names. */

@@ -1,7 +1,5 @@
 package baton.controller.model.topology;
 
-import baton.controller.model.TopologyDefinition;
-import baton.controller.model.TopologyUnit;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.Arrays;

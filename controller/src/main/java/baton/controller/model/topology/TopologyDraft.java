@@ -1,7 +1,5 @@
 package baton.controller.model.topology;
 
-import baton.controller.model.TopologyDefinition;
-import baton.controller.model.TopologyUnit;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -12,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** A topology while nodes move from the units of its file to those of their {@code Topology=}. */
-final class TopologyDraft {
+public final class TopologyDraft {
   private static final int MAX_PATH = 20;
 
   /** A new switch joins its parent's host list, so its name must stand for itself there. */
@@ -24,13 +22,13 @@ final class TopologyDraft {
   private final List<BitSet> nodes = new ArrayList<>();
   private final Map<String, Integer> indices = new HashMap<>();
 
-  TopologyDraft(TopologyDefinition definition, NodeLookup lookup) {
+  public TopologyDraft(TopologyDefinition definition, NodeLookup lookup) {
     this.definition = definition;
     this.lookup = lookup;
     definition.units().forEach(this::append);
   }
 
-  String name() {
+  public String name() {
     return definition.name();
   }
 
@@ -40,12 +38,12 @@ final class TopologyDraft {
     nodes.add(lookup.bits(unit.nodes()));
   }
 
-  void remove(BitSet moved) {
+  public void remove(BitSet moved) {
     nodes.forEach(unit -> unit.andNot(moved));
   }
 
   /** Creates the missing switches of a path. A switch that has nodes gets no children. */
-  void extend(List<String> path) {
+  public void extend(List<String> path) {
     if (!Topology.TREE.equals(definition.plugin()) || path.size() > MAX_PATH) {
       return;
     }
@@ -65,7 +63,7 @@ final class TopologyDraft {
   }
 
   /** Puts a node at the end of a path; false if that is no block or leaf switch. */
-  boolean add(int node, List<String> path) {
+  public boolean add(int node, List<String> path) {
     if (units.isEmpty()) {
       return true;
     }
@@ -83,7 +81,7 @@ final class TopologyDraft {
     return true;
   }
 
-  Topology build() {
+  public Topology build() {
     if (units.isEmpty()) {
       return new Topology.Flat(definition);
     }

@@ -1,2 +1,2 @@
-/** Network topologies, resolved against the node table. Derived data that is never stored. */
+/** Network topologies: their stored definitions, and the node sets derived from them. */
 package baton.controller.model.topology;

@@ -2,7 +2,7 @@ package baton.controller.rpc.job;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.Sluid;
+import baton.controller.model.job.Sluid;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;

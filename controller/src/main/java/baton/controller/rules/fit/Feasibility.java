@@ -21,6 +21,7 @@ import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.placement.NodeCounts;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;

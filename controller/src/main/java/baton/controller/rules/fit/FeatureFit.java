@@ -2,6 +2,7 @@ package baton.controller.rules.fit;
 
 import baton.controller.model.Node;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.placement.NodeCounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -12,6 +12,7 @@ import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.placement.CountedDemand;
 import baton.controller.rules.placement.CountedDemand.IdleNode;
 import baton.controller.rules.placement.Misfit;
+import baton.controller.rules.placement.NodeCounts;
 import baton.controller.rules.placement.Placement;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.placement.SmallNodes;

@@ -1,2 +1,2 @@
-/** Which jobs may hold the same cores under gang scheduling, and which may run together. */
+/** Gang scheduling: which jobs take turns, and which may run together. */
 package baton.controller.rules.gang;

@@ -2,7 +2,7 @@ package baton.controller.rules.job;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.LaunchState;
+import baton.controller.model.job.LaunchState;
 
 /** What is known of the batch script that a job's run is to start. */
 public final class LaunchLifecycle {

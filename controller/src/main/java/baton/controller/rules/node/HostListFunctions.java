@@ -3,7 +3,7 @@ package baton.controller.rules.node;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeOrder;
-import baton.controller.model.topology.TopologyIndex;
+import baton.controller.model.TopologyIndex;
 import baton.controller.rules.topology.TopologyFunctions;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;

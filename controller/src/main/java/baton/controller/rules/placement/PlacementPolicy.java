@@ -11,7 +11,6 @@ import baton.controller.model.topology.BlockLayout;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
-import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.setting.Settings;
 import baton.controller.rules.topology.Topologies;

@@ -5,7 +5,6 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.topology.BlockLayout;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.fit.NodeCounts;
 import baton.controller.rules.setting.Settings;
 import baton.controller.rules.topology.Topologies;
 import baton.protocol.type.Behaviour;

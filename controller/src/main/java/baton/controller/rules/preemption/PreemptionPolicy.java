@@ -3,7 +3,6 @@ package baton.controller.rules.preemption;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
-import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
@@ -11,16 +10,15 @@ import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.QosId;
-import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.PreemptFlag;
-import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.PreemptType;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.QosOrder;
+import baton.controller.rules.reservation.Borrowing;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.PreemptSettings;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -117,7 +115,9 @@ public final class PreemptionPolicy {
         isEnabled()
             ? PreemptMode.of(bits == NoVal.NO_VAL16 ? state.config().preemptMode() : bits)
             : PreemptMode.OFF;
-    return mode != PreemptMode.REQUEUE && yieldsToReservations(job) ? PreemptMode.CANCEL : mode;
+    return mode != PreemptMode.REQUEUE && Borrowing.yieldsToReservations(state, job)
+        ? PreemptMode.CANCEL
+        : mode;
   }
 
   /** The PreemptMode of a partition or QOS; NO_VAL16 if it has none. A QOS cannot say OFF. */
@@ -179,7 +179,7 @@ public final class PreemptionPolicy {
         byQos ? preemptor.qosId() : QosId.NONE,
         byPriority ? preemptor.priority() : 0,
         preemptor.request().reservation(),
-        yieldsToReservations(preemptor),
+        Borrowing.yieldsToReservations(state, preemptor),
         preemptor.expands());
   }
 
@@ -210,13 +210,6 @@ public final class PreemptionPolicy {
         : preemptor
             .preemptorTime()
             .plusSeconds((long) config.killWaitSeconds() + config.messageTimeoutSeconds());
-  }
-
-  /** True if a job that has not named a reservation may run on its nodes. */
-  public boolean mayBorrow(Job job, Reservation reservation) {
-    return reservation.maxStartDelaySeconds() != 0
-        && job.request().warnTimeSeconds() <= reservation.maxStartDelaySeconds()
-        && yieldsToReservations(job);
   }
 
   /** True if PreemptType ranks a job above another, regardless of exemptions. */
@@ -316,15 +309,6 @@ public final class PreemptionPolicy {
     return partition == null ? 0 : partition.priorityTier();
   }
 
-  /** True for a job with {@code --signal=R:} in a cluster that can preempt it. */
-  public boolean yieldsToReservations(Job job) {
-    return KillFlag.RESERVATION.isIn(job.request().warnFlags())
-        && state.facts().format().atLeast(Format.V5)
-        && (isEnabled()
-            || Behaviour.RESERVATIONS_PREEMPT_WITHOUT_PLUGIN.in(
-                EmulatedRelease.of(state.config())));
-  }
-
   /** The job's reservations that lend their nodes, through MaxStartDelay. */
   private Stream<Reservation> lendingReservations(Job job) {
     return Reservations.namedBy(state.reservations(), job.request())
@@ -333,13 +317,13 @@ public final class PreemptionPolicy {
 
   /** True if the victim's reservation would take its nodes back, so each would end the other. */
   private boolean wouldBorrowFrom(Job preemptor, Job victim) {
-    return yieldsToReservations(preemptor)
+    return Borrowing.yieldsToReservations(state, preemptor)
         && lendingReservations(victim)
             .anyMatch(reservation -> !Reservations.isNamedBy(reservation, preemptor.request()));
   }
 
   private boolean borrowsFrom(Job victim, Job preemptor) {
-    if (!yieldsToReservations(victim)) {
+    if (!Borrowing.yieldsToReservations(state, victim)) {
       return false;
     }
     List<NodeName> nodes = Holding.heldBy(victim).stream().map(Holding::node).toList();

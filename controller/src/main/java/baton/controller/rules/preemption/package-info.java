@@ -1,2 +1,2 @@
-/** Which jobs may preempt which, in what order, and what happens to the victims. */
+/** Which jobs may preempt which or share their cores, and what happens to the victims. */
 package baton.controller.rules.preemption;

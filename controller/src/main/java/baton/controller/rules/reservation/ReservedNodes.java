@@ -17,7 +17,6 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gang.Gang;
-import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations.Span;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -161,9 +160,8 @@ public final class ReservedNodes {
 
   private static Collection<Reservation> closedTo(ClusterState state, Job job) {
     Collection<Reservation> all = state.reservations().values();
-    PreemptionPolicy policy = PreemptionPolicy.of(state);
-    return policy.yieldsToReservations(job)
-        ? all.stream().filter(one -> !policy.mayBorrow(job, one)).toList()
+    return Borrowing.yieldsToReservations(state, job)
+        ? all.stream().filter(one -> !Borrowing.mayBorrow(state, job, one)).toList()
         : all;
   }
 

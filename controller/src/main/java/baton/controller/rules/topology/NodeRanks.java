@@ -1,10 +1,10 @@
 package baton.controller.rules.topology;
 
-import baton.controller.model.TopologyDefinition;
-import baton.controller.model.TopologyUnit;
 import baton.controller.model.flag.Words;
 import baton.controller.model.topology.NodeLookup;
 import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TopologyDefinition;
+import baton.controller.model.topology.TopologyUnit;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.Comparator;

@@ -3,8 +3,8 @@ package baton.controller.rules.topology;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.Partition;
+import baton.controller.model.TopologyIndex;
 import baton.controller.model.topology.Topology;
-import baton.controller.model.topology.TopologyIndex;
 
 /**
  * Which topology applies. The state caches the result until the configuration or a node's unit

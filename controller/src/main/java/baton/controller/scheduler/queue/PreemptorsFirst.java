@@ -2,7 +2,7 @@ package baton.controller.scheduler.queue;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.rules.preemption.PreemptType;
+import baton.controller.rules.PreemptType;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.scheduler.queue.JobQueue.Entry;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package baton.controller.scheduler.select;
 
 import baton.controller.model.Holding;
 import baton.controller.model.resource.Resources;
-import baton.controller.rules.gang.CoreOverlap;
+import baton.controller.rules.preemption.CoreOverlap;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package baton.controller.scheduler.select;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
-import baton.controller.rules.gang.CoreOverlap;
+import baton.controller.rules.preemption.CoreOverlap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,11 +1,11 @@
-package baton.controller.model.topology;
+package baton.controller.model;
 
-import baton.controller.model.ClusterConfig;
-import baton.controller.model.Node;
-import baton.controller.model.NodeDefinition;
-import baton.controller.model.NodeName;
-import baton.controller.model.TopologyDefinition;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.topology.NodeLocation;
+import baton.controller.model.topology.NodeLookup;
+import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TopologyDefinition;
+import baton.controller.model.topology.TopologyDraft;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,6 +52,11 @@ public final class TopologyIndex {
       index = index.with(node);
     }
     return index;
+  }
+
+  /** Finds these nodes by the names that a topology file gives them. */
+  public static NodeLookup lookupOf(List<NodeDefinition> nodes) {
+    return new NodeLookup(nodes, node -> node.name().value(), NodeDefinition::hostName);
   }
 
   /** The same node locations under another configuration. */
@@ -115,7 +120,7 @@ public final class TopologyIndex {
     if (definitions.equals(UNCONFIGURED) && locations.size() == 0) {
       return new Resolved(List.of(new Topology.Flat(definitions.get(0))), List.of());
     }
-    NodeLookup lookup = NodeLookup.of(nodes);
+    NodeLookup lookup = lookupOf(nodes);
     List<TopologyDraft> drafts =
         definitions.stream().map(one -> new TopologyDraft(one, lookup)).toList();
     Map<String, TopologyDraft> byName = new HashMap<>();

@@ -1,4 +1,4 @@
-package baton.controller.model;
+package baton.controller.model.job;
 
 /**
  * Where the launch of a batch script stands, so that a script is started at most once per requeue.

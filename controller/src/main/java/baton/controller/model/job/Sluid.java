@@ -1,4 +1,4 @@
-package baton.controller.model;
+package baton.controller.model.job;
 
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -68,10 +68,10 @@ public record Sluid(long value) {
   }
 
   /** The number that a cluster was given, or else one that follows from its name. */
-  public static int clusterNumber(ClusterConfig config, ClusterFacts facts) {
-    return facts.clusterNumber() != 0
-        ? facts.clusterNumber()
-        : LOWEST_CLUSTER + Math.floorMod(String.valueOf(config.clusterName()).hashCode(), CLUSTERS);
+  public static int clusterNumber(String name, int given) {
+    return given != 0
+        ? given
+        : LOWEST_CLUSTER + Math.floorMod(String.valueOf(name).hashCode(), CLUSTERS);
   }
 
   /** As Slurm writes it: an s, and 13 digits of five bits. */

@@ -1,4 +1,4 @@
-package baton.controller.rules.preemption;
+package baton.controller.rules;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;

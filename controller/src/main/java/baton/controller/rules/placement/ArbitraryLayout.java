@@ -1,4 +1,4 @@
-package baton.controller.rules.fit;
+package baton.controller.rules.placement;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;

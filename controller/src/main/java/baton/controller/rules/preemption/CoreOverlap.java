@@ -1,4 +1,4 @@
-package baton.controller.rules.gang;
+package baton.controller.rules.preemption;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -9,12 +9,11 @@ import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.SharedCores;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.PreemptType;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.preemption.PreemptMode;
-import baton.controller.rules.preemption.PreemptType;
-import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Release;
