@@ -78,7 +78,6 @@ public final class Deadlines {
       part(change, "steps", Deadlines::steps);
     }
     part(change, "reservations", ReservationTimes::timePassed);
-    part(change, "gang scheduling", GangScheduling::timePassed);
     part(change, "triggers", Triggers::timePassed);
     part(change, "power saving", NodePower::timePassed);
     part(change, "nodes to reboot", Reboots::timePassed);
@@ -87,6 +86,8 @@ public final class Deadlines {
     }
     part(change, "priorities", Priorities::timePassed);
     part(change, "nodes", Deadlines::nodes);
+    // Last, so that no job yields to one that this command ends.
+    part(change, "gang scheduling", GangScheduling::timePassed);
     return Reply.ACCEPTED;
   }
 

@@ -10,6 +10,8 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobStart;
 import baton.controller.command.LaunchLost;
+import baton.controller.command.NodeSilence;
+import baton.controller.command.NodesSilent;
 import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SuspendJob;
@@ -134,6 +136,23 @@ class GangSchedulingTest {
     return cluster.state().effects().values().stream()
         .filter(effect -> effect.jobId().equals(id) && effect.kind() == kind)
         .toList();
+  }
+
+  @Test
+  void noJobYieldsToOneWhoseNodeTimesOutInTheSameCommand() {
+    site(2, 2, PreemptMode.SUSPEND);
+    cluster.configure(config -> config.slurmdTimeoutSeconds(SLICE));
+    submit(request("low", 4).requiredNodes("n1"));
+    submit("low", 8);
+    assertEquals("RS", states());
+    cluster.pass(5);
+    NodeSilence silence =
+        NodeSilence.builder().node(NodeName.of("n2")).askedTime(cluster.now()).build();
+    cluster.apply(NodesSilent.builder().time(cluster.now()).nodes(List.of(silence)).build());
+
+    pass(SLICE);
+
+    assertEquals("RP", states());
   }
 
   @Test
