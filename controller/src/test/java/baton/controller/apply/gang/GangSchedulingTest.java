@@ -144,6 +144,7 @@ class GangSchedulingTest {
     cluster.configure(config -> config.slurmdTimeoutSeconds(SLICE));
     submit(request("low", 4).requiredNodes("n1"));
     submit("low", 8);
+    pass(SLICE);
     assertEquals("RS", states());
     cluster.pass(5);
     NodeSilence silence =
