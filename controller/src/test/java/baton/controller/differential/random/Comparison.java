@@ -37,9 +37,9 @@ final class Comparison {
     if (allTheirs.equals(allOurs)) {
       return new Outcome(Optional.empty(), false);
     }
-    List<String> theirs = new ArrayList<>(unlisted(allTheirs));
+    List<String> theirs = unlisted(allTheirs);
     List<String> ours = new ArrayList<>(unlisted(allOurs));
-    removeListedPairs(theirs, ours);
+    equateListedPairs(theirs, ours);
     Difference difference = between(theirs, ours);
     if (difference.isNone()) {
       return new Outcome(Optional.empty(), false);
@@ -60,16 +60,13 @@ final class Comparison {
         false);
   }
 
-  private void removeListedPairs(List<String> theirs, List<String> ours) {
-    Difference difference = between(theirs, ours);
-    for (String field : difference.expected()) {
-      for (String other : difference.actual()) {
-        if (Fields.recordOf(field).equals(Fields.recordOf(other))
-            && accepted.acceptsInstead(linesFor(field), field, other)
-            && ours.remove(other)) {
-          theirs.remove(field);
-          break;
-        }
+  /** Pairs fields by position, because a job may have several records with equal fields. */
+  private void equateListedPairs(List<String> theirs, List<String> ours) {
+    for (int i = 0; i < Math.min(theirs.size(), ours.size()); i++) {
+      String field = theirs.get(i);
+      if (Fields.recordOf(field).equals(Fields.recordOf(ours.get(i)))
+          && accepted.acceptsInstead(linesFor(field), field, ours.get(i))) {
+        ours.set(i, field);
       }
     }
   }

@@ -245,6 +245,7 @@ final class JudgeTest {
   @Test
   void aRowWithBothSidesAcceptsOnlyThatPair() throws IOException {
     assertFalse(differs("End=REQUEUED", "End=DONE"));
+    assertFalse(differs("End=REQUEUED Run=2 End=REQUEUED", "End=REQUEUED Run=2 End=DONE"));
     assertTrue(differs("End=FAILED", "End=DONE"));
     assertTrue(differs("End=DONE", "End=REQUEUED"));
     assertFalse(differs("Took=yes", "Error=busy"));
