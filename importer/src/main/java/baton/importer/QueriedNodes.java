@@ -36,7 +36,7 @@ final class QueriedNodes {
   static ClusterState over(ClusterState saved, List<NodeInfo> shown) {
     Set<NodeName> held =
         saved.jobs().values().stream()
-            .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+            .filter(JobLifecycle::isActive)
             .flatMap(job -> Holding.heldBy(job).stream())
             .map(share -> share.node())
             .collect(Collectors.toSet());

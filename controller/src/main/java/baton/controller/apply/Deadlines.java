@@ -38,6 +38,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.StepKey;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.rules.job.DeferredLaunch;
@@ -59,8 +60,6 @@ import java.util.function.Consumer;
 
 /** What falls due as time passes: limits, warnings, deadlines, silent nodes, old records. */
 public final class Deadlines {
-  /** slurm.h KILL_JOB_BATCH, as --signal=B: asks for. */
-  private static final int WARN_BATCH_ONLY = 1;
 
   /** Wait status that slurmctld gives a job which could not start in time. */
   private static final long NEVER_RAN_WAIT_STATUS = 1;
@@ -293,7 +292,7 @@ public final class Deadlines {
   }
 
   private static void warn(Change change, Job job) {
-    boolean batchOnly = (job.request().warnFlags() & WARN_BATCH_ONLY) != 0;
+    boolean batchOnly = KillFlag.BATCH_ONLY.isIn(job.request().warnFlags());
     List<NodeName> nodes =
         batchOnly && job.batchHost() != null
             ? List.of(job.batchHost())
@@ -305,7 +304,7 @@ public final class Deadlines {
             .jobId(job.id())
             .restartCount(job.restartCount())
             .signal(job.request().warnSignal())
-            .flags(batchOnly ? 1 : 0)
+            .flags(batchOnly ? KillFlag.BATCH_ONLY.bit() : 0)
             .nodes(nodes));
   }
 

@@ -230,7 +230,7 @@ final class Importing {
   /** slurmctld saves the default of the first partition, whichever one the job runs in. */
   private static Job withItsMemory(Change change, Job job) {
     Partition partition = change.partition(job.partition());
-    if (partition == null || !(JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))) {
+    if (partition == null || !JobLifecycle.isActive(job)) {
       return job;
     }
     JobRequest request = PartitionMemory.withDefault(change.state(), partition, job.request());

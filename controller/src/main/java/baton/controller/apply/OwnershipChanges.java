@@ -81,7 +81,7 @@ final class OwnershipChanges {
     if (DeferredLaunch.isOn(change.config())) {
       List<Job> held =
           change.jobs().values().stream()
-              .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+              .filter(JobLifecycle::isActive)
               .filter(job -> job.launchState() == LaunchState.OWED)
               .filter(job -> !HetGroups.isComponent(job))
               .toList();

@@ -230,7 +230,7 @@ public final class JobView {
     if (JobLifecycle.isPending(job) && (request.dependency() != null || untried)) {
       flags |= RequestFlag.DEPENDENT.bit();
     }
-    if (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job)) {
+    if (JobLifecycle.isActive(job)) {
       return flags | RequestFlag.WAS_RUNNING.bit();
     }
     boolean hadSteps = request.batch() || job.nextStepId() > 0;

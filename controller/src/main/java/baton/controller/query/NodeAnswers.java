@@ -26,6 +26,7 @@ import baton.controller.rules.gres.GresCounts;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.gres.RestrictedCores;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.SystemCores;
@@ -365,7 +366,7 @@ public final class NodeAnswers {
     String mcsLabel = null;
     for (Holding holding : state.holdingsOn(node.name())) {
       Job job = state.jobs().get(holding.jobId()).orElseThrow();
-      boolean holds = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
+      boolean holds = JobLifecycle.isActive(job);
       running |= job.state() == JobState.RUNNING;
       completing |= !holds;
       if (holds) {

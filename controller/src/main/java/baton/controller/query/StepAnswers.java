@@ -116,7 +116,7 @@ public final class StepAnswers {
   /** All steps of a job, those that follow from the job alone first. */
   private static List<Step> steps(ClusterState state, Job job) {
     List<Step> steps = new ArrayList<>();
-    boolean holds = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
+    boolean holds = JobLifecycle.isActive(job);
     if ((!holds && !JobLifecycle.isCompleting(job)) || job.allocation().isEmpty()) {
       return steps;
     }

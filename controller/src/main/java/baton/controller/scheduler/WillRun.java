@@ -8,6 +8,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
@@ -161,7 +162,7 @@ public final class WillRun {
   }
 
   private static boolean holdsAt(Job job, Instant time) {
-    boolean holds = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
+    boolean holds = JobLifecycle.isActive(job);
     return holds && (job.endTime() == null || job.endTime().isAfter(time));
   }
 

@@ -279,9 +279,7 @@ final class Users {
       return;
     }
     List<Job> started =
-        auditor.newest().jobs().values().stream()
-            .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
-            .toList();
+        auditor.newest().jobs().values().stream().filter(JobLifecycle::isActive).toList();
     if (started.isEmpty()) {
       return;
     }

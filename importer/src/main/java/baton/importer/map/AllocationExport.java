@@ -73,7 +73,7 @@ final class AllocationExport {
 
   /** slurmctld ends a job whose record gives a node another number of cores than that has now. */
   private boolean isOnResizedNode(Job job) {
-    boolean holds = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
+    boolean holds = JobLifecycle.isActive(job);
     return holds
         && job.allocation().stream()
             .flatMap(held -> held.nodes().stream())

@@ -19,7 +19,7 @@ final class ArrayExport {
     static final Tally NONE = new Tally(0, 0, 0, 0);
 
     Tally with(Job task) {
-      if (JobLifecycle.isRunning(task) || JobLifecycle.isSuspended(task)) {
+      if (JobLifecycle.isActive(task)) {
         return new Tally(running + 1, ended, lowestExit, highestExit);
       }
       return JobLifecycle.isFinished(task) ? with(1, endOf(task), endOf(task)) : this;

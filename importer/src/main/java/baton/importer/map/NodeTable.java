@@ -110,7 +110,7 @@ public final class NodeTable {
                 .nodes(loaded(state.config(), release, withoutReplaced(state, saved)))
                 .build());
     return state.jobs().values().stream()
-        .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+        .filter(JobLifecycle::isActive)
         .filter(job -> job.request().batch())
         .filter(
             job ->

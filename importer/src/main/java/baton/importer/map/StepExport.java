@@ -106,7 +106,7 @@ final class StepExport {
    */
   List<SavedStep> of(Job now, List<SavedStep> was) {
     List<SavedStep> steps = new ArrayList<>();
-    boolean active = JobLifecycle.isRunning(now) || JobLifecycle.isSuspended(now);
+    boolean active = JobLifecycle.isActive(now);
     if (now.allocation().isEmpty() || !(active || JobLifecycle.isCompleting(now))) {
       return steps;
     }

@@ -110,9 +110,7 @@ final class StepImport {
    * in 26.05 for every job whose nodes boot.
    */
   static Job withHost(Job job, Map<NodeName, Node> nodes) {
-    if (job.batchHost() != null
-        || job.allocation().isEmpty()
-        || !(JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))) {
+    if (job.batchHost() != null || job.allocation().isEmpty() || !JobLifecycle.isActive(job)) {
       return job;
     }
     List<NodeName> held =

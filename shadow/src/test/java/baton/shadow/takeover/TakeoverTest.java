@@ -272,7 +272,7 @@ final class TakeoverTest {
 
   private boolean hasJobs(Node node) {
     return site.controllers.state().jobs().values().stream()
-        .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+        .filter(JobLifecycle::isActive)
         .flatMap(job -> Holding.heldBy(job).stream())
         .anyMatch(held -> held.node().equals(node.name()));
   }

@@ -44,7 +44,7 @@ final class JobMerge {
     JobId target = from.expands();
     Job to = change.job(target);
     // slurmctld would give nodes to a job that has ended, too, and lose them.
-    boolean gone = to == null || !(JobLifecycle.isRunning(to) || JobLifecycle.isSuspended(to));
+    boolean gone = to == null || !JobLifecycle.isActive(to);
     if (gone || target.equals(from.id())) {
       return SlurmError.ESLURM_INVALID_JOB_ID;
     }

@@ -1,5 +1,8 @@
 package baton.controller.apply.job;
 
+import static baton.controller.model.job.SignalNumbers.SIGCONT;
+import static baton.controller.model.job.SignalNumbers.SIGTERM;
+
 import baton.controller.apply.change.Change;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -9,6 +12,7 @@ import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
@@ -29,11 +33,6 @@ import java.util.Objects;
  * <p>Source of the behaviour: 22.05-26.05 preempt.c, src/slurmctld/job_mgr.c.
  */
 public final class Preempting {
-  private static final int SIGTERM = 15;
-  private static final int SIGCONT = 18;
-
-  /** slurm.h KILL_JOB_BATCH, as --signal=B: sets it. */
-  private static final int BATCH_ONLY = 1;
 
   private Preempting() {}
 
@@ -143,9 +142,7 @@ public final class Preempting {
   }
 
   private static List<Job> activeComponents(ClusterState state, Job job) {
-    return HetGroups.withOthers(state, job).stream()
-        .filter(one -> JobLifecycle.isRunning(one) || JobLifecycle.isSuspended(one))
-        .toList();
+    return HetGroups.withOthers(state, job).stream().filter(JobLifecycle::isActive).toList();
   }
 
   private static boolean wantsOwnSignal(ClusterConfig config, Job job) {
@@ -156,13 +153,17 @@ public final class Preempting {
   }
 
   private static void sendOwnSignal(Change change, Job job) {
-    signal(change, job, job.request().warnSignal(), job.request().warnFlags() & BATCH_ONLY);
+    signal(
+        change,
+        job,
+        job.request().warnSignal(),
+        job.request().warnFlags() & KillFlag.BATCH_ONLY.bit());
   }
 
   /** SIGCONT comes first, because a stopped process could not handle the signal. */
   private static void signal(Change change, Job job, int signal, int flags) {
     List<NodeName> nodes =
-        flags == BATCH_ONLY && job.batchHost() != null
+        KillFlag.BATCH_ONLY.isIn(flags) && job.batchHost() != null
             ? List.of(job.batchHost())
             : Holding.heldBy(job).stream().map(Holding::node).toList();
     for (int number : List.of(SIGCONT, signal)) {

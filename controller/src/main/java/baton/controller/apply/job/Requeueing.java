@@ -42,7 +42,7 @@ public final class Requeueing {
     if (refusal != null) {
       return refusal == SlurmError.SLURM_SUCCESS ? Reply.ACCEPTED : Reply.rejected(refusal);
     }
-    boolean holding = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
+    boolean holding = JobLifecycle.isActive(job);
     Job.Builder next = NextRun.again(change, job);
     if (isOfUnansweredLaunch(change, job, command)) {
       next.nothingLate(change.follows(JobRule.UNANSWERED_LAUNCHES_ARE_OVER));
@@ -160,7 +160,7 @@ public final class Requeueing {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
     boolean onlyRunning = (command.flags() & JobFlag.BASE_STATE) == JobState.RUNNING.value();
-    if (onlyRunning && !JobLifecycle.isRunning(job) && !JobLifecycle.isSuspended(job)) {
+    if (onlyRunning && !JobLifecycle.isActive(job)) {
       return SlurmError.SLURM_SUCCESS;
     }
     boolean ofNode = FailedLaunch.isMeant(command);

@@ -70,7 +70,7 @@ public final class RestoredJobs {
         } else if (sparesMore) {
           change.put(job.toBuilder().cronDue(true));
         }
-      } else if (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job)) {
+      } else if (JobLifecycle.isActive(job)) {
         goOn(change, sparesMore ? asIfLaunched(change, job) : job);
       }
     }

@@ -1,5 +1,9 @@
 package baton.controller.apply.job;
 
+import static baton.controller.model.job.SignalNumbers.SIGCONT;
+import static baton.controller.model.job.SignalNumbers.SIGKILL;
+import static baton.controller.model.job.SignalNumbers.SIGSTOP;
+
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
@@ -25,12 +29,6 @@ import java.util.List;
 
 /** scancel: ending jobs, and sending them other signals. */
 public final class Signalling {
-  private static final int SIGKILL = 9;
-  private static final int SIGCONT = 18;
-  private static final int SIGSTOP = 19;
-
-  /** slurm.h KILL_JOB_BATCH: the batch shell alone. */
-  private static final long BATCH_ONLY = 1;
 
   private Signalling() {}
 
@@ -61,14 +59,14 @@ public final class Signalling {
     if (HetGroups.isFollower(job) && JobLifecycle.isPending(job) && !isLeftOver(change, job)) {
       return Reply.rejected(SlurmError.ESLURM_NOT_WHOLE_HET_JOB);
     }
-    boolean part = (command.flags() & (BATCH_ONLY | KillFlag.STEPS_ONLY.bit())) != 0;
+    boolean part = (command.flags() & (KillFlag.BATCH_ONLY.bit() | KillFlag.STEPS_ONLY.bit())) != 0;
     boolean whole = command.signal() == SIGKILL && !(part && JobLifecycle.isRunning(job));
     return whole ? cancel(change, command, job) : pass(change, command, job);
   }
 
   /** True for a signal that the batch shell alone is to get. */
   public static boolean isForScript(SignalJob command) {
-    return (command.flags() & BATCH_ONLY) != 0;
+    return KillFlag.BATCH_ONLY.isIn(command.flags());
   }
 
   /** Earlier versions could leave a component waiting when its leader ended. */

@@ -37,7 +37,7 @@ public final class SuspendRepeats {
   public static boolean isDue(Job job, Instant now) {
     return job.suspendRepeatTime() != null
         && !job.suspendRepeatTime().isAfter(now)
-        && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job));
+        && JobLifecycle.isActive(job);
   }
 
   public static void repeatIfDue(Change change, Job job) {

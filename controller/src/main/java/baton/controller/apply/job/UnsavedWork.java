@@ -120,7 +120,7 @@ public final class UnsavedWork {
    */
   public static void holdIfRequeued(Change change, Job saved) {
     Job job = change.job(saved.id());
-    boolean ran = JobLifecycle.isRunning(saved) || JobLifecycle.isSuspended(saved);
+    boolean ran = JobLifecycle.isActive(saved);
     if (ran && job != null && JobLifecycle.isPending(job) && !Cron.isOf(job)) {
       RestoredJobs.hold(change, job, BEGUN);
     }

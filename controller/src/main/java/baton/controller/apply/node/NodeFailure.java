@@ -85,7 +85,7 @@ public final class NodeFailure {
         change.follows(JobRule.COMPONENTS_FAIL_TOGETHER) && HetGroups.isComponent(job)
             ? change.job(job.hetJobId())
             : null;
-    if (leader == null || !(JobLifecycle.isRunning(leader) || JobLifecycle.isSuspended(leader))) {
+    if (leader == null || !JobLifecycle.isActive(leader)) {
       fail(change, job, name, again.test(job));
       return;
     }
@@ -185,8 +185,7 @@ public final class NodeFailure {
    */
   private static List<NodeName> shrink(Change change, Job job, Set<NodeName> names) {
     List<NodeName> lost = new ArrayList<>(names);
-    if (JobLifecycle.isConfiguring(job)
-        || !(JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))) {
+    if (JobLifecycle.isConfiguring(job) || !JobLifecycle.isActive(job)) {
       return lost;
     }
     lost.sort(Comparator.comparing(name -> Resizing.survives(job, name)));

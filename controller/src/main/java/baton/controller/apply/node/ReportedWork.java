@@ -242,7 +242,7 @@ final class ReportedWork {
 
   private static boolean isLaunchedOn(Job job, NodeName node) {
     return job.request().batch()
-        && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+        && JobLifecycle.isActive(job)
         && !JobLifecycle.isConfiguring(job)
         && job.launchState() == LaunchState.ACCEPTED
         && node.equals(job.batchHost())

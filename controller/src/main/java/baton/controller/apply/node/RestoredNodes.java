@@ -95,7 +95,7 @@ public final class RestoredNodes {
     for (Holding holding :
         off.stream().flatMap(name -> change.holdingsOn(name).stream()).toList()) {
       Job job = change.job(holding.jobId());
-      if (job.restored() && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))) {
+      if (job.restored() && JobLifecycle.isActive(job)) {
         // Not as a node failure, which would overwrite the true end in slurmdbd.
         Requeueing.lost(change, job);
       }

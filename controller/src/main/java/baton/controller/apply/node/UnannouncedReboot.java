@@ -45,8 +45,7 @@ final class UnannouncedReboot {
         Holding::jobId,
         holding -> {
           Job job = change.job(holding.jobId());
-          if ((JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
-              && !alive.contains(job.id())) {
+          if (JobLifecycle.isActive(job) && !alive.contains(job.id())) {
             recover(change, job, said);
           }
         });

@@ -1,5 +1,7 @@
 package baton.controller.apply.step;
 
+import static baton.controller.model.job.SignalNumbers.SIGKILL;
+
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.StepRule;
@@ -37,7 +39,6 @@ import java.util.Set;
  * <p>Source of the behaviour: 22.05 src/slurmctld/step_mgr.c, srun_comm.c.
  */
 public final class StepSignals {
-  private static final int SIGKILL = 9;
 
   private static final long OUT_OF_MEMORY_STATUS = 253;
 

@@ -1,5 +1,7 @@
 package baton.controller.apply.step;
 
+import static baton.controller.model.job.SignalNumbers.SIGKILL;
+
 import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
@@ -38,7 +40,6 @@ public final class Steps {
   private static final long OUT_OF_MEMORY = 253;
 
   private static final long SIGNAL_BITS = 0x7f;
-  private static final int SIGKILL = 9;
   private static final long KILLED = 9;
 
   private Steps() {}

@@ -1,5 +1,7 @@
 package baton.controller.apply.update;
 
+import static baton.controller.model.job.SignalNumbers.SIGKILL;
+
 import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.Change;
@@ -37,7 +39,6 @@ import java.util.function.Function;
  * record is the business of its own class.
  */
 public final class ArrayCommands {
-  private static final int SIGKILL = 9;
 
   private ArrayCommands() {}
 

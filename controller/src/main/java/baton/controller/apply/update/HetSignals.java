@@ -1,5 +1,7 @@
 package baton.controller.apply.update;
 
+import static baton.controller.model.job.SignalNumbers.SIGKILL;
+
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.Signalling;
@@ -15,7 +17,6 @@ import baton.protocol.type.NoVal;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, het_job_signal, kill_job_step.
  */
 final class HetSignals {
-  private static final int SIGKILL = 9;
 
   private HetSignals() {}
 

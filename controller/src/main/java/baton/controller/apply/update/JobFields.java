@@ -121,7 +121,7 @@ final class JobFields {
 
   private static SlurmError nodeLists(
       Change change, Job job, JobChanges wanted, Job.Builder next, JobRequest.Builder request) {
-    boolean holds = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
+    boolean holds = JobLifecycle.isActive(job);
     if (wanted.requiredNodes() != null && holds) {
       boolean repeated =
           wanted.requiredNodes().equals(job.request().requiredNodes())

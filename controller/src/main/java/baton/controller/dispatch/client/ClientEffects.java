@@ -184,9 +184,7 @@ public final class ClientEffects {
   }
 
   private static boolean isHeld(Effect effect, Job job) {
-    return job != null
-        && job.restartCount() == effect.restartCount()
-        && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job));
+    return job != null && job.restartCount() == effect.restartCount() && JobLifecycle.isActive(job);
   }
 
   private void told(Debt debt, Effect effect, SendOutcome outcome) {

@@ -49,7 +49,6 @@ import java.util.List;
  * node_scheduler.c and job_mgr.c of slurmctld, 22.05 to 26.05.
  */
 final class NodeMessages {
-  private static final int BATCH_ONLY = 1;
   private static final int SUSPEND = 0;
   private static final int RESUME = 1;
 
@@ -278,7 +277,7 @@ final class NodeMessages {
   static Message signal(Effect effect, long maxStepCount) {
     int flags = (int) effect.flags() & 0xffff;
     long step = effect.stepId();
-    if (step == NoVal.NO_VAL && (flags & BATCH_ONLY) != 0) {
+    if (step == NoVal.NO_VAL && KillFlag.BATCH_ONLY.isIn(flags)) {
       step = Credentials.BATCH_STEP;
     } else if (step == NoVal.NO_VAL) {
       // a number that no step has: the flags choose

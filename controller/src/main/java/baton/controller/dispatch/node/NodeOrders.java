@@ -76,9 +76,7 @@ final class NodeOrders {
     return OF_A_RUN.contains(effect.kind())
         && (job == null
             || job.restartCount() != effect.restartCount()
-            || !(JobLifecycle.isRunning(job)
-                || JobLifecycle.isSuspended(job)
-                || isBeingPreempted(job)));
+            || !(JobLifecycle.isActive(job) || isBeingPreempted(job)));
   }
 
   /** Without a grace time, a job gets its own signal together with the kill. */

@@ -2,6 +2,7 @@ package baton.controller.model.flag;
 
 /** Flags of a request to signal or cancel a job, and of its warning signal. */
 public enum KillFlag implements WireFlag {
+  BATCH_ONLY(0x1),
   ARRAY_TASK(0x2),
   STEPS_ONLY(0x4),
   FULL_JOB(0x8),

@@ -136,7 +136,7 @@ public final class AllocationHandlers {
     if (job == null) {
       return Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    boolean holds = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
+    boolean holds = JobLifecycle.isActive(job);
     int bits = JobLifecycle.isConfiguring(job) ? 0 : PROLOG_DONE;
     boolean up = !JobFlag.POWER_UP_NODE.isIn(job.stateFlags());
     bits |= holds ? JOB_READY | (up ? NODE_READY : 0) : 0;
@@ -184,7 +184,7 @@ public final class AllocationHandlers {
     if (job.state() == JobState.PENDING) {
       return SlurmError.ESLURM_JOB_PENDING;
     }
-    boolean holds = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
+    boolean holds = JobLifecycle.isActive(job);
     return holds ? null : SlurmError.ESLURM_ALREADY_DONE;
   }
 

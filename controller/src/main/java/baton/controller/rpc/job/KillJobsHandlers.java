@@ -1,5 +1,7 @@
 package baton.controller.rpc.job;
 
+import static baton.controller.model.job.SignalNumbers.SIGKILL;
+
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Caller;
@@ -46,7 +48,6 @@ import java.util.stream.Collectors;
  * <p>Source of the behaviour: 23.11-26.05 src/slurmctld/job_mgr.c.
  */
 public final class KillJobsHandlers {
-  private static final int SIGKILL = 9;
   private static final long ANY_STATE = 12;
 
   /**

@@ -98,6 +98,11 @@ public final class JobLifecycle {
     return job.state() == JobState.SUSPENDED;
   }
 
+  /** True from the start of a run to its end: the job is running or suspended. */
+  public static boolean isActive(Job job) {
+    return isRunning(job) || isSuspended(job);
+  }
+
   /** True once the job has ended, whether its nodes have cleaned up or not. */
   public static boolean isFinished(Job job) {
     return job.state().value() > JobState.SUSPENDED.value();

@@ -65,7 +65,7 @@ public final class PreemptionPolicy {
 
   /** True for a job that has been preempted, and keeps its allocation until its end time. */
   public static boolean isInGraceTime(Job job) {
-    return job.preemptTime() != null && isActive(job);
+    return job.preemptTime() != null && JobLifecycle.isActive(job);
   }
 
   /**
@@ -91,10 +91,6 @@ public final class PreemptionPolicy {
         .max(Comparator.naturalOrder())
         .orElse(now)
         .plus(MAX_CLEANUP);
-  }
-
-  private static boolean isActive(Job job) {
-    return JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
   }
 
   /** What preemption does to a job. A heterogeneous job has the mildest mode of its components. */
@@ -146,7 +142,7 @@ public final class PreemptionPolicy {
   /** The part of {@link #mayPreempt} that depends on the victim alone. */
   public boolean isPreemptable(Job victim, Instant now) {
     for (Job component : HetGroups.withOthers(state, victim)) {
-      if (!isActive(component) || isExempt(component, now)) {
+      if (!JobLifecycle.isActive(component) || isExempt(component, now)) {
         return false;
       }
     }

@@ -26,13 +26,13 @@ public final class StepManagers {
   /** True if slurmctld has launched this job of its saved state with a step manager. */
   public static boolean wasLaunchedWithOne(Job job) {
     return RequestFlag.STEPS_MADE_ON_NODE.isIn(job.request().bitFlags())
-        && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+        && JobLifecycle.isActive(job)
         && !JobLifecycle.isConfiguring(job);
   }
 
   /** The node that makes and knows the steps of a job; empty where the controller does. */
   public static Optional<NodeName> of(Job job) {
-    boolean runs = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
+    boolean runs = JobLifecycle.isActive(job);
     return job.hasStepManager() && runs ? Optional.ofNullable(job.batchHost()) : Optional.empty();
   }
 

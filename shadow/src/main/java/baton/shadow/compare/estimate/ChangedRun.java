@@ -17,7 +17,7 @@ public final class ChangedRun {
 
   /** The replay's job, extended, suspended, resumed or shrunk as the real one is. */
   public static Job of(Job own, Job real) {
-    if (!JobLifecycle.isRunning(real) && !JobLifecycle.isSuspended(real)) {
+    if (!JobLifecycle.isActive(real)) {
       return own.state() == JobState.RUNNING
           ? own
           : own.toBuilder().state(JobState.RUNNING).build();
