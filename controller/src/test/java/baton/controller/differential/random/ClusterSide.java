@@ -8,6 +8,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,6 +29,9 @@ final class ClusterSide implements Side, AutoCloseable {
   private static final Pattern ACCEPTED =
       Pattern.compile("(?:batch job |Granted job allocation |^(?=\\d+[;\n]))(\\d+)");
   private static final Pattern NO_SUCH_PROGRAM = Pattern.compile("^sh: .*: not found");
+  private static final Pattern TRANSIENT_REFUSAL =
+      Pattern.compile(
+          "Resource temporarily unavailable|Interrupted system call|DB index is being set");
   private static final String SCRIPT_TIMEOUT_SECONDS = "400";
   private static final int RETRIES = 10;
 
@@ -81,6 +87,16 @@ final class ClusterSide implements Side, AutoCloseable {
       runningSite = Optional.of(session.site());
     }
     changes.clear();
+    transcribe("# new session");
+  }
+
+  /** Sessions share a cluster, so the cause of a finding may lie in an earlier one. */
+  private void transcribe(String text) throws IOException {
+    Files.writeString(
+        directory.resolve("log/transcript.log"),
+        "[" + Instant.now().truncatedTo(ChronoUnit.MILLIS) + "] " + text + "\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
   }
 
   /** Masks know only these ids, and bin/comparison/side takes them as a sign to add programs. */
@@ -100,11 +116,13 @@ final class ClusterSide implements Side, AutoCloseable {
     if (!step.isQuery()) {
       changes.add(step.text());
     }
+    transcribe(step.text());
     if (step.isEvent()) {
       script(List.of(), "event", name, step.command());
       return List.of(Player.SUCCESS);
     }
     UserShell.Output output = runClient(step);
+    transcribe(("exit code " + output.status() + "\n" + output.out() + output.err()).strip());
     if (NO_SUCH_PROGRAM.matcher(output.err()).find()) {
       throw new IOException(step.text() + ": " + output.err().strip());
     }
@@ -145,8 +163,7 @@ final class ClusterSide implements Side, AutoCloseable {
   private boolean asksForRetry(Step step, UserShell.Output output) {
     return controller.equals("slurmctld")
         && step.program().equals("scontrol")
-        && (output.err().contains("Resource temporarily unavailable")
-            || output.err().contains("DB index is being set"));
+        && TRANSIENT_REFUSAL.matcher(output.err()).find();
   }
 
   private UserShell shell(String user) throws IOException {
@@ -185,18 +202,16 @@ final class ClusterSide implements Side, AutoCloseable {
     }
   }
 
-  /**
-   * Copies the daemons' logs, which {@link #close} deletes, into a directory named for the side.
-   */
-  void copyLogs(Path parent) throws IOException {
+  /** Copies the transcript and the daemons' logs, which {@link #close} deletes. */
+  void copyLogs(Path target) throws IOException {
     Path logs = directory.resolve("log");
     if (!Files.isDirectory(logs)) {
       return;
     }
-    Path copy = Files.createDirectories(parent.resolve(name));
+    Files.createDirectories(target);
     try (DirectoryStream<Path> files = Files.newDirectoryStream(logs, "*.{log,out,before}")) {
       for (Path file : files) {
-        Files.copy(file, copy.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(file, target.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
       }
     }
   }

@@ -39,8 +39,9 @@ final class Lane implements AutoCloseable {
       report.played(name, result, pace == Player.Pace.CAREFUL);
       for (Finding finding : result.findings()) {
         if (!report.countIfRepeat(finding)) {
-          report.judged(
-              name + "-" + finding.session().steps().size(), finding, judge.judge(finding));
+          report
+              .judged(name + "-" + finding.session().steps().size(), finding, judge.judge(finding))
+              .ifPresent(this::copyLogs);
         }
       }
       return true;
@@ -72,15 +73,22 @@ final class Lane implements AutoCloseable {
       try {
         if (counts.test(failure.getCause())) {
           Session cause = failure.getCause() instanceof Side.ResetException ? before : session;
-          Path logs = report.failed(name, cause, failure.getCause());
-          expected.copyLogs(logs);
-          actual.copyLogs(logs);
+          copyLogs(report.failed(name, cause, failure.getCause()));
         }
         close();
       } catch (IOException e) {
         throw new IllegalStateException("cannot clean up after " + failure.getMessage(), e);
       }
       throw failure;
+    }
+  }
+
+  private void copyLogs(Path target) {
+    try {
+      expected.copyLogs(target.resolve("slurmctld"));
+      actual.copyLogs(target.resolve("here"));
+    } catch (IOException e) {
+      report.cannotWrite(target, e);
     }
   }
 

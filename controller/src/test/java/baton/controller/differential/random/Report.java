@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -67,12 +68,13 @@ final class Report {
     replayedCommands += result.commands();
   }
 
-  synchronized void judged(String name, Finding first, Judge.Judgement judgement) {
+  /** Returns where the caller should keep the clusters' logs, unless nobody needs them. */
+  synchronized Optional<Path> judged(String name, Finding first, Judge.Judgement judgement) {
     Finding finding = judgement.finding();
     boolean isDifference = judgement.verdict() == Verdict.DIFFERENCE;
     if (isDifference) {
       if (countIfRepeat(finding)) {
-        return;
+        return Optional.empty();
       }
       confirmedKinds.add(finding.kind());
     }
@@ -90,9 +92,11 @@ final class Report {
       comments.add("This session is not fully shrunk. To shrink it, replay this file.");
     }
     Path file = write(verdict, name, comments, finding.session());
-    if (judgement.verdict() != Verdict.CHANCE) {
-      out.println(file + "\n  " + String.join("\n  ", comments));
+    if (judgement.verdict() == Verdict.CHANCE) {
+      return Optional.empty();
     }
+    out.println(file + "\n  " + String.join("\n  ", comments));
+    return Optional.of(file.resolveSibling(name + "-logs"));
   }
 
   /** Returns the directory where the caller should keep the clusters' logs. */
@@ -103,6 +107,11 @@ final class Report {
     comments.add("The logs are kept in " + logs);
     out.println(write("failed", name, comments, session) + "\n  " + String.join("\n  ", comments));
     return logs;
+  }
+
+  synchronized void cannotWrite(Path path, IOException cause) {
+    failures++;
+    out.println("cannot write " + path + ": " + cause);
   }
 
   synchronized void printTotals(Duration elapsed) {
@@ -146,8 +155,8 @@ final class Report {
       Files.createDirectories(file.getParent());
       Files.write(file, lines);
     } catch (IOException e) {
-      failures++;
-      out.println("cannot write " + file + " (" + e + "):\n" + String.join("\n", lines));
+      cannotWrite(file, e);
+      lines.forEach(out::println);
     }
     return file;
   }
