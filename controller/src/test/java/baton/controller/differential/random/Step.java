@@ -60,7 +60,7 @@ record Step(String text) {
   }
 
   String program() {
-    return command().split(" ", 2)[0];
+    return command().replaceFirst("^programs/in-background ", "").split(" ", 2)[0];
   }
 
   boolean isEvent() {
