@@ -60,8 +60,15 @@ public final class AcceptedDifferences {
    */
   static AcceptedDifferences read(Path file, String release) throws IOException {
     List<String> lines = Files.readAllLines(file);
-    return parse(
-        file, lines.stream().takeWhile(line -> !line.equals(RANDOM_HEADING)).toList(), release);
+    AcceptedDifferences accepted =
+        parse(
+            file, lines.stream().takeWhile(line -> !line.equals(RANDOM_HEADING)).toList(), release);
+    for (Row row : accepted.rows) {
+      if (row.ours().isPresent() || row.ends()) {
+        throw new IOException(file + ": only random sessions understand this row: " + row.text());
+      }
+    }
+    return accepted;
   }
 
   /** Like {@link #read}, for the table of random sessions. */

@@ -47,6 +47,7 @@ class AcceptedDifferencesTest {
   void refusesARowWithoutReasonOrWithABadPattern() {
     assertThrows(IOException.class, () -> read("| all | `alice sinfo` | `up` |  |"));
     assertThrows(IOException.class, () -> read("| all | `alice sinfo` | `(` | it is so |"));
+    assertThrows(IOException.class, () -> read("| all | `alice sinfo` | `a => b` | it is so |"));
   }
 
   @Test

@@ -93,12 +93,13 @@ final class GeneratorTest {
     Path file = folder.resolve("a.session");
     Files.writeString(file, "\uFEFFa = alice sbatch\r\nalice scancel {a}\r\n");
     Files.write(file, "# é".getBytes(StandardCharsets.ISO_8859_1), StandardOpenOption.APPEND);
-    assertEquals(2, Session.read(file).steps().size());
+    assertEquals(2, Session.read(file, "22.05").steps().size());
 
     Files.writeString(file, "a = alice sbatch\nalice scancel {b}\n");
     assertEquals(
         file + ": no earlier line submits the job in: alice scancel {b}",
-        assertThrows(IllegalArgumentException.class, () -> Session.read(file)).getMessage());
+        assertThrows(IllegalArgumentException.class, () -> Session.read(file, "22.05"))
+            .getMessage());
   }
 
   @Test
@@ -109,14 +110,22 @@ final class GeneratorTest {
         assertThrows(IllegalArgumentException.class, () -> Grammar.read(folder)).getMessage());
 
     Path file = Files.writeString(folder.resolve("a.session"), "a = bob sbatch\nbob scancel {A}");
-    assertThrows(IllegalArgumentException.class, () -> Session.read(file));
+    assertThrows(IllegalArgumentException.class, () -> Session.read(file, "22.05"));
+  }
+
+  @Test
+  void aLineMayExcludeReleases(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(folder.resolve("a.session"), "bob sinfo\nnot 22.05 24.11: bob sprio");
+    assertEquals(new Step("bob sinfo"), Session.read(file, "24.11").last());
+    assertEquals(new Step("bob sprio"), Session.read(file, "26.05").last());
   }
 
   @Test
   void everyKeptSessionCanBeRead() throws IOException {
     try (Stream<Path> files = Files.list(RULES.resolveSibling("sessions/random"))) {
       for (Path file : files.toList()) {
-        assertFalse(Session.read(file).steps().isEmpty());
+        assertFalse(Session.read(file, "22.05").steps().isEmpty());
       }
     }
   }

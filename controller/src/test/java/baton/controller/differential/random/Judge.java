@@ -7,15 +7,23 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Replays a finding to tell a difference from chance, and shrinks it. */
 final class Judge {
-  /**
-   * @param isShortest false if shrinking was off, or ran out of time
-   */
-  record Judgement(Verdict verdict, Finding finding, boolean isShortest) {}
+  /** How well the session of a judged finding shows it. */
+  enum Reproduction {
+    SHORTEST,
+    /** Shrinking was off, ran out of time, or removed a step that new clusters need. */
+    NOT_SHRUNK,
+    /** New clusters do not show the finding. */
+    NEEDS_EARLIER_SESSIONS
+  }
+
+  record Judgement(Verdict verdict, Finding finding, Reproduction reproduction) {}
 
   private final BiFunction<Session, Player.Pace, Player.Result> player;
+  private final Runnable discardClusters;
   private final BooleanSupplier mayShrink;
   private final Consumer<Finding> beforeShrinking;
 
@@ -24,10 +32,12 @@ final class Judge {
    */
   Judge(
       BiFunction<Session, Player.Pace, Player.Result> player,
+      Runnable discardClusters,
       BooleanSupplier mayShrink,
       Consumer<Finding> beforeShrinking) {
     this.beforeShrinking = beforeShrinking;
     this.player = player;
+    this.discardClusters = discardClusters;
     this.mayShrink = mayShrink;
   }
 
@@ -46,11 +56,9 @@ final class Judge {
       }
       Optional<Finding> again = result.findings().stream().filter(finding::recursIn).findFirst();
       if (again.isPresent()) {
-        if (mayShrink.getAsBoolean()) {
-          beforeShrinking.accept(again.get());
-        }
-        Finding shrunk = shrink(again.get());
-        return new Judgement(Verdict.DIFFERENCE, shrunk, mayShrink.getAsBoolean());
+        return mayShrink.getAsBoolean()
+            ? shrinkAndVerify(finding, again.get())
+            : new Judgement(Verdict.DIFFERENCE, again.get(), Reproduction.NOT_SHRUNK);
       }
       secondOutput = result.finalOutput();
       others = result.endedByRow() || result.stepsLeft() == 0 ? List.of() : result.findings();
@@ -68,7 +76,29 @@ final class Judge {
     }
     // A replay that stopped early is no evidence that slurmctld varies.
     boolean slurmctldRepeats = secondOutput.map(finding::isRepeatedBySlurmctld).orElse(true);
-    return new Judgement(slurmctldRepeats ? Verdict.INTERMITTENT : Verdict.CHANCE, finding, false);
+    return new Judgement(
+        slurmctldRepeats ? Verdict.INTERMITTENT : Verdict.CHANCE, finding, Reproduction.NOT_SHRUNK);
+  }
+
+  /**
+   * A difference may survive the reset between sessions, and then every step seems needless. So the
+   * session that is written must also differ on new clusters.
+   */
+  private Judgement shrinkAndVerify(Finding original, Finding confirmed) {
+    beforeShrinking.accept(confirmed);
+    Finding shrunk = shrink(confirmed);
+    boolean isFinished = mayShrink.getAsBoolean();
+    for (Finding candidate : Stream.of(shrunk, confirmed, original).distinct().toList()) {
+      discardClusters.run();
+      if (replay(candidate, candidate.session(), Player.Pace.CAREFUL).isPresent()) {
+        boolean isShortest = isFinished && candidate.equals(shrunk);
+        return new Judgement(
+            Verdict.DIFFERENCE,
+            candidate,
+            isShortest ? Reproduction.SHORTEST : Reproduction.NOT_SHRUNK);
+      }
+    }
+    return new Judgement(Verdict.DIFFERENCE, original, Reproduction.NEEDS_EARLIER_SESSIONS);
   }
 
   private static long changes(Finding finding) {

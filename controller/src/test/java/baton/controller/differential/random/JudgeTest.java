@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -57,6 +58,28 @@ final class JudgeTest {
             "settle",
             "root scontrol show job {b}"),
         judgement.finding().session().lines());
+  }
+
+  @Test
+  void aDifferenceThatSurvivesTheResetKeepsItsCause() throws IOException {
+    AtomicBoolean isSpoilt = new AtomicBoolean();
+    ScriptedSide ours = new ScriptedSide(side -> isSpoilt.get() ? "CPUs=2" : "CPUs=1");
+    ours.answer(
+        "hold {a}",
+        side -> {
+          isSpoilt.set(true);
+          return Player.SUCCESS;
+        });
+    Player player = player(new ScriptedSide(side -> "CPUs=1"), ours);
+    Judge judge = new Judge(player::play, () -> isSpoilt.set(false), () -> true, shrinking -> {});
+
+    Judge.Judgement first = judge.judge(player.play(SESSION, Player.Pace.FAST).findings().get(0));
+    assertEquals(SESSION, first.finding().session());
+
+    Session innocent = SESSION.withSteps(List.of(SESSION.steps().get(1), SESSION.last()));
+    Judge.Judgement later = judge.judge(player.play(innocent, Player.Pace.FAST).findings().get(0));
+    assertEquals(Verdict.DIFFERENCE, later.verdict());
+    assertEquals(Judge.Reproduction.NEEDS_EARLIER_SESSIONS, later.reproduction());
   }
 
   @Test
@@ -162,7 +185,7 @@ final class JudgeTest {
             "b = alice sbatch programs/stay",
             "settle",
             SESSION.last().text()),
-        new Judge(player::play, () -> true, shrinking -> {})
+        new Judge(player::play, () -> {}, () -> true, shrinking -> {})
             .judge(finding)
             .finding()
             .session()
@@ -180,11 +203,17 @@ final class JudgeTest {
     report.played("two", result, false);
     assertFalse(report.countIfRepeat(finding));
 
-    report.judged("one", finding, new Judge.Judgement(Verdict.INTERMITTENT, finding, false));
+    report.judged(
+        "one",
+        finding,
+        new Judge.Judgement(Verdict.INTERMITTENT, finding, Judge.Reproduction.NOT_SHRUNK));
     assertFalse(report.countIfRepeat(finding));
     assertEquals(4, report.exitCode());
 
-    report.judged("two", finding, new Judge.Judgement(Verdict.DIFFERENCE, finding, false));
+    report.judged(
+        "two",
+        finding,
+        new Judge.Judgement(Verdict.DIFFERENCE, finding, Judge.Reproduction.NOT_SHRUNK));
     assertTrue(report.countIfRepeat(finding));
     assertEquals(3, report.exitCode());
   }
@@ -298,7 +327,7 @@ final class JudgeTest {
   }
 
   private static Judge.Judgement judge(Player player) {
-    return new Judge(player::play, () -> true, shrinking -> {})
+    return new Judge(player::play, () -> {}, () -> true, shrinking -> {})
         .judge(player.play(SESSION, Player.Pace.FAST).findings().get(0));
   }
 

@@ -32,6 +32,7 @@ final class Lane implements AutoCloseable {
     Judge judge =
         new Judge(
             (attempt, how) -> replay(name, session, attempt, how),
+            this::close,
             mayShrink,
             finding -> report.shrinking(name, finding));
     try {
@@ -70,15 +71,11 @@ final class Lane implements AutoCloseable {
     try {
       return player.play(session, pace);
     } catch (UncheckedIOException failure) {
-      try {
-        if (counts.test(failure.getCause())) {
-          Session cause = failure.getCause() instanceof Side.ResetException ? before : session;
-          copyLogs(report.failed(name, cause, failure.getCause()));
-        }
-        close();
-      } catch (IOException e) {
-        throw new IllegalStateException("cannot clean up after " + failure.getMessage(), e);
+      if (counts.test(failure.getCause())) {
+        Session cause = failure.getCause() instanceof Side.ResetException ? before : session;
+        copyLogs(report.failed(name, cause, failure.getCause()));
       }
+      close();
       throw failure;
     }
   }
@@ -101,10 +98,13 @@ final class Lane implements AutoCloseable {
     }
   }
 
+  /** Destroys both clusters. The next session gets new ones. */
   @Override
-  public void close() throws IOException {
+  public void close() {
     try (actual) {
       expected.close();
+    } catch (IOException e) {
+      throw new IllegalStateException("cannot destroy a cluster", e);
     }
   }
 }

@@ -2,7 +2,6 @@ package baton.controller.differential.random;
 
 import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +48,7 @@ public final class RandomSessions {
     }
     for (Path file : files.stream().map(Path::of).toList()) {
       String name = file.getFileName().toString().replace(".session", "");
-      replays.add(Map.entry(name, Session.read(file)));
+      replays.add(Map.entry(name, Session.read(file, options.release())));
     }
   }
 
@@ -108,8 +107,6 @@ public final class RandomSessions {
       while (!isReplay && hasTime()) {
         explore(lane, nextSeed.getAndIncrement());
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

@@ -88,7 +88,10 @@ final class Report {
             + " commands: "
             + finding.session().last().unlabelled());
     comments.addAll(finding.describe());
-    if (isDifference && !judgement.isShortest()) {
+    if (judgement.reproduction() == Judge.Reproduction.NEEDS_EARLIER_SESSIONS) {
+      comments.add(
+          "New clusters do not show this. To see its cause, run its seed with --no-shrink.");
+    } else if (isDifference && judgement.reproduction() == Judge.Reproduction.NOT_SHRUNK) {
       comments.add("This session is not fully shrunk. To shrink it, replay this file.");
     }
     Path file = write(verdict, name, comments, finding.session());

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -20,20 +21,29 @@ record Session(List<String> site, List<Step> steps) {
   /** Shared clusters run this once, so it is in a session's file but is not one of its steps. */
   static final Step CREATE_ACCOUNTS = new Step("root programs/accounts");
 
+  private static final Pattern NOT_IN_RELEASES = Pattern.compile("not ([0-9. ]+): (.+)");
   private static final Pattern MISSPELT_LABEL =
       Pattern.compile("(?<!\\$)\\{(?!JOBS}|[a-z]+})[A-Za-z]\\w*}");
 
   /**
    * @throws IllegalArgumentException naming the file and what is wrong with it
    */
-  static Session read(Path file) throws IOException {
+  static Session read(Path file, String release) throws IOException {
     try {
-      Session session = parse(readLines(file));
+      Session session = parse(readLines(file).stream().map(line -> lineIn(release, line)).toList());
       session.checkSteps();
       return session;
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
     }
+  }
+
+  private static String lineIn(String release, String line) {
+    Matcher condition = NOT_IN_RELEASES.matcher(line.strip());
+    if (!condition.matches()) {
+      return line;
+    }
+    return List.of(condition.group(1).split(" ")).contains(release) ? "" : condition.group(2);
   }
 
   /** Allows a byte order mark, and comments in another encoding. */
