@@ -20,6 +20,8 @@ import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.scheduler.queue.ArrayRun;
+import baton.controller.scheduler.queue.CompleteWait;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;

@@ -27,6 +27,7 @@ import baton.controller.rules.setting.PreemptSettings;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.PreemptableJobs.Candidate;
 import baton.controller.scheduler.VictimSearch.Room;
+import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.Clearance;

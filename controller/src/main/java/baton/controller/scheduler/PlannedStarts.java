@@ -7,6 +7,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.select.NodePool;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;

@@ -25,7 +25,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.ImmediateStart;
-import baton.controller.scheduler.PartSearch;
+import baton.controller.scheduler.reservation.PartSearch;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;

@@ -25,7 +25,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.tres.TresOption;
-import baton.controller.scheduler.PartSearch;
+import baton.controller.scheduler.reservation.PartSearch;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;

@@ -23,7 +23,7 @@ import baton.controller.rules.access.Permission;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.tres.TresOption;
-import baton.controller.scheduler.PartSearch;
+import baton.controller.scheduler.reservation.PartSearch;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.ReservationInfoRequest;

@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.reservation;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;

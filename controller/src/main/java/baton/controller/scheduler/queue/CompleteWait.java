@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.queue;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -36,7 +36,7 @@ public final class CompleteWait {
   }
 
   /** With reduce_completing_frag: the partitions that share a node with such a job's partition. */
-  static Set<PartitionName> pausedPartitions(ClusterState state, Instant now) {
+  public static Set<PartitionName> pausedPartitions(ClusterState state, Instant now) {
     if (!SchedulerParameters.REDUCE_COMPLETING_FRAG.in(state.config()) || !isRunning(state, now)) {
       return Set.of();
     }

@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.queue;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -14,18 +14,18 @@ import java.util.Map;
  * Which tasks of arrays one plan starts: the next of those without a record, and how many of an
  * array run. Lives within one planning.
  */
-final class ArrayRun {
+public final class ArrayRun {
   private final ClusterState snapshot;
   private final Map<JobId, BitSet> pending = new HashMap<>();
   private final Map<JobId, Integer> started = new HashMap<>();
   private final Map<JobId, JobReason> reasons = new HashMap<>();
 
-  ArrayRun(ClusterState snapshot) {
+  public ArrayRun(ClusterState snapshot) {
     this.snapshot = snapshot;
   }
 
   /** True if the array that the job belongs to runs as many tasks as it may. */
-  boolean isFull(Job job) {
+  public boolean isFull(Job job) {
     if (!JobArrays.isPart(job) || job.arrayThrottle() == 0) {
       return false;
     }
@@ -34,18 +34,18 @@ final class ArrayRun {
   }
 
   /** Notes why a record of an array waits; all of an array wait for the reason of the first. */
-  JobReason refused(Job job, JobReason reason) {
+  public JobReason refused(Job job, JobReason reason) {
     JobReason first = reasons.putIfAbsent(job.arrayJobId(), reason);
     return first == null ? reason : first;
   }
 
   /** True if the record stands for another task to start. */
-  boolean hasNext(Job job) {
+  public boolean hasNext(Job job) {
     return JobArrays.isUnsplit(job) && !pending(job).isEmpty();
   }
 
   /** Notes a start, and tells its task: NO_VAL if the record is one job. */
-  long start(Job job) {
+  public long start(Job job) {
     if (JobArrays.isPart(job)) {
       started.merge(job.arrayJobId(), 1, Integer::sum);
     }
@@ -59,12 +59,12 @@ final class ArrayRun {
   }
 
   /** How many more starts the record stands for. */
-  int remaining(Job job) {
+  public int remaining(Job job) {
     return JobArrays.isUnsplit(job) ? pending(job).cardinality() : 1;
   }
 
   /** Counts a task that waits for its victims against the array's throttle. */
-  void claim(Job job) {
+  public void claim(Job job) {
     if (JobArrays.isPart(job)) {
       started.merge(job.arrayJobId(), 1, Integer::sum);
     }

@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.reservation;
 
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Allocation;

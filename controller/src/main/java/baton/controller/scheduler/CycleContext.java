@@ -1,0 +1,72 @@
+package baton.controller.scheduler;
+
+import baton.controller.fault.Failures;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
+import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.scheduler.queue.ArrayRun;
+import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.queue.RequestShape;
+import baton.controller.scheduler.select.NodePool;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The state that the passes of one {@link SchedulingCycle} share. */
+final class CycleContext {
+  final ClusterState snapshot;
+  final ClusterConfig config;
+  final Instant now;
+  final NodePool pool;
+  final BackfillSchedule schedule;
+  final BackfillLimits places;
+  final PartitionFilter partitionFilter;
+  final LimitsAndLicenses limits;
+  final ArrayRun arrays;
+  final PlannedStarts starts;
+  final PlannedPreemptions preemptions;
+  final PendingReport pendingReport = new PendingReport();
+  final PendingReasons reasons;
+  final HetBackfill hetTurns;
+  final Failures failures = new Failures();
+  final Map<Held, JobReason> heldBack = new HashMap<>();
+
+  /** Jobs that limits keep from having what they would get: within a plan no more becomes free. */
+  record Held(RequestShape shape, AssociationId association, QosId qos) {
+    static Held of(JobQueue.Entry entry) {
+      Job job = entry.job();
+      return new Held(
+          RequestShape.of(entry.asked(), entry.partition()), job.associationId(), job.qosId());
+    }
+  }
+
+  CycleContext(ClusterState snapshot, Instant now, NodePool pool) {
+    this.snapshot = snapshot;
+    this.config = snapshot.config();
+    this.now = now;
+    this.pool = pool;
+    this.schedule =
+        new BackfillSchedule(
+            snapshot, pool, now, SchedulerParameters.BF_WINDOW.in(snapshot.config()));
+    this.places = new BackfillLimits(snapshot.config(), schedule);
+    this.partitionFilter = new PartitionFilter(snapshot, now);
+    this.limits = new LimitsAndLicenses(snapshot, pool, now);
+    this.arrays = new ArrayRun(snapshot);
+    this.starts = new PlannedStarts(snapshot, arrays, pool);
+    this.preemptions = new PlannedPreemptions(snapshot, now, pool, schedule, limits, arrays);
+    this.reasons = new PendingReasons(snapshot, now, pool, partitionFilter, schedule, limits);
+    this.hetTurns =
+        new HetBackfill(
+            now,
+            new HetPlacement(snapshot, now, partitionFilter),
+            schedule,
+            places,
+            limits,
+            starts,
+            pendingReport);
+  }
+}

@@ -1,0 +1,149 @@
+package baton.controller.scheduler;
+
+import baton.controller.fault.Failures;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.scheduler.queue.ArrayRun;
+import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.select.NodeSelector;
+import baton.protocol.type.JobId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The jobs that one cycle leaves waiting, and the reason that each shows in the end. */
+final class PendingJobs {
+  private final PartitionFilter partitionFilter;
+  private final ArrayRun arrays;
+  private final PlannedStarts starts;
+  private final PlannedPreemptions preemptions;
+  private final PendingReport pendingReport;
+  private final PendingReasons reasons;
+  private final Failures failures;
+  private final boolean backfill;
+  private final Map<JobId, PendingJob> waiting = new LinkedHashMap<>();
+
+  /** Jobs that show their limit only if backfill has a place for them. */
+  private final List<Limited> unconfirmed = new ArrayList<>();
+
+  private boolean tellsReasons = true;
+
+  private record Limited(JobQueue.Entry entry, JobReason limit, PendingReasons.Shown otherwise) {}
+
+  PendingJobs(CycleContext cycle) {
+    this.partitionFilter = cycle.partitionFilter;
+    this.arrays = cycle.arrays;
+    this.starts = cycle.starts;
+    this.preemptions = cycle.preemptions;
+    this.pendingReport = cycle.pendingReport;
+    this.reasons = cycle.reasons;
+    this.failures = cycle.failures;
+    this.backfill = SlotPolicy.hasBackfill(cycle.config);
+  }
+
+  /** Saves the searches that only find a reason, for a cycle that reports none. */
+  void skipReasons() {
+    tellsReasons = false;
+  }
+
+  /** Null if no turn has left the job waiting. */
+  PendingJob find(Job job) {
+    return waiting.get(job.id());
+  }
+
+  PendingJob of(Job job) {
+    return waiting.computeIfAbsent(job.id(), id -> partitionFilter.waiting(job));
+  }
+
+  /** The turn of a job in a partition that denies it. It keeps no place and holds up nobody. */
+  void showDenied(JobQueue.Entry entry) {
+    PendingJob known = of(entry.job());
+    PendingReasons.Shown shown =
+        tellsReasons ? reasons.ofDenied(entry, known.reason(), backfill) : null;
+    if (shown != null) {
+      known.denied(shown.reason(), shown.text());
+    }
+  }
+
+  void show(JobQueue.Entry entry, NodeSelector.Selected found) {
+    PendingReasons.Shown shown = tellsReasons ? reasons.of(entry, found) : PendingReasons.RESOURCES;
+    of(entry.job()).refused(entry, shown.reason(), shown.text());
+  }
+
+  void showLimit(Job job, JobReason limit) {
+    pendingReport.put(job, limit, null);
+    PendingJob known = waiting.get(job.id());
+    if (known != null && known.reason() == JobReason.RESERVATION) {
+      known.denied(null, null); // from its turn in a MAGNETIC reservation that has not begun
+    }
+  }
+
+  /**
+   * Shows a limit, and returns what shows instead unless backfill confirms it; null for nothing.
+   */
+  PendingReasons.Shown showUnconfirmed(JobQueue.Entry entry, JobReason limit) {
+    showLimit(entry.job(), limit);
+    PendingReasons.Shown otherwise = tellsReasons ? reasons.insteadOf(entry, limit) : null;
+    if (otherwise != null) {
+      unconfirmed.add(new Limited(entry, limit, otherwise));
+    }
+    return otherwise;
+  }
+
+  /** Writes the reason and expected start of each job to the report, after all turns. */
+  void report(boolean isBackfillOver) {
+    unconfirmed.forEach(held -> confirm(held, isBackfillOver));
+    waiting.values().forEach(this::tell);
+  }
+
+  /** Without backfill, a job shows the limit that it has shown before. */
+  private void confirm(Limited held, boolean isBackfillOver) {
+    Job job = held.entry().job();
+    try {
+      boolean shows =
+          (backfill && !isBackfillOver)
+              ? reasons.backfillFinds(held.entry(), held.limit())
+              : job.reason() == held.limit();
+      if (!shows && !starts.has(job)) {
+        pendingReport.put(job, held.otherwise().reason(), held.otherwise().text());
+      }
+    } catch (RuntimeException | StackOverflowError cause) {
+      failures.add(JobQueue.TASK, job.id(), job, cause);
+    }
+  }
+
+  /**
+   * Tells why a job waits, and for how long. Of one that its partitions passed over in silence
+   * nothing is said.
+   */
+  private void tell(PendingJob behind) {
+    try {
+      tell(behind.job(), behind);
+    } catch (RuntimeException | StackOverflowError cause) {
+      failures.add(JobQueue.TASK, behind.job().id(), behind.job(), cause);
+    }
+  }
+
+  private void tell(Job job, PendingJob behind) {
+    if (starts.has(job) || behind.reason() == null) {
+      return;
+    }
+    JobReason reason = behind.reason();
+    reason = JobArrays.isPart(job) ? arrays.refused(job, reason) : reason;
+    BackfillSchedule.PlannedStart later = behind.later();
+    if (later == null && arrays.isFull(job) && !preemptions.hasClaim(job)) {
+      pendingReport.put(job, JobReason.ARRAY_TASK_LIMIT, null);
+    } else if (later == null && behind.limit() != null) {
+      pendingReport.put(job, behind.limit(), null);
+    } else {
+      Instant start = later == null ? null : later.start();
+      String nodes = later == null ? null : PendingReport.nodes(later.allocation());
+      // a text would hide the reason that the job takes from its array
+      String text = reason == behind.reason() ? behind.text() : null;
+      pendingReport.put(job, reason, text, start, nodes, behind.tried());
+    }
+  }
+}
