@@ -32,7 +32,8 @@ final class FeatureUpdates {
 
   /**
    * The first node that refuses the features, and all after it. If the first node of all accepts
-   * AvailableFeatures, the others do too: their active features are replaced without a check.
+   * AvailableFeatures, the others do too: their active features are replaced without a check. With
+   * node_features/helpers they stay, so each node checks them.
    */
   static Set<NodeName> refusingNodes(Change change, UpdateNodes command) {
     if (!areIn(command)) {
@@ -43,7 +44,8 @@ final class FeatureUpdates {
             .sorted(Comparator.comparing(NodeName::value, NaturalOrder::compare))
             .toList();
     for (int i = 0; i < nodes.size(); i++) {
-      boolean isChecked = i == 0 || command.features() == null;
+      boolean isChecked =
+          i == 0 || command.features() == null || change.config().featureHelpers() != null;
       if (isChecked && !fit(command, change.node(nodes.get(i)))) {
         return LargeSets.copyOf(nodes.subList(i, nodes.size()));
       }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.UpdateNodes;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -109,5 +110,16 @@ class RefusedNodeUpdateTest {
     NodeName name = NodeName.of(set.name());
     assertEquals(List.of(N2), NodeSets.expanded(cluster.state(), List.of(name)));
     assertEquals(List.of(N2, N1), NodeSets.expanded(cluster.state(), List.of(N2, N1, N1, name)));
+  }
+
+  @Test
+  void withHelpersEachNodeChecksItsActiveFeatures() {
+    cluster.configure(config -> config.featureHelpers(FeatureHelpers.builder().build()));
+    update(UpdateNodes.builder().features("b").featuresActive("b"), N2);
+    assertEquals(
+        new Reply.Accepted(SlurmError.ESLURM_ACTIVE_FEATURE_NOT_SUBSET),
+        update(UpdateNodes.builder().features("a"), N1, N2));
+    assertEquals("a", node(N1).featuresAvailable());
+    assertEquals("b", node(N2).featuresAvailable());
   }
 }
