@@ -7,6 +7,7 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.ClusterRecords;
+import baton.controller.rules.tres.ReservedTres;
 import baton.protocol.message.DbdReservation;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
@@ -120,10 +121,17 @@ final class ReservationRecords {
         || !before.cores().equals(now.cores())
         || !Objects.equals(before.accounts(), now.accounts())
         || !Objects.equals(before.users(), now.users())
-        || (!(Objects.equals(before.groups(), now.groups())
-                && Objects.equals(before.licenses(), now.licenses()))
+        || (!(Objects.equals(before.groups(), now.groups()) && hasSameLicenses(before, now))
             && change.follows(AccountingRule.RESERVATIONS_KEEP_THEIR_RECORDS))
         || !Objects.equals(before.comment(), now.comment());
+  }
+
+  /** A record has only the licenses of AccountingStorageTRES. */
+  private boolean hasSameLicenses(Reservation before, Reservation now) {
+    return Objects.equals(before.licenses(), now.licenses())
+        || Objects.equals(
+            ReservedTres.of(change.state(), before).byNumber(),
+            ReservedTres.of(change.state(), now).byNumber());
   }
 
   private static boolean isAtOtherTimes(Reservation before, Reservation now) {

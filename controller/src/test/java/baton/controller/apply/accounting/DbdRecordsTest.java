@@ -754,4 +754,16 @@ class DbdRecordsTest {
     DbdReservation over = assertInstanceOf(DbdReservation.class, told().get(0).body());
     assertEquals(end.getEpochSecond(), over.previousStartTime());
   }
+
+  @Test
+  void untrackedLicensesBeginNoReservationRecord() {
+    Parameter licenses = Parameter.builder().name("Licenses").value("matlab:2").build();
+    cluster.configure(config -> config.parameters(List.of(Fixture.SLURMDBD, licenses)));
+    told();
+    DbdReservation first =
+        reserve(true, ReservationChanges.builder().users("root").nodes("n1").durationMinutes(30));
+    DbdReservation second =
+        reserve(false, ReservationChanges.builder().licenses("matlab").durationMinutes(40));
+    assertEquals(first.startTime(), second.startTime());
+  }
 }
