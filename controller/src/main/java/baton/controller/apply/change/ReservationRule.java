@@ -57,17 +57,8 @@ public enum ReservationRule implements FormatRule {
   /** Counted nodes may be those of reservations that allow overlap; no reserved node was taken. */
   COUNTED_NODES_MAY_OVERLAP(Format.V5),
 
-  /** Up to 23.02, NodeCnt may get fewer nodes. Too few with the features have their own error. */
-  COUNTED_NODES_MAY_BE_FEWER(Format.V5),
-
-  /** From 23.11, NodeCnt prefers nodes of low Weight; it took the first ones. */
-  COUNTED_NODES_GO_BY_WEIGHT(Format.V5),
-
-  /** From 23.11, NodeCnt takes the tightest fit among nodes of one Weight; it took the first. */
-  COUNTED_NODES_FIT_TIGHTLY(Format.V5),
-
-  /** NodeCnt takes nodes that share a switch or block. */
-  COUNTED_NODES_FOLLOW_THE_TOPOLOGY(Format.V5),
+  /** NodeCnt goes by Weight, fit and topology as the release does; it took the first nodes. */
+  COUNTED_NODES_FOLLOW_THE_RELEASE(Format.V5),
 
   /** Before 24.05, a larger NodeCnt does not give a reservation the default partition. */
   GROWTH_MAY_LEAVE_NO_PARTITION(Format.V5),

@@ -45,6 +45,9 @@ public enum ReservationFlag implements LongWireFlag {
   /** Any of those that have nodes replaced which others use, or which are down. */
   public static final long REPLACING = REPLACE.bit() | REPLACE_DOWN.bit();
 
+  /** Flags that let a reservation have the nodes of another. */
+  public static final long OVERLAPPING = MAINTENANCE.bit() | OVERLAP.bit();
+
   /** Any of those that make it come again. */
   public static final long REPEATING =
       HOURLY.bit() | DAILY.bit() | WEEKDAY.bit() | WEEKEND.bit() | WEEKLY.bit();

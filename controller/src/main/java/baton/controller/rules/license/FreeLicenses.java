@@ -4,6 +4,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.reservation.Reservations;
 import java.time.Instant;
@@ -118,10 +119,13 @@ public final class FreeLicenses {
     return Licenses.parse(one.licenses()).orElse(Licenses.NONE).of(name);
   }
 
-  /** How many of one are kept by reservations that are in force. */
+  /** How many of one are kept by reservations that jobs can use now. */
   public static long reserved(ClusterState state, String name, Instant now) {
     return state.reservations().values().stream()
-        .filter(one -> one.licenses() != null && Reservations.isActive(one, now))
+        .filter(one -> one.licenses() != null)
+        .filter(
+            one ->
+                Reservations.isActive(one, now) || Reservations.has(one, ReservationFlag.FLEXIBLE))
         .mapToLong(one -> of(one, name))
         .sum();
   }

@@ -11,6 +11,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -36,6 +37,7 @@ public final class MagneticReservations {
           found.all.add(one);
         }
       }
+      found.all.sort(Comparator.comparing(Reservation::start));
     }
     return found;
   }
@@ -55,7 +57,7 @@ public final class MagneticReservations {
   }
 
   /**
-   * The job as it would run in each reservation that draws it in, in the order of these.
+   * The job as it would run in each reservation that draws it in, the earliest first.
    *
    * @param end when its time limit would end it if it started now
    */

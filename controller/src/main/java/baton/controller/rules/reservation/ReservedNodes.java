@@ -2,6 +2,7 @@ package baton.controller.rules.reservation;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -65,7 +66,7 @@ public final class ReservedNodes {
    */
   public static ReservedNodes of(
       ClusterState state, Job job, Partition partition, Instant now, Instant from, Instant end) {
-    Instant until = Gang.latestEnd(state, partition, from, end);
+    Instant until = withBootTime(state.config(), Gang.latestEnd(state, partition, from, end));
     JobRequest request = job.request();
     OrderedTable<ReservationName, Reservation> reservations = state.reservations();
     if (request.reservation() == null) {
@@ -76,6 +77,13 @@ public final class ReservedNodes {
     return chosen(state, job, partition, from)
         .map(mine -> inside(state, mine, now, from, until))
         .orElseGet(() -> new ReservedNodes(JobReason.RESERVATION, null));
+  }
+
+  /** With changeable features, a node must have time to reboot before its reservation begins. */
+  private static Instant withBootTime(ClusterConfig config, Instant end) {
+    return config.featureHelpers() == null || end.equals(Instant.MAX)
+        ? end
+        : end.plusSeconds(config.featureHelpers().bootTimeSeconds());
   }
 
   /** The first of the reservations that a job names in which it could start then. */
@@ -127,15 +135,19 @@ public final class ReservedNodes {
       }
     }
     boolean overlaps = Reservations.has(mine, ReservationFlag.OVERLAP);
+    boolean avoidsCores =
+        Reservations.has(mine, ReservationFlag.FLEXIBLE)
+            && state.facts().format().atLeast(Format.V5)
+            && Behaviour.FLEX_JOBS_AVOID_RESERVED_CORES.in(EmulatedRelease.of(state.config()));
     for (Reservation other : state.reservations().values()) {
       boolean maintained = Reservations.has(other, ReservationFlag.MAINTENANCE);
       boolean gives =
           other.id() == mine.id()
               || Reservations.has(mine, ReservationFlag.MAINTENANCE)
               || (overlaps && !maintained)
-              || !Reservations.hasWholeNodes(other);
+              || !(avoidsCores || Reservations.hasWholeNodes(other));
       if (!gives && Reservations.span(other, now).overlaps(from, until)) {
-        left.closed.addAll(other.nodes());
+        left.close(other);
       }
     }
     boolean none = bound && left.closed.containsAll(mine.nodes());
@@ -197,8 +209,7 @@ public final class ReservedNodes {
 
   /** The same with the nodes of reservations that allow overlap: they are the second choice. */
   public static ReservedNodes withShared(ClusterState state, Reservation wanted, Instant now) {
-    long shared = ReservationFlag.MAINTENANCE.bit() | ReservationFlag.OVERLAP.bit();
-    return besides(state, wanted, now, areShared(state.config()) ? shared : 0);
+    return besides(state, wanted, now, sharingFlags(state.config()));
   }
 
   /** Whether a reservation with a NodeCnt prefers nodes of low Weight. */
@@ -209,9 +220,13 @@ public final class ReservedNodes {
             && Behaviour.IGNORE_JOBS_IGNORES_WEIGHTS.in(release));
   }
 
-  /** Whether the release knows that second choice. */
-  public static boolean areShared(ClusterConfig config) {
-    return Behaviour.COUNTED_NODES_MAY_BE_SHARED.in(EmulatedRelease.of(config));
+  /** The flags of reservations whose nodes are that second choice. */
+  public static long sharingFlags(ClusterConfig config) {
+    Release release = EmulatedRelease.of(config);
+    if (Behaviour.COUNTED_NODES_AVOID_MAINTENANCE.in(release)) {
+      return ReservationFlag.OVERLAP.bit();
+    }
+    return Behaviour.COUNTED_NODES_MAY_BE_SHARED.in(release) ? ReservationFlag.OVERLAPPING : 0;
   }
 
   private static ReservedNodes besides(

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -149,8 +150,15 @@ final class FreshNodes {
 
   private List<NodeName> free(Reservation one, int count, Instant start, boolean idle) {
     boolean ignores = Reservations.has(one, ReservationFlag.IGNORE_JOBS) && !idle;
-    return candidates(one, ReservedNodes.withShared(nodes.snapshot(), one, nodes.now()))
-        .filter(name -> ignores || !isUsedAt(nodes.placeOf(name), start))
+    ReservedNodes others =
+        Reservations.hasAny(one, ReservationFlag.OVERLAPPING)
+            ? ReservedNodes.NONE
+            : ReservedNodes.withShared(nodes.snapshot(), one, nodes.now());
+    Stream<NodeName> open = candidates(one, others);
+    Predicate<NodeName> isUsed = name -> isUsedAt(nodes.placeOf(name), start);
+    return (ignores
+            ? open.sorted(Comparator.comparing(isUsed::test))
+            : open.filter(isUsed.negate()))
         .limit(count)
         .toList();
   }

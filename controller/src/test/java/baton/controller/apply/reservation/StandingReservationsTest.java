@@ -13,6 +13,7 @@ import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
@@ -23,15 +24,20 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.accounting.JobRecords;
+import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.PartSearch;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reservations that last: beside a planned maintenance, from day to day, and through changes. */
 final class StandingReservationsTest {
@@ -264,5 +270,89 @@ final class StandingReservationsTest {
         site.update(
             Reserving.changeOf("r").durationMinutes(10).flags(ReservationFlag.LONGER.bit())));
     assertTrue(site.get("r").end().isAfter(cluster.now().plusSeconds(Integer.MAX_VALUE)));
+  }
+
+  @Test
+  void newerReleasesCountNoNodesAcrossAMaintenance() {
+    cluster.configure(config -> config.release("25.11"));
+    planMaintenance("ALL");
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.make(counted(1)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n3", "24.11, n2"})
+  void newerReleasesDoNotPreferTooFewUnreservedNodes(String release, String second) {
+    cluster.configure(config -> config.release(release));
+    site.make(wish("other").nodes("n1,n2"));
+    site.make(counted(2).flags(ReservationFlag.OVERLAP.bit()));
+    assertEquals(List.of(N1, NodeName.of(second)), site.get("r").nodes());
+  }
+
+  @Test
+  void ignoreJobsTakesTheNodeOfTheOldestJob() {
+    List.of("n2", "n1", "n3")
+        .forEach(node -> cluster.accepted(Fixture.batch().requiredNodes(node)));
+    cluster.schedule();
+    site.make(counted(1).flags(ReservationFlag.IGNORE_JOBS.bit()));
+    assertEquals(List.of(N2), site.get("r").nodes());
+  }
+
+  @Test
+  void theNodeOfASuspendedJobIsNotCounted() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    cluster.apply(SuspendJob.builder().caller(Fixture.ROOT).jobId(id).time(cluster.now()).build());
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.make(counted(3)));
+  }
+
+  @Test
+  void overlapReplacesADownNodeWithAReservedOne() {
+    site.make(wish("other").nodes("n2,n3"));
+    site.make(counted(1).flags(ReservationFlag.OVERLAP.bit()));
+    cluster.setNode(N1, NodeState.DOWN.value());
+    cluster.schedule();
+    assertEquals(List.of(N2), site.get("r").nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, RUNNING", "21, PENDING"})
+  void aJobLeavesTheBootTimeBeforeAReservation(int minutes, JobState state) {
+    cluster.configure(config -> config.featureHelpers(FeatureHelpers.builder().build()));
+    site.make(wish("r").nodes("ALL").start(cluster.now().plusSeconds(25 * 60)));
+    JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(minutes));
+    cluster.schedule();
+    assertEquals(state, cluster.job(id).state());
+  }
+
+  @Test
+  void theEarliestMagneticReservationAttractsFirst() {
+    long magnetic = ReservationFlag.MAGNETIC.bit();
+    site.make(wish("late").flags(magnetic));
+    site.make(wish("early").nodes("n2").flags(magnetic).start(cluster.now().minusSeconds(9)));
+    JobId id = cluster.accepted(Fixture.batch().userName("alice"));
+    cluster.schedule();
+    assertEquals(N2, cluster.job(id).batchHost());
+  }
+
+  @Test
+  void flexibleLicensesShowAsReservedBeforeTheStart() {
+    site.make(wish("r").flags(ReservationFlag.FLEXIBLE.bit()).start(cluster.now().plusSeconds(9)));
+    cluster.show(state -> state.with(site.get("r").toBuilder().licenses("matlab:2").build()));
+    assertEquals(2, FreeLicenses.reserved(cluster.state(), "matlab", cluster.now()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.05, RUNNING", "25.11, PENDING"})
+  void aFlexibleJobKeepsOffReservedCores(String release, JobState state) {
+    cluster.configure(config -> config.release(release));
+    site.make(wish("r").flags(ReservationFlag.FLEXIBLE.bit()));
+    ReservationChanges.Builder core = wish("core").nodes("n2").coreCount(1);
+    assertNull(
+        site.make(
+            core.parts(
+                PartSearch.of(cluster.state(), core.build(), Longs.EMPTY, cluster.now()).parts())));
+    JobId id = cluster.accepted(Fixture.batch().userName("alice").reservation("r").minCpus(12));
+    cluster.schedule();
+    assertEquals(state, cluster.job(id).state());
   }
 }

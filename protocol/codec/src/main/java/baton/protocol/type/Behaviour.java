@@ -87,6 +87,8 @@ public enum Behaviour {
   RESERVED_USERS_NEED_THE_ACCOUNTS(V22_05, V23_02),
   /** Any reservation may count nodes of those with MAINT or OVERLAP (reservation.c). */
   COUNTED_NODES_MAY_BE_SHARED(V24_05),
+  /** That no longer holds for MAINT (reservation.c). */
+  COUNTED_NODES_AVOID_MAINTENANCE(V25_11),
   /** A partition's unknown QOS is an error also where its nodes are given (partition_mgr.c). */
   UNKNOWN_QOS_ARE_REPORTED_BESIDE_NODES(V23_11),
   /**
@@ -104,6 +106,8 @@ public enum Behaviour {
   WAITING_JOBS_KEEP_THEIR_SHARING(V24_11),
   /** Cores are reserved of as many nodes as there are, unless a number is given (reservation.c). */
   RESERVATIONS_SPREAD(V25_11),
+  /** A FLEX reservation's job keeps off the cores of other reservations (reservation.c). */
+  FLEX_JOBS_AVOID_RESERVED_CORES(V25_11),
   /** A change of nodes is refused to reservations of cores in so many words (reservation.c). */
   CORE_RESERVATIONS_SAY_WHAT_STAYS(V24_11),
   /**
@@ -385,6 +389,8 @@ public enum Behaviour {
   RESERVED_NODES_FOLLOW_THEIR_PARTITION(V26_05),
   /** State=IDLE is refused for a node whose reboot was issued. */
   REBOOTING_NODES_REFUSE_IDLE(V25_11),
+  /** A node's LastBusyTime survives a restart (node_mgr.c). */
+  LAST_BUSY_TIME_IS_SAVED(V23_02),
   /** A drained or maintained node is not down when it was rebooted. */
   DRAINED_NODES_MAY_REBOOT(V23_11),
   /** scontrol powers nodes down and up without any SuspendTime (slurmctld/power_save.c). */

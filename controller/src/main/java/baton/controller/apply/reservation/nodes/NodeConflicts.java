@@ -30,18 +30,17 @@ public final class NodeConflicts {
 
   /** Refuses nodes that another reservation has as a whole; null if none has. */
   public static SlurmError overlap(Change change, Reservation wanted) {
-    boolean tolerant =
-        Reservations.hasAny(wanted, ReservationFlag.MAINTENANCE, ReservationFlag.OVERLAP);
-    return !tolerant && overlapping(change, wanted, wanted.nodes(), false) != null
+    return !Reservations.hasAny(wanted, ReservationFlag.OVERLAPPING)
+            && overlapping(change, wanted, wanted.nodes(), ReservationFlag.OVERLAPPING) != null
         ? SlurmError.ESLURM_RESERVATION_OVERLAP
         : null;
   }
 
   /** Another reservation that has one of the nodes at that time; null for none. */
   private static Reservation overlapping(
-      Change change, Reservation wanted, List<NodeName> nodes, boolean all) {
+      Change change, Reservation wanted, List<NodeName> nodes, long unlessFlags) {
     for (Reservation other : change.reservations().values()) {
-      if (counts(change, wanted, other, all)
+      if (counts(change, wanted, other, unlessFlags)
           && Reservations.hasAny(other, nodes)
           && ReservationOverlap.meet(change.state(), wanted, other, change.now())) {
         return other;
@@ -51,18 +50,17 @@ public final class NodeConflicts {
   }
 
   /**
-   * @param all whether those count too that allow an overlap
+   * @param unlessFlags a reservation with one of these does not count
    */
-  static boolean counts(Change change, Reservation wanted, Reservation other, boolean all) {
+  static boolean counts(Change change, Reservation wanted, Reservation other, long unlessFlags) {
     return other.id() != wanted.id()
         && (Reservations.hasWholeNodes(other)
             || !change.follows(ReservationRule.PARTS_ARE_RESERVED))
-        && (all
-            || !Reservations.hasAny(other, ReservationFlag.MAINTENANCE, ReservationFlag.OVERLAP));
+        && !Reservations.hasAny(other, unlessFlags);
   }
 
   /** Whether a job, other than its own, runs on one of the nodes beyond its start. */
-  static boolean isUsed(Change change, Reservation wanted, List<NodeName> nodes) {
+  private static boolean isUsed(Change change, Reservation wanted, List<NodeName> nodes) {
     for (NodeName name : nodes) {
       for (Holding holding : change.holdingsOn(name)) {
         if (isInTheWay(change, wanted, holding)) {
@@ -90,9 +88,12 @@ public final class NodeConflicts {
         Reservations.has(one, ReservationFlag.REPLACE)
             ? !change.holdingsOn(name).isEmpty()
             : !Reservations.has(one, ReservationFlag.IGNORE_JOBS) && isUsed(change, one, nodes);
-    boolean ofAll =
-        !change.follows(ReservationRule.COUNTED_NODES_MAY_OVERLAP)
-            || !ReservedNodes.areShared(change.config());
-    return !used && overlapping(change, one, nodes, ofAll) == null;
+    if (!change.follows(ReservationRule.COUNTED_NODES_MAY_OVERLAP)) {
+      return !used && overlapping(change, one, nodes, 0) == null;
+    }
+    return !used
+        && (Reservations.hasAny(one, ReservationFlag.OVERLAPPING)
+            || overlapping(change, one, nodes, ReservedNodes.sharingFlags(change.config()))
+                == null);
   }
 }
