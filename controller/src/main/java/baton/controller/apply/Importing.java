@@ -16,6 +16,7 @@ import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.NodeFailure;
+import baton.controller.apply.node.Registration;
 import baton.controller.apply.node.WaitingClients;
 import baton.controller.apply.notice.ControllerScripts;
 import baton.controller.apply.notice.Triggers;
@@ -70,7 +71,7 @@ final class Importing {
     know(change, part.nodes());
     for (Node node : part.nodes()) {
       change.removeNode(node.name());
-      change.put(node);
+      change.put(Registration.imported(change, node));
     }
     part.partitions().forEach(change::put);
     part.goneJobs().forEach(change::removeJob);

@@ -20,8 +20,10 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
@@ -571,5 +573,15 @@ class ImportingTest {
 
   private static SavedFile file(String path, BlobId chunk) {
     return SavedFile.builder().path(path).chunks(List.of(chunk)).build();
+  }
+
+  @Test
+  void aDownNodeWithoutALastBusyTimeGetsThatOfTheImport() {
+    cluster.configure(config -> config.release("22.05"));
+    Node node = cluster.state().nodes().require(NodeName.of("n1"));
+    take(
+        0,
+        last().nodes(List.of(node.toBuilder().baseState(NodeState.DOWN).lastBusy(null).build())));
+    assertEquals(cluster.now(), cluster.state().nodes().require(node.name()).lastBusy());
   }
 }

@@ -115,6 +115,19 @@ public final class Registration {
     return Reply.ACCEPTED;
   }
 
+  /**
+   * 22.05 does not save LastBusyTime. A registration sets it, but a down node is asked for none.
+   */
+  public static Node imported(Change change, Node node) {
+    boolean lacksTime =
+        node.lastBusy() == null
+            && NodeLifecycle.isDown(node)
+            && !NodeLifecycle.isOff(node)
+            && !Behaviour.LAST_BUSY_TIME_IS_SAVED.in(EmulatedRelease.of(change.config()))
+            && change.follows(NodeRule.UNUSED_NODES_ARE_IDLE);
+    return lacksTime ? node.toBuilder().lastBusy(change.now()).build() : node;
+  }
+
   /** The first thing wrong with each quantity, joined as slurmctld words it; null if none is. */
   private static String fault(
       Change change, NodeDefinition defined, NodeRegistration said, int usualPercent) {

@@ -27,7 +27,7 @@ import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.rules.reservation.Reservations;
-import baton.controller.scheduler.PartSearch;
+import baton.controller.scheduler.reservation.PartSearch;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
