@@ -97,7 +97,7 @@ final class Configuration {
     ReservationTimes.reconfigured(change);
     NodePowerUp.reconfigured(change);
     SuspendExclusionUpdates.reconfigured(change, before, keepsManualChanges(command));
-    Priorities.configured(change, before);
+    Priorities.configured(change, before, command.start());
     if (command.byAgent() && !config.nodes().equals(before.nodes())) {
       // Jobs that needed a removed machine may fit on its replacement.
       BadConstraintsHold.releaseAll(change);

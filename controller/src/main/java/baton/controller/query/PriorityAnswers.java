@@ -26,6 +26,9 @@ import java.util.Set;
  * it names no jobs, and from 23.02 on jobs with factors of 0.
  */
 public final class PriorityAnswers {
+  private static final Set<JobReason> NOT_ELIGIBLE =
+      Set.of(JobReason.ARRAY_TASK_LIMIT, JobReason.INVALID_QOS, JobReason.INVALID_ACCOUNT);
+
   private PriorityAnswers() {}
 
   /**
@@ -67,7 +70,7 @@ public final class PriorityAnswers {
   /** A job that may not run yet has no priority to be seen. */
   private static boolean isEligible(ClusterState state, Job job, Requester requester) {
     boolean pending = JobLifecycle.isPending(job);
-    if (pending && (!job.dependencySatisfied() || job.reason() == JobReason.ARRAY_TASK_LIMIT)) {
+    if (pending && (!job.dependencySatisfied() || NOT_ELIGIBLE.contains(job.reason()))) {
       return false;
     }
     Instant begin = job.request().beginTime();
@@ -103,28 +106,16 @@ public final class PriorityAnswers {
             : Set.of(asked.partitions().split(","));
     List<Job> choices =
         factors != null && JobLifecycle.isPending(job) ? JobQos.each(state, job) : List.of(job);
-    Instant at =
-        factors == null ? requester.now() : computedAt(state, factors, job, requester.now());
+
     for (PartitionName name : names) {
       if (wanted.isEmpty() || wanted.contains(name.value())) {
         Partition partition = state.partitions().get(name).orElse(null);
         for (Job choice : choices) {
-          JobPriority priority = of(choice, name, partition, factors, at);
+          JobPriority priority = of(choice, name, partition, factors, requester.now());
           jobs.add(priority.toBuilder().qos(JobQos.name(state, choice)).build());
         }
       }
     }
-  }
-
-  /**
-   * slurmctld shows the factors that made the job's priority, and those are not stored here. They
-   * are the factors of the last periodic calculation if those give that priority. Otherwise the job
-   * has changed since, and the current ones are nearer.
-   */
-  private static Instant computedAt(ClusterState state, Multifactor factors, Job job, Instant now) {
-    Instant last = state.facts().prioritiesAt();
-    Partition own = state.partitions().get(job.partition()).orElse(null);
-    return last != null && factors.priority(job, own, last) == job.priority() ? last : now;
   }
 
   private static boolean isAsked(PriorityFactorsRequest asked, Job job) {
@@ -155,8 +146,9 @@ public final class PriorityAnswers {
     if (factors == null || job.prioritySetByAdmin()) {
       return priority.build();
     }
-    Multifactor.Factors parts = factors.of(job, partition, now);
+    Multifactor.Factors parts = factors.last(job, partition, now);
     priority
+        .nice(parts.nice())
         .agePriority(parts.age())
         .associationPriority(parts.association())
         .fairSharePriority(parts.fairShare())

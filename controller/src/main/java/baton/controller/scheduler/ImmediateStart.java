@@ -57,15 +57,6 @@ public final class ImmediateStart {
           JobReason.PARTITION_TIME_LIMIT,
           JobReason.NODE_NOT_AVAILABLE);
 
-  static final Set<JobReason> NODE_LIMITS =
-      Set.of(
-          JobReason.QOS_GRP_NODE,
-          JobReason.QOS_MAX_NODE_PER_ACCT,
-          JobReason.QOS_MAX_NODE_PER_JOB,
-          JobReason.QOS_MAX_NODE_PER_USER,
-          JobReason.ASSOC_GRP_NODE,
-          JobReason.ASSOC_MAX_NODE_PER_JOB);
-
   private ImmediateStart() {}
 
   /**
@@ -140,7 +131,7 @@ public final class ImmediateStart {
   private static boolean failsTrial(StartLimits limits, Job job, PartitionName partition) {
     JobReason limit = limits.of(job, partition);
     return limits.holdsBeforeSelection(job, partition)
-        || (limit != null && NODE_LIMITS.contains(limit));
+        || (limit != null && NodeLimit.REASONS.contains(limit));
   }
 
   /** Why a new job may not start yet, whatever nodes there are; null if it may. */

@@ -6,6 +6,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.scheduler.queue.Eligibility;
@@ -215,7 +216,7 @@ final class PendingReasons {
 
   /** Submission and backfill check a job's own node count before they look for nodes. */
   private boolean isTooWide(JobQueue.Entry entry, JobReason limit) {
-    return ImmediateStart.NODE_LIMITS.contains(limit)
+    return NodeLimit.REASONS.contains(limit)
         && SubmitLimits.allowFewerNodes(snapshot, entry.job(), entry.name(), now);
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
+import baton.controller.command.Configure;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
@@ -30,6 +31,7 @@ import baton.protocol.type.Uid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PriorityAnswersTest {
@@ -148,12 +150,35 @@ final class PriorityAnswersTest {
   void aWholeNodeCountsOnceThePriorityIsComputedAgain() {
     Fixture cluster = weighingSize();
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    cluster.accepted(Fixture.batch().minNodes(2).minCpus(8));
     JobId unused = cluster.accepted(Fixture.batch().shareMode(ShareMode.ALONE));
+    cluster.schedule();
     cluster.pass(10);
     assertEquals(500.0, shown(cluster).get(0).jobSizePriority());
     cluster.pass(300);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(800.0, shown(cluster).get(0).jobSizePriority());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 250", "24.11, 1000"})
+  void factorsStayUntilThePriorityIsComputedAgain(String release, double afterReconfigure) {
+    Fixture cluster = Fixture.withNodes(1).accounted();
+    cluster.configure(
+        config ->
+            config
+                .release(release)
+                .priorityType("priority/multifactor")
+                .priority(PriorityConfig.builder().weightQos(1000).build()));
+    AccountingChanged.Builder changed = AccountingChanged.builder().time(cluster.now());
+    cluster.apply(changed.qos(List.of(qos(1, "low", 1), qos(2, "high", 4))).build());
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    cluster.accepted(Fixture.batch().qos("low"));
+
+    cluster.apply(changed.qos(List.of(qos(1, "low", 4))).build());
+    assertEquals(250.0, shown(cluster).get(0).qosPriority());
+    cluster.apply(Configure.builder().time(cluster.now()).config(cluster.state().config()).build());
+    assertEquals(afterReconfigure, shown(cluster).get(0).qosPriority());
   }
 
   private static Fixture weighingSize() {

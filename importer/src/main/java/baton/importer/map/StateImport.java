@@ -221,7 +221,7 @@ public final class StateImport {
         }
         job = job.toBuilder().stateFlags(job.stateFlags() & ~UNDER_WAY).build();
         job = StepImport.withEnds(StepImport.withHost(job, nodes), saved.steps(), config);
-        job = withBilling(withStepManager(withReservation(job)), saved.billableTres());
+        job = withSavedSize(withStepManager(withReservation(job)), saved);
         job = Gang.imported(config, job);
         check(job);
         arrays.note(job, saved.arrayTasks());
@@ -284,7 +284,12 @@ public final class StateImport {
         : job;
   }
 
-  private static Job withBilling(Job job, double billing) {
+  /** The CPUs of a pending job's trial selection, or the billing of an allocation. */
+  private static Job withSavedSize(Job job, SavedJob saved) {
+    if (JobLifecycle.isPending(job) && job.allocation().isEmpty()) {
+      return job.toBuilder().trialCpus(saved.totalCpus()).build();
+    }
+    double billing = saved.billableTres();
     boolean isKnown = !job.allocation().isEmpty() && billing >= 0 && billing < NoVal.NO_VAL - 1;
     return isKnown ? job.toBuilder().billingBits(Double.doubleToLongBits(billing)).build() : job;
   }

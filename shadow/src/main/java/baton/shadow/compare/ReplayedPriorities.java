@@ -91,7 +91,7 @@ final class ReplayedPriorities {
       return job;
     }
     Partition partition = cluster.partitions().get(job.partition()).orElse(null);
-    long priority = factors.recalculated(job, partition, calculatedAt);
+    long priority = factors.recalculated(job, factors.of(job, partition, calculatedAt));
     return priority == job.priority() ? job : job.toBuilder().priority(priority).build();
   }
 }

@@ -54,6 +54,10 @@ public enum AccountingRule implements FormatRule {
    * before, it was worth nothing until priorities were computed the next time.
    */
   FAIR_SHARE_IS_ALWAYS_KNOWN(Format.V5),
+  /** A job keeps the factors of its priority. A restart or a resume computes them again. */
+  PRIORITY_FACTORS_ARE_STORED(Format.V5),
+  /** A job that waits with InvalidQOS or InvalidAccount loses its eligible time and its age. */
+  INVALID_JOBS_ARE_NOT_ELIGIBLE(Format.V5),
 
   /**
    * What a job has consumed is what its external step has, or else all steps of srun together;

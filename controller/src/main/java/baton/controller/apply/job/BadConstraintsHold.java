@@ -54,8 +54,6 @@ public final class BadConstraintsHold {
   }
 
   public static void release(Change change, Job.Builder next) {
-    next.priority(Priorities.fresh(change, next.build()))
-        .prioritySetByAdmin(false)
-        .reason(JobReason.NONE);
+    Priorities.renew(change, next).prioritySetByAdmin(false).reason(JobReason.NONE);
   }
 }

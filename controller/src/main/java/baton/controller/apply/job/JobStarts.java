@@ -36,6 +36,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.placement.ExclusiveBlocks;
+import baton.controller.rules.priority.TrialCpus;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.TaskRanks;
 import baton.controller.rules.tres.JobTres;
@@ -304,6 +305,7 @@ public final class JobStarts {
             .stateDescription(wait.stateDescription())
             .expectedStart(wait.expectedStart())
             .expectedNodes(wait.expectedNodes())
+            .trialCpus(TrialCpus.of(change.state(), job))
             .lastScheduleTime(change.now());
     if (wait.partition() != null && change.partition(wait.partition()) != null) {
       next.partition(wait.partition());
@@ -318,6 +320,10 @@ public final class JobStarts {
     }
     if (eligible && job.accrueTime() == null) {
       next.accrueTime(change.now());
+    }
+    if ((wait.reason() == JobReason.INVALID_QOS || wait.reason() == JobReason.INVALID_ACCOUNT)
+        && change.follows(AccountingRule.INVALID_JOBS_ARE_NOT_ELIGIBLE)) {
+      next.eligibleTime(null).accrueTime(null);
     }
     change.put(next);
   }

@@ -95,6 +95,7 @@ public final class NextRun {
         .accrueTime(change.follows(JobRule.REQUEUED_JOBS_ACCRUE) ? request.beginTime() : null)
         .allocation(List.of())
         .billingBits(NoVal.NO_VAL64)
+        .trialCpus(0)
         .heldLicenses(null)
         .batchHost(null)
         .completingNodes(List.of())
@@ -163,7 +164,7 @@ public final class NextRun {
           draft.prioritySetByAdmin() && change.follows(JobRule.SETTINGS_BY_HAND_SURVIVE_REQUEUES);
       if (!isFixed
           && Behaviour.REQUEUED_JOBS_HAVE_NEW_PRIORITIES.in(EmulatedRelease.of(change.config()))) {
-        next.priority(Priorities.fresh(change, next.build()));
+        Priorities.renew(change, next);
       }
       next.reason(JobReason.NONE).stateDescription(null);
     } else if (change.follows(JobRule.HOLDS_COST_AGE_UNDER_LIMITS)

@@ -10,10 +10,15 @@ import baton.controller.model.ClusterFacts;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
 import baton.controller.model.job.Nice;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.priority.Multifactor;
+import baton.controller.rules.priority.PriorityFactors;
+import baton.controller.rules.priority.TrialCpus;
 import baton.controller.rules.reservation.Reservations;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,14 +49,19 @@ public final class Priorities {
     }
   }
 
-  /** A start or a reconfiguration with other settings: they count at once. */
-  public static void configured(Change change, ClusterConfig before) {
-    boolean isOther =
+  /** slurmctld computes priorities whenever it starts. Other settings count at once too. */
+  public static void configured(Change change, ClusterConfig before, boolean start) {
+    boolean restarts =
+        storesFactors(change)
+            && (start
+                || Behaviour.RECONFIGURES_COMPUTE_PRIORITIES.in(
+                    EmulatedRelease.of(change.config())));
+    boolean isDue =
         change.follows(AccountingRule.FAIR_SHARE_IS_ALWAYS_KNOWN)
             && change.facts().ownership().runs()
             && change.facts().prioritiesAt() != null
-            && !change.config().priority().equals(before.priority());
-    if (isOther && Multifactor.isConfigured(change.config())) {
+            && (restarts || !change.config().priority().equals(before.priority()));
+    if (isDue && Multifactor.isConfigured(change.config())) {
       computeAnew(change);
     }
   }
@@ -94,16 +104,68 @@ public final class Priorities {
         "computing the priority of job",
         counted,
         Job::id,
-        job -> {
-          long priority =
-              factors.recalculated(job, change.partition(job.partition()), change.now());
-          if (priority != job.priority()) {
-            change.put(job.toBuilder().priority(priority));
-          }
-        });
+        job -> recalculate(change, factors, job));
   }
 
-  /** What the job's priority is now; as it stands where it is held, set by hand, or basic. */
+  private static void recalculate(Change change, Multifactor factors, Job old) {
+    long cpus = TrialCpus.of(change.state(), old);
+    Job job = cpus == old.trialCpus() ? old : old.toBuilder().trialCpus(cpus).build();
+    Multifactor.Factors current = factors.of(job, change.partition(job.partition()), change.now());
+    long priority = factors.recalculated(job, current);
+    // Factors that only moved by a fraction are not worth a new version of the job.
+    boolean factorsAreDue =
+        storesFactors(change)
+            && (job.priorityFactors().size() == 0 || priority != current.priority());
+    if (priority != job.priority() || factorsAreDue) {
+      change.put(rank(change, job.toBuilder(), current).priority(priority));
+    }
+  }
+
+  private static boolean storesFactors(Change change) {
+    return change.follows(AccountingRule.PRIORITY_FACTORS_ARE_STORED)
+        && Multifactor.isConfigured(change.config());
+  }
+
+  private static Job.Builder rank(Change change, Job.Builder next, Multifactor.Factors factors) {
+    next.priority(factors.priority());
+    return storesFactors(change) ? next.priorityFactors(PriorityFactors.encode(factors)) : next;
+  }
+
+  /** Gives a new job its first priority, by this request. */
+  public static Job.Builder submitted(
+      Change change, JobRequest request, CountedFor whose, Job.Builder job) {
+    return storesFactors(change) && request.priorityAsked() == NoVal.NO_VAL
+        ? rank(change, job, firstFactors(change, request, whose))
+        : job.priority(ofNew(change, request, whose));
+  }
+
+  private static Multifactor.Factors firstFactors(
+      Change change, JobRequest request, CountedFor whose) {
+    Partition first = change.partition(request.partitions().get(0));
+    return Multifactor.of(change.state())
+        .of(request, whose, first, request.timeLimitMinutes(), null, change.now());
+  }
+
+  /** Any update computes the factors again. A new size has not had its trial selection yet. */
+  public static Job.Builder updated(Change change, Job before, Job updated, Job.Builder next) {
+    if (!storesFactors(change)) {
+      return next.priority(now(change, updated));
+    }
+    next.trialCpus(TrialCpus.of(change.state(), before));
+    return Multifactor.weighs(updated) ? renew(change, next) : next;
+  }
+
+  /** Gives a job the priority that it would get now, whatever it had. */
+  public static Job.Builder renew(Change change, Job.Builder next) {
+    Job job = next.build();
+    if (!storesFactors(change)) {
+      return next.priority(fresh(change, job));
+    }
+    Partition partition = change.partition(job.partition());
+    return rank(change, next, Multifactor.of(change.state()).of(job, partition, change.now()));
+  }
+
+  /** The job's priority in its partition and QOS. One that is held, set by hand or basic stays. */
   public static long now(Change change, Job job) {
     if (!Multifactor.weighs(job) || !Multifactor.isConfigured(change.config())) {
       return job.priority();
@@ -116,20 +178,12 @@ public final class Priorities {
    * priority/multifactor: the sum of its factors. priority/basic: each job one below the lowest so
    * far, less its nice value.
    */
-  public static long ofNew(Change change, JobRequest request, CountedFor whose) {
+  private static long ofNew(Change change, JobRequest request, CountedFor whose) {
     if (request.priorityAsked() != NoVal.NO_VAL && request.priorityAsked() != 0) {
       return request.priorityAsked();
     }
     if (Multifactor.isConfigured(change.config())) {
-      return Multifactor.of(change.state())
-          .of(
-              request,
-              whose,
-              change.partition(request.partitions().get(0)),
-              request.timeLimitMinutes(),
-              null,
-              change.now())
-          .priority();
+      return firstFactors(change, request, whose).priority();
     }
     ClusterFacts facts = change.facts();
     long lowest = facts.lowestPriority() >= 2 ? facts.lowestPriority() - 1 : TOP_PRIORITY;

@@ -78,9 +78,9 @@ public final class Suspension {
       }
     }
     if (!GangRole.isWaiting(job)) {
-      resumeProcesses(change, job, job.toBuilder().priority(Priorities.fresh(change, job)));
+      resumeProcesses(change, job, Priorities.renew(change, job.toBuilder()));
     } else if (job.priority() == 0) {
-      change.put(job.toBuilder().priority(Priorities.fresh(change, job))); // it awaits its turn
+      change.put(Priorities.renew(change, job.toBuilder())); // it awaits its turn
     }
     return Reply.ACCEPTED;
   }

@@ -169,13 +169,11 @@ final class JobCreation {
       boolean held,
       Dependencies.Parsed dependency,
       JobAssociation standing) {
-    long priority =
-        held
-            ? 0
-            : Priorities.ofNew(
-                change,
-                asFirstRanked(change, request),
-                new CountedFor(standing.association(), standing.qos()));
+    Job.Builder job = Job.builder().priority(0);
+    if (!held) {
+      CountedFor whose = new CountedFor(standing.association(), standing.qos());
+      Priorities.submitted(change, asFirstRanked(change, request), whose, job);
+    }
     JobRequest kept =
         request.toBuilder()
             .dependency(dependency.remaining())
@@ -184,8 +182,7 @@ final class JobCreation {
                     ? request.partitions()
                     : PartitionOrder.of(change, RunnableCheck.judgedFor(request)))
             .build();
-    return Job.builder()
-        .id(id)
+    return job.id(id)
         .request(kept)
         .associationId(standing.association())
         .qosId(standing.qos())
@@ -193,7 +190,6 @@ final class JobCreation {
         .partition(request.partitions().get(0))
         .submitTime(change.now())
         .lastScheduleTime(change.now())
-        .priority(priority)
         .prioritySetByAdmin(!held && request.priorityAsked() != NoVal.NO_VAL)
         .timeLimitMinutes(request.timeLimitMinutes())
         .dependencySatisfied(dependency.remaining() == null)

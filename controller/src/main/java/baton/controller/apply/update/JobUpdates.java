@@ -96,7 +96,7 @@ final class JobUpdates {
     NewAssociation.limitTime(change, job, next);
     NewPartitions.takeDefaultMemory(change, next);
     endKeptReason(change, next);
-    change.put(next.priority(Priorities.now(change, updated)));
+    change.put(Priorities.updated(change, job, updated, next));
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
   }
 

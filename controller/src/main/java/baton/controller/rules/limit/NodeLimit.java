@@ -7,6 +7,7 @@ import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
 import baton.controller.rules.tres.TresId;
 import java.util.BitSet;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
@@ -17,6 +18,16 @@ import java.util.function.BiPredicate;
  * lower weight.
  */
 public final class NodeLimit {
+  /** The reasons of limits on the number of nodes. */
+  public static final Set<JobReason> REASONS =
+      Set.of(
+          JobReason.QOS_GRP_NODE,
+          JobReason.QOS_MAX_NODE_PER_ACCT,
+          JobReason.QOS_MAX_NODE_PER_JOB,
+          JobReason.QOS_MAX_NODE_PER_USER,
+          JobReason.ASSOC_GRP_NODE,
+          JobReason.ASSOC_MAX_NODE_PER_JOB);
+
   private final BitSet others = new BitSet();
   private final LimitPrecedence before;
   private final int nodeCount;

@@ -169,6 +169,11 @@ public final class StartLimits {
     return reason.limit() != null && !CountLimits.REASONS.contains(reason);
   }
 
+  /** True for a limit that slurmctld checks only after it has selected nodes. */
+  public static boolean followsSelection(JobReason reason) {
+    return isOnTres(reason) && !NodeLimit.REASONS.contains(reason);
+  }
+
   /** The limits that let a job have no further node; null for none. */
   public NodeLimit onNodes(Job job, Partition partition) {
     return on ? NodeLimit.reached(books, LimitedJob.of(books, job, partition.name())) : null;

@@ -18,9 +18,9 @@ import baton.controller.model.flag.PriorityFlag;
 import baton.controller.model.job.Nice;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.Billing;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.controller.rules.tres.JobTres;
@@ -152,8 +152,8 @@ public final class Multifactor {
   }
 
   /** The priority that a job gets from a periodic calculation; under INCR_ONLY it never sinks. */
-  public long recalculated(Job job, Partition partition, Instant now) {
-    long priority = priority(job, partition, now);
+  public long recalculated(Job job, Factors current) {
+    long priority = current.priority();
     return PriorityFlag.INCR_ONLY.isIn(config.flags())
         ? Math.max(priority, job.priority())
         : priority;
@@ -203,7 +203,7 @@ public final class Multifactor {
       long timeLimitMinutes,
       Instant since,
       Instant now) {
-    return of(request, whose, partition, timeLimitMinutes, Optional.empty(), since, now);
+    return of(request, whose, partition, timeLimitMinutes, Optional.empty(), 0, age(since, now));
   }
 
   /**
@@ -219,8 +219,8 @@ public final class Multifactor {
         partition,
         job.timeLimitMinutes(),
         held(job),
-        since,
-        now);
+        job.trialCpus(),
+        age(since, now));
   }
 
   private Factors of(
@@ -229,10 +229,10 @@ public final class Multifactor {
       Partition partition,
       long timeLimitMinutes,
       Optional<JobTres> held,
-      Instant since,
-      Instant now) {
+      long trialCpus,
+      double age) {
     return new Factors(
-        age(since, now) * weightAge,
+        age * weightAge,
         config.weightAssociation() == 0
             ? 0
             : association(whose.association()) * config.weightAssociation(),
@@ -249,8 +249,7 @@ public final class Multifactor {
                     request,
                     partition,
                     timeLimitMinutes,
-                    held.map(all -> all.tres().cpus()).orElse(0L),
-                    since != null && now.isAfter(since))
+                    held.map(all -> all.tres().cpus()).orElse(trialCpus))
                 * config.weightJobSize(),
         partition(partition) * config.weightPartition(),
         qos(whose.qos()) * config.weightQos(),
@@ -261,12 +260,36 @@ public final class Multifactor {
   }
 
   /**
-   * A waiting or running job's priority in one of its partitions.
+   * The factors as they were last computed, so that all jobs are compared as of one time. For a job
+   * with several partitions or QOS, those that depend on the choice are current.
+   */
+  public Factors last(Job job, Partition partition, Instant now) {
+    int tresCount = tresWeights == null ? 0 : tresWeights.length + others.weights().size();
+    Factors last = PriorityFactors.of(job).orElse(null);
+    if (last == null || last.tres().size() != tresCount) {
+      return of(job, partition, now);
+    }
+    boolean choosesPartition = job.request().partitions().size() > 1;
+    return new Factors(
+        last.age(),
+        last.association(),
+        last.fairShare(),
+        last.size(),
+        choosesPartition ? partition(partition) * config.weightPartition() : last.partition(),
+        JobQos.isList(job.request().qos()) ? qos(job.qosId()) * config.weightQos() : last.qos(),
+        choosesPartition ? tres(job.request(), held(job), partition) : last.tres(),
+        last.site(),
+        last.nice(),
+        last.sumsTresFirst());
+  }
+
+  /**
+   * A job's priority in one of its partitions, by its {@link #last} factors.
    *
    * @param partition where it would run; null if that is gone
    */
   public long priority(Job job, Partition partition, Instant now) {
-    return of(job, partition, now).priority();
+    return last(job, partition, now).priority();
   }
 
   /**
@@ -337,15 +360,8 @@ public final class Multifactor {
   }
 
   private double size(
-      JobRequest request,
-      Partition partition,
-      long timeLimitMinutes,
-      long heldCpus,
-      boolean hasWaited) {
-    double wantedCpus =
-        heldCpus > 0
-            ? heldCpus
-            : Math.max(cpus(request), hasWaited ? wholeCpus(request, partition) : 0);
+      JobRequest request, Partition partition, long timeLimitMinutes, long selectedCpus) {
+    double wantedCpus = selectedCpus > 0 ? selectedCpus : cpus(request);
     double wantedNodes = request.minNodes();
     double size;
     if (PriorityFlag.SMALL_RELATIVE_TO_TIME.isIn(config.flags())) {
@@ -365,21 +381,6 @@ public final class Multifactor {
       size = (wantedNodes / nodes + wantedCpus / cpus) / 2;
     }
     return Math.max(0, Math.min(1, size));
-  }
-
-  /**
-   * Once slurmctld has looked for a job's nodes, it counts the CPUs that it found. Ranked as one
-   * CPU, a job for whole nodes would starve. 0 for other jobs, and before format 5.
-   */
-  private long wholeCpus(JobRequest request, Partition partition) {
-    boolean isWhole =
-        partition != null && NodeCapacity.areWholeNodes(state.config(), request, partition);
-    if (!isWhole || !state.facts().format().atLeast(Format.V5)) {
-      return 0;
-    }
-    Tres all = ConfiguredTres.ofPartition(state, partition.name());
-    long each = Math.max(1, all.cpus() / Math.max(1, all.nodes()));
-    return each * Math.max(request.minNodes(), (request.minCpus() + each - 1) / each);
   }
 
   private static long cpus(JobRequest request) {

@@ -3,6 +3,7 @@ package baton.controller.apply.update;
 import static baton.controller.apply.update.AccountedCluster.HIGH;
 import static baton.controller.apply.update.AccountedCluster.NORMAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
@@ -29,6 +30,7 @@ final class WithdrawnQosTest {
     cluster.schedule();
     assertEquals(JobReason.INVALID_QOS, cluster.job(job).reason());
     assertEquals(JobReason.INVALID_QOS, cluster.job(array).reason());
+    assertNull(cluster.job(job).eligibleTime());
     accounted.allow(NORMAL, HIGH);
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(job).state());

@@ -12,6 +12,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
@@ -137,18 +138,40 @@ class MultifactorTest {
     assertEquals(500, factors(Multifactor.of(cluster.state()), three).size());
   }
 
+  @ParameterizedTest
+  @CsvSource({"sched/backfill, 1, 800", "sched/backfill, 5, 1200", "sched/builtin, 1, 500"})
+  void aJobThatWaitsForAWholeNodeCountsAllItsCpus(String scheduler, int cpus, long expected) {
+    Fixture cluster = weighingSize();
+    cluster.configure(config -> config.schedulerType(scheduler));
+    cluster.accepted(Fixture.batch().minNodes(2).minCpus(8));
+    JobId id = cluster.accepted(Fixture.batch().minCpus(cpus).shareMode(0));
+    cluster.schedule();
+    cluster.update(id, JobChanges.builder().comment("any"));
+    assertEquals(expected, cluster.job(id).priority());
+  }
+
   @Test
-  void aJobThatWaitsForAWholeNodeCountsAllItsCpus() {
+  void aJobThatWaitsForNodesCountsWholeCores() {
+    Fixture cluster = weighingSize();
+    List<NodeDefinition> threaded =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.toBuilder().sockets(1).coresPerSocket(2).threadsPerCore(2).build())
+            .toList();
+    cluster.configure(config -> config.nodes(threaded));
+    Job job = cluster.job(cluster.accepted(Fixture.batch().minCpus(3)));
+    assertEquals(0, TrialCpus.of(cluster.state(), job));
+    assertEquals(
+        4, TrialCpus.of(cluster.state(), job.toBuilder().reason(JobReason.PRIORITY).build()));
+  }
+
+  private static Fixture weighingSize() {
     Fixture cluster = Fixture.withNodes(2);
     cluster.configure(
-        config -> config.priority(PriorityConfig.builder().weightJobSize(1600).build()));
-    Multifactor multifactor = Multifactor.of(cluster.state());
-    Partition main = cluster.state().config().partitions().get(0);
-    JobRequest whole = Fixture.batch().minCpus(1).shareMode(0).build();
-    assertEquals(500, multifactor.of(whole, NOBODY, main, 60, NOW, NOW).size());
-    assertEquals(800, multifactor.of(whole, NOBODY, main, 60, NOW, NOW.plusSeconds(300)).size());
-    JobRequest two = whole.toBuilder().minCpus(5).build();
-    assertEquals(1200, multifactor.of(two, NOBODY, main, 60, NOW, NOW.plusSeconds(300)).size());
+        config ->
+            config
+                .priorityType("priority/multifactor")
+                .priority(PriorityConfig.builder().weightJobSize(1600).build()));
+    return cluster;
   }
 
   @ParameterizedTest

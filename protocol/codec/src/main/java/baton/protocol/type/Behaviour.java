@@ -563,6 +563,8 @@ public enum Behaviour {
   OLD_STATE_IS_READ(V22_05, V24_11),
   /** KeepPartInfo in ReconfigFlags counts at each start too (slurmctld/read_config.c). */
   STARTS_HEED_RECONFIG_FLAGS(V24_05),
+  /** A reconfigure restarts slurmctld, which then computes priorities (slurmctld/controller.c). */
+  RECONFIGURES_COMPUTE_PRIORITIES(V23_11),
   /** Started with -R, it takes nodes out of service that have gres/shard (gres.c). */
   FULL_RECOVERY_REFUSES_SHARDS(V23_11, V25_11),
   /** The cluster has a number, which stands in the ids of its jobs (controller.c). */

@@ -1,0 +1,93 @@
+package baton.controller.rules.priority;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.resource.Counts;
+import baton.controller.model.resource.Tres;
+import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.tres.ConfiguredTres;
+
+/**
+ * The CPUs by which a pending job's size is ranked. Once slurmctld has found a place for a job, it
+ * counts the whole cores or nodes there. Ranked as one CPU, a job for whole nodes would starve. A
+ * selection for each job would cost too much, so this estimates them from the partition.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/plugins/select/cons_tres/job_test.c.
+ */
+public final class TrialCpus {
+
+  private TrialCpus() {}
+
+  /** The job's stored count, unless it now waits for a reason that a selection gives. */
+  public static long of(ClusterState state, Job job) {
+    if (state.config().priority().weightJobSize() == 0
+        || !state.facts().format().atLeast(Format.V5)
+        || !isSelectedFor(state, job)) {
+      return job.trialCpus();
+    }
+    return state
+        .partitions()
+        .get(job.partition())
+        .filter(partition -> !partition.members().isEmpty())
+        .map(
+            partition ->
+                estimate(state, PartitionMemory.in(state, partition, job.request()), partition))
+        .map(Counts::kept)
+        .orElse(job.trialCpus());
+  }
+
+  /** Only backfill finds a place on busy nodes. */
+  private static boolean isSelectedFor(ClusterState state, Job job) {
+    boolean awaitsNodes = job.reason() == JobReason.RESOURCES || job.reason() == JobReason.PRIORITY;
+    return JobLifecycle.isPending(job)
+        && (awaitsNodes
+            ? !state.config().schedulerType().endsWith("builtin")
+            : StartLimits.followsSelection(job.reason()));
+  }
+
+  private static long estimate(ClusterState state, JobRequest request, Partition partition) {
+    long nodes = Math.max(1, request.minNodes());
+    if (NodeCapacity.areWholeNodes(state.config(), request, partition)) {
+      Tres all = ConfiguredTres.ofPartition(state, partition.name());
+      long each = Math.max(1, all.cpus() / Math.max(1, all.nodes()));
+      return Math.max(each * nodes, roundUp(request.minCpus(), each));
+    }
+    long unit =
+        state
+            .nodes()
+            .get(partition.members().get(0))
+            .map(node -> unit(state.config().selectTypeParameters(), node.definition()))
+            .orElse(1L);
+    // The first node takes all tasks that the others can spare.
+    long least = Math.max(1, request.minCpusPerNode());
+    long first = Math.max(least, request.minCpus() - (nodes - 1) * least);
+    if (request.tasksPerCore() == 1) {
+      long perTask = NodeCapacity.cpusPerTask(request);
+      long tasks = (first + (nodes - 1) * least) / perTask;
+      return tasks * roundUp(perTask, unit);
+    }
+    return roundUp(first, unit) + (nodes - 1) * roundUp(least, unit);
+  }
+
+  /** The CPUs that a node gives out together. */
+  private static long unit(int selectParameters, NodeDefinition node) {
+    if (!SelectTypeParameter.allocatesCores(selectParameters)) {
+      return 1;
+    }
+    long cores = SelectTypeParameter.CR_SOCKET.isIn(selectParameters) ? node.coresPerSocket() : 1;
+    return Math.max(1, cores * NodeCapacity.cpusOfCore(node));
+  }
+
+  private static long roundUp(long count, long unit) {
+    return (count + unit - 1) / unit * unit;
+  }
+}
