@@ -313,7 +313,8 @@ public final class JobView {
     if (isPending && JobQos.isList(request.qos())) {
       return request.qos();
     }
-    String name = shown ? JobQos.name(state, job) : null;
+    String name = JobQos.name(state, job);
+    name = name == null && shown ? request.qos() : name;
     // Where QOS exist, slurmctld sends an empty name for a job that has none.
     return name == null && !state.accounting().qos().isEmpty() ? "" : name;
   }

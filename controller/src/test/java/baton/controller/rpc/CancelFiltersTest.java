@@ -113,6 +113,13 @@ final class CancelFiltersTest {
   }
 
   @Test
+  void aQosThatAJobOnlyAskedFor() {
+    controller.apply(submission(Fixture.batch().qos("high")));
+    send(SIGKILL, KillJobs.builder().qos("high"));
+    assertEquals(JobState.PENDING, job(1).state());
+  }
+
+  @Test
   void aKeyThatAJobHasByDefault() {
     controller.apply(submission(Fixture.batch().wckey("*lab")));
     controller.apply(submission(Fixture.batch().wckey("*shop")));

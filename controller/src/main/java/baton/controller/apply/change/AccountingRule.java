@@ -34,6 +34,8 @@ public enum AccountingRule implements FormatRule {
 
   /** --qos=one,other is taken where slurmctld takes it. */
   JOBS_MAY_CHOOSE_QOS(Format.V5),
+  /** scontrol top groups jobs by association and QOS, not by the names in their requests. */
+  TOP_COMPARES_ACTUAL_QOS(Format.V5),
 
   /** A job whose size changes has a record of its own from then on. */
   RESIZED_JOBS_HAVE_OTHER_RECORDS(Format.V5),

@@ -1,6 +1,7 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.array.ArrayRecords;
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
@@ -79,7 +80,7 @@ public final class TopOfQueue {
     List<Job> top = List.copyOf(named.values());
     List<Job> others =
         change.jobs().values().stream()
-            .filter(job -> !named.containsKey(job.id()) && isLike(job, top.get(0)))
+            .filter(job -> !named.containsKey(job.id()) && isLike(change, job, top.get(0)))
             .toList();
     exchange(change, top, others);
     return Reply.ACCEPTED;
@@ -126,15 +127,19 @@ public final class TopOfQueue {
   }
 
   /** A pending job that differs from the first in nothing that tells who waits for whom. */
-  private static boolean isLike(Job job, Job first) {
+  private static boolean isLike(Change change, Job job, Job first) {
     JobRequest request = job.request();
     JobRequest model = first.request();
+    boolean countsAlike =
+        change.follows(AccountingRule.TOP_COMPARES_ACTUAL_QOS)
+            ? job.associationId().equals(first.associationId()) && job.qosId().equals(first.qosId())
+            : Objects.equals(request.account(), model.account())
+                && Objects.equals(request.qos(), model.qos());
     return JobLifecycle.isPending(job)
         && job.priority() > 1
         && request.partitions().size() == 1
         && request.userId().equals(model.userId())
-        && Objects.equals(request.account(), model.account())
-        && Objects.equals(request.qos(), model.qos())
+        && countsAlike
         && Objects.equals(job.partition(), first.partition());
   }
 

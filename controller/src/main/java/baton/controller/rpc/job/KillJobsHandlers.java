@@ -19,6 +19,7 @@ import baton.controller.rpc.handler.ManyCommands;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.KillJobs;
@@ -96,7 +97,7 @@ public final class KillJobsHandlers {
     List<TargetCheck> verdicts = new ArrayList<>();
     if (asked.jobIds().isEmpty()) {
       for (Job job : state.jobs().values()) {
-        if (isLive(job) && matches(asked, nodes, job)) {
+        if (isLive(job) && matches(state, asked, nodes, job)) {
           verdicts.add(new TargetCheck(KillTargets.of(job), null, ""));
         }
       }
@@ -104,9 +105,9 @@ public final class KillJobsHandlers {
     for (String text : asked.jobIds()) {
       JobTarget named = JobTarget.of(state, JobId.of(0), text).orElse(JobTarget.NOBODY);
       for (KillTargets.Target target : KillTargets.of(state, named)) {
-        SlurmError unfit = unfit(asked, nodes, target.job());
+        SlurmError unfit = unfit(state, asked, nodes, target.job());
         boolean other = unfit == SlurmError.ESLURM_JOB_SIGNAL_FAILED;
-        String why = other ? mismatch(asked, nodes, target.job()) + ": " : "";
+        String why = other ? mismatch(state, asked, nodes, target.job()) + ": " : "";
         verdicts.add(new TargetCheck(target, unfit, why));
       }
       if (verdicts.size() > state.jobs().size() + MOST_SURPLUS) {
@@ -181,14 +182,14 @@ public final class KillJobsHandlers {
   }
 
   /** Why a record that was named is left alone; null if it is signalled. */
-  private static SlurmError unfit(KillJobs asked, Set<String> nodes, Job job) {
+  private static SlurmError unfit(ClusterState state, KillJobs asked, Set<String> nodes, Job job) {
     if (job == null) {
       return SlurmError.ESLURM_INVALID_JOB_ID;
     }
     if (!isLive(job)) {
       return SlurmError.ESLURM_ALREADY_DONE;
     }
-    return matches(asked, nodes, job) ? null : SlurmError.ESLURM_JOB_SIGNAL_FAILED;
+    return matches(state, asked, nodes, job) ? null : SlurmError.ESLURM_JOB_SIGNAL_FAILED;
   }
 
   private SignalJob signal(KillJobs asked, Caller caller, KillTargets.Target target) {
@@ -226,12 +227,12 @@ public final class KillJobsHandlers {
         || job.state() == JobState.SUSPENDED;
   }
 
-  private static boolean matches(KillJobs asked, Set<String> nodes, Job job) {
-    return mismatch(asked, nodes, job) == null;
+  private static boolean matches(ClusterState state, KillJobs asked, Set<String> nodes, Job job) {
+    return mismatch(state, asked, nodes, job) == null;
   }
 
   /** What of a job is not as asked, in slurmctld's words; null if all is. */
-  private static String mismatch(KillJobs asked, Set<String> nodes, Job job) {
+  private static String mismatch(ClusterState state, KillJobs asked, Set<String> nodes, Job job) {
     JobRequest request = job.request();
     if (!same(asked.account(), request.account())) {
       return differs("account", request.account(), asked.account());
@@ -243,8 +244,9 @@ public final class KillJobsHandlers {
     if (!among(asked.partition(), partitions)) {
       return lacks("partition", partitions, asked.partition());
     }
-    if (!same(asked.qos(), request.qos())) {
-      return differs("qos", request.qos(), asked.qos());
+    String qos = JobQos.name(state, job);
+    if (!same(asked.qos(), qos)) {
+      return differs("qos", qos == null ? "NULL" : qos, asked.qos());
     }
     if (!among(asked.reservation(), request.reservation())) {
       return lacks("reservation", request.reservation(), asked.reservation());

@@ -25,9 +25,9 @@ public final class JobQos {
 
   private JobQos() {}
 
-  /** Its name; without accounting what the job asked for; null for none. */
+  /** Its name; null if it has none, whatever it asked for. */
   public static String name(ClusterState state, Job job) {
-    return state.accounting().qos().get(job.qosId()).map(Qos::name).orElse(job.request().qos());
+    return state.accounting().qos().get(job.qosId()).map(Qos::name).orElse(null);
   }
 
   /** True if several may be meant; null for none. */

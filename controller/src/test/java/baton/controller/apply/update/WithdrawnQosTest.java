@@ -11,6 +11,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.query.JobView;
 import baton.controller.query.Requester;
+import baton.controller.rules.accounting.JobQos;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -65,6 +66,7 @@ final class WithdrawnQosTest {
     cluster.schedule();
     Requester asker = new Requester(Uid.of(0), Gid.of(0), true, Release.NEWEST, 0, cluster.now());
     assertEquals("", JobView.of(cluster.state(), cluster.job(job), asker).qos());
+    assertNull(JobQos.name(cluster.state(), cluster.job(job)));
   }
 
   @Test

@@ -15,6 +15,7 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
+import baton.controller.command.TopJobs;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.Association;
@@ -782,5 +783,19 @@ class StartLimitsTest {
     assertEquals(
         Reply.rejected(SlurmError.ESLURM_INVALID_FEATURE),
         cluster.submit(Fixture.batch().features("nowhere").build()));
+  }
+
+  @Test
+  void topPassesJobsThatHaveTheSameQosByDefault() {
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId second = cluster.accepted(Fixture.batch().qos("normal"));
+    long top = cluster.job(first).priority();
+    cluster.apply(
+        TopJobs.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobs(List.of(Long.toString(second.value())))
+            .build());
+    assertEquals(top, cluster.job(second).priority());
   }
 }
