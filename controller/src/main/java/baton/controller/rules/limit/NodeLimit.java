@@ -1,14 +1,15 @@
 package baton.controller.rules.limit;
 
 import baton.controller.model.Association;
+import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
 import baton.controller.rules.tres.TresId;
 import java.util.BitSet;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 
 /**
  * Limits on the number of nodes that are reached. A job can still start on the nodes that count
@@ -65,36 +66,57 @@ public final class NodeLimit {
     return found.reason == null ? null : found;
   }
 
-  /** True if the job asks for more nodes than a limit allows, whatever else runs. */
-  static boolean isExceeded(LimitLedger books, LimitedJob limited) {
-    LimitPrecedence before = LimitPrecedence.of(limited.job());
-    long nodes = limited.job().request().minNodes();
-    BiPredicate<Kind, TresAmounts> exceeds =
-        (kind, limits) ->
-            before.met(kind, limits, (id, limit) -> id == TresId.NODE && nodes > limit).isPresent();
+  /** The tightest limit that allows fewer nodes than the job asks for, whatever else runs. */
+  static Optional<JobReason> exceeded(LimitLedger books, LimitedJob limited) {
+    Tightest tightest = new Tightest(limited.job());
     for (Qos one : limited.qos()) {
-      if (exceeds.test(Kind.GROUP, one.groupTres())
-          || exceeds.test(Kind.JOB, one.maxTresPerJob())
-          || exceeds.test(Kind.ACCOUNT, one.maxTresPerAccount())
-          || exceeds.test(Kind.USER, one.maxTresPerUser())) {
-        return true;
-      }
-      before.add(Kind.GROUP, one.groupTres());
-      before.add(Kind.JOB, one.maxTresPerJob());
-      before.add(Kind.ACCOUNT, one.maxTresPerAccount());
-      before.add(Kind.USER, one.maxTresPerUser());
+      tightest.ofQos(Kind.ACCOUNT, one.maxTresPerAccount(), JobReason.QOS_MAX_NODE_PER_ACCT);
+      tightest.ofQos(Kind.JOB, one.maxTresPerJob(), JobReason.QOS_MAX_NODE_PER_JOB);
+      tightest.ofQos(Kind.USER, one.maxTresPerUser(), JobReason.QOS_MAX_NODE_PER_USER);
+      tightest.ofQos(Kind.GROUP, one.groupTres(), JobReason.QOS_GRP_NODE);
     }
     double factor = limited.limitFactor();
     for (Association one = limited.association();
         one != null;
         one = books.state().accounting().above(one)) {
-      if (exceeds.test(Kind.GROUP, TresLimits.scaled(one.groupTres(), factor))
-          || (limited.isOwn(one)
-              && exceeds.test(Kind.JOB, TresLimits.scaled(one.maxTresPerJob(), factor)))) {
-        return true;
+      tightest.check(
+          Kind.GROUP, TresLimits.scaled(one.groupTres(), factor), JobReason.ASSOC_GRP_NODE);
+      if (limited.isOwn(one)) {
+        tightest.check(
+            Kind.JOB,
+            TresLimits.scaled(one.maxTresPerJob(), factor),
+            JobReason.ASSOC_MAX_NODE_PER_JOB);
       }
     }
-    return false;
+    return Optional.ofNullable(tightest.reason);
+  }
+
+  private static final class Tightest {
+    private final LimitPrecedence before;
+    private long nodes;
+    private JobReason reason;
+
+    Tightest(Job job) {
+      before = LimitPrecedence.of(job);
+      nodes = job.request().minNodes();
+    }
+
+    void ofQos(Kind kind, TresAmounts limits, JobReason why) {
+      check(kind, limits, why);
+      before.add(kind, limits);
+    }
+
+    void check(Kind kind, TresAmounts limits, JobReason why) {
+      before.forEach(
+          kind,
+          limits,
+          (id, limit) -> {
+            if (id == TresId.NODE && limit < nodes) {
+              nodes = limit;
+              reason = why;
+            }
+          });
+    }
   }
 
   /** A limit of a QOS hides that of others. */

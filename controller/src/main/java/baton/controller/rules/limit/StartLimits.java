@@ -39,8 +39,13 @@ import java.util.Optional;
 public final class StartLimits {
   private static final long SECONDS_A_MINUTE = 60;
 
-  /** Jobs that are alike as far as the number of running jobs decides. */
-  private record Alike(AssociationId association, QosId qos, PartitionName partition) {}
+  /** Jobs that are alike for limits on jobs and wall time. */
+  private record Alike(
+      AssociationId association,
+      QosId qos,
+      PartitionName partition,
+      long minutes,
+      int liftedLimits) {}
 
   /** What a job would get of a partition where nothing else runs. */
   @FunctionalInterface
@@ -81,7 +86,13 @@ public final class StartLimits {
     if (!on) {
       return null;
     }
-    Alike alike = new Alike(job.associationId(), job.qosId(), partition);
+    Alike alike =
+        new Alike(
+            job.associationId(),
+            job.qosId(),
+            partition,
+            job.timeLimitMinutes(),
+            job.liftedLimits());
     JobReason met = full.get(alike);
     if (met != null) {
       return met;
@@ -89,21 +100,24 @@ public final class StartLimits {
     LimitedJob limited = LimitedJob.of(books, job, partition);
     CountLimits counts = new CountLimits(books, limited);
     JobReason count = counts.jobs();
+    JobReason wall = counts.walls();
     if (count != null) {
-      full.put(alike, count);
-      return count;
+      JobReason first = LimitOrder.BEFORE_SELECTION.first(count, wall);
+      full.put(alike, first);
+      return first;
     }
     if (isBelowThreshold(job)) {
       return JobReason.QOS_USAGE_THRESHOLD;
     }
-    JobReason wall = counts.walls();
     if (wall != null) {
       return wall;
     }
     Partition there = state.partitions().get(partition).orElse(null);
     boolean mayShrink =
         job.request().timeMinMinutes() != 0 || LimitedJob.minutes(job, there) == NoVal.INFINITE;
-    return ofAmounts(mayShrink ? asStarted(job, partition) : limited, there);
+    JobReason amount = ofAmounts(mayShrink ? asStarted(job, partition) : limited, there);
+    // slurmctld checks the number of nodes before it selects them
+    return amount == null ? null : NodeLimit.exceeded(books, limited).orElse(amount);
   }
 
   /**

@@ -52,8 +52,7 @@ public final class SubmitLimits {
     Amounts asked = Amounts.of(JobTres.asked(state, job));
     for (PartitionName partition : job.request().partitions()) {
       SubmitLimits limits = new SubmitLimits(state, job, partition, now);
-      JobReason reason = limits.tooMany();
-      reason = reason == null ? limits.tooLarge(asked) : reason;
+      JobReason reason = LimitOrder.AT_SUBMISSION.first(limits.tooMany(), limits.tooLarge(asked));
       if (reason != null) {
         return reason;
       }
@@ -105,7 +104,7 @@ public final class SubmitLimits {
       return false;
     }
     LimitLedger books = LimitLedger.unused(state, now);
-    return NodeLimit.isExceeded(books, LimitedJob.of(books, job, partition));
+    return NodeLimit.exceeded(books, LimitedJob.of(books, job, partition)).isPresent();
   }
 
   /** What it is too large or too long for, whatever else runs, if that is not let in; or null. */
@@ -120,30 +119,9 @@ public final class SubmitLimits {
         state.facts().format().atLeast(Format.V5)
             ? limited.withoutFactor(state.partitions().get(partition).orElse(null))
             : limited;
-    return first(
+    return LimitOrder.AT_SUBMISSION.first(
         new CountLimits(books, asIs).wallsRefused(),
         new TresLimits(books, asIs, asked, null).refused());
-  }
-
-  /**
-   * Of two limits the one that slurmctld names: first those of QOS, and among these how long a job
-   * may last comes before what each may have, but after what all may have together; among those of
-   * associations it comes last.
-   */
-  private static JobReason first(JobReason wall, JobReason other) {
-    if (wall == null || other == null) {
-      return wall == null ? other : wall;
-    }
-    boolean ofQos = wall.name().startsWith("QOS_");
-    if (ofQos != other.name().startsWith("QOS_")) {
-      return ofQos ? wall : other;
-    }
-    boolean ofEach =
-        ofQos
-            ? other.name().matches("QOS_MIN_.*|QOS_MAX_.*_PER_(JOB|NODE)")
-                && !other.name().contains("_MINS_")
-            : wall == JobReason.ASSOC_GRP_WALL && other.name().startsWith("ASSOC_MAX_");
-    return ofEach ? wall : other;
   }
 
   /** True where a job that is too large for a limit is refused, and does not wait. */

@@ -111,7 +111,7 @@ final class TresLimits {
     JobReason perUser = hiding(Kind.USER, one.maxTresPerUser(), id -> held(ofUser, id), QOS_USER);
     JobReason reason =
         first(
-            submitted ? first(perAccount, perUser, ofGroup) : null,
+            submitted,
             ofMinutes,
             ofGroup,
             hiding(
@@ -147,6 +147,7 @@ final class TresLimits {
     TresAmounts groupTres = scaled(one.groupTres(), factor);
     JobReason ofGroup =
         first(
+            submitted,
             overPast(
                 one.groupTresMinutes(),
                 all,
@@ -161,10 +162,10 @@ final class TresLimits {
     }
     JobReason minutes = above(Kind.JOB_MINUTES, one.maxTresMinutesPerJob(), time::of, JOB_MINUTES);
     return first(
-        submitted ? null : minutes,
+        submitted,
+        minutes,
         above(Kind.JOB, scaled(one.maxTresPerJob(), factor), asked::of, JOB),
-        overPerNode(one.maxTresPerNode(), NODE),
-        minutes);
+        overPerNode(one.maxTresPerNode(), NODE));
   }
 
   static TresAmounts scaled(TresAmounts limits, double factor) {
@@ -256,7 +257,11 @@ final class TresLimits {
     return met.isPresent() ? reasons.of(accounting, met.getAsLong()) : null;
   }
 
-  private static JobReason first(JobReason... reasons) {
+  /** Takes the reasons in their order at a start. */
+  private static JobReason first(boolean submitted, JobReason... reasons) {
+    if (submitted) {
+      return LimitOrder.AT_SUBMISSION.first(reasons);
+    }
     for (JobReason reason : reasons) {
       if (reason != null) {
         return reason;

@@ -798,4 +798,29 @@ class StartLimitsTest {
             .build());
     assertEquals(top, cluster.job(second).priority());
   }
+
+  @Test
+  void maxWallOfAQosComesBeforeMaxJobsOfAnAssociation() {
+    limited.qos(one -> one.maxWallMinutesPerJob(10)).alice(one -> one.maxJobs(0));
+    JobId brief = cluster.accepted(Fixture.batch().timeLimitMinutes(5));
+    JobId tooLong = cluster.accepted(Fixture.batch().timeLimitMinutes(20));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_MAX_JOBS, cluster.job(brief).reason());
+    assertEquals(JobReason.QOS_MAX_WALL_PER_JOB, cluster.job(tooLong).reason());
+  }
+
+  @Test
+  void aLimitOnNodesComesBeforeOneOnCpus() {
+    limited.qos(one -> one.groupTres(ONE)).alice(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
+    assertEquals(JobReason.ASSOC_MAX_NODE_PER_JOB, limited.reason(cluster.accepted(large())));
+  }
+
+  @Test
+  void aRefusalNamesTheSizeBeforeTheNumberOfJobs() {
+    limited.qos(
+        one -> one.flags(QosFlag.DENY_ON_LIMIT.bit()).maxTresPerJob(ONE).maxSubmitJobsPerUser(0));
+    assertEquals(
+        new Reply.Rejected(SlurmError.ESLURM_ACCOUNTING_POLICY, "QOSMaxCpuPerJobLimit"),
+        cluster.submit(large().build()));
+  }
 }
