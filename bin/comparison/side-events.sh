@@ -95,6 +95,8 @@ has_sent_records() { [[ $(as_root sdiag) = *'DBD Agent queue size: 0'* ]]; }
 # event_database read-only|writable|away SECONDS. One that is away returns by itself: until then slurmdbd lets its clients hang.
 event_database() {
   within 60 sql 'DO 0' 2>/dev/null || die "the database does not answer"
+  # 22.05 records new jobs every five seconds, and loses the end of one that has no record yet.
+  [ "$1" = writable ] || [ "$release" != 22.05 ] || sleep 6
   if [ "$1" != away ]; then
     sql "SET GLOBAL read_only = ('$1' = 'read-only')"
     return
