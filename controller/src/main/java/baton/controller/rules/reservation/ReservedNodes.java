@@ -265,14 +265,21 @@ public final class ReservedNodes {
     return Optional.ofNullable(firstChoice);
   }
 
+  /** True for a node outside the job's FLEX reservation. */
+  public boolean isSecondChoice(NodeName node) {
+    return firstChoice != null && !firstChoice.isOpen(node);
+  }
+
   /** True if some nodes or cores are not for this job. */
   public boolean keepsSome() {
     return own != null || !closed.isEmpty() || !closedParts.isEmpty();
   }
 
-  /** Nodes that are not for this job, if it may have all others whole; else empty. */
+  /** Nodes that are not for this job, if it may have all others whole and alike; else empty. */
   public Optional<Set<NodeName>> closedAlone() {
-    return own == null && closedParts.isEmpty() ? Optional.of(closed) : Optional.empty();
+    return own == null && firstChoice == null && closedParts.isEmpty()
+        ? Optional.of(closed)
+        : Optional.empty();
   }
 
   /** True if the job may have the node, or a part of it. */

@@ -712,7 +712,7 @@ public final class NodeSelector {
         offer = offer(place, share, closed);
       }
       if (offer != null) {
-        offers.add(offer);
+        offers.add(reserved.isSecondChoice(node.name()) ? offer.outsideReservation() : offer);
       }
     }
     return offers;

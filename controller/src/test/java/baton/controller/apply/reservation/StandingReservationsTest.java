@@ -355,4 +355,22 @@ final class StandingReservationsTest {
     cluster.schedule();
     assertEquals(state, cluster.job(id).state());
   }
+
+  @Test
+  void aFlexibleJobAddsOtherNodesToTheReservedOnes() {
+    site.make(wish("r").nodes("n3").flags(ReservationFlag.FLEXIBLE.bit()));
+    cluster.accepted(Fixture.batch().userName("alice").reservation("r").minNodes(2).minCpus(2));
+    cluster.schedule();
+    assertEquals(1, cluster.state().holdingsOn(NodeName.of("n3")).size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n1", "24.11, n2", "26.05, n1"})
+  void someReleasesAvoidAJobThatEndsInTime(String release, String node) {
+    cluster.configure(config -> config.release(release));
+    cluster.accepted(Fixture.batch().timeLimitMinutes(5));
+    cluster.schedule();
+    site.make(counted(1).start(cluster.now().plusSeconds(600)));
+    assertEquals(List.of(NodeName.of(node)), site.get("r").nodes());
+  }
 }

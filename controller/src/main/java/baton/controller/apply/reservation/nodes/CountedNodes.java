@@ -113,6 +113,13 @@ final class CountedNodes {
 
   /** The idle nodes, and with IGNORE_JOBS those of the oldest jobs until there are enough. */
   private List<Candidate> usable(List<Candidate> open, int count) {
+    if (Behaviour.COUNTED_NODES_PREFER_IDLE_NOW.in(EmulatedRelease.of(change.config()))) {
+      List<Candidate> vacant =
+          open.stream().filter(one -> change.holdingsOn(one.name()).isEmpty()).toList();
+      if (vacant.size() >= count) {
+        return vacant;
+      }
+    }
     long lastJob =
         ignoresJobs
             ? open.stream().mapToLong(Candidate::firstJob).sorted().toArray()[count - 1]

@@ -30,6 +30,7 @@ public record NodeOffer(
     BitString allCores)
     implements Candidate {
   private static final long POWER_UP_WEIGHT = 0xfffffffeL;
+  private static final long OUTSIDE_WEIGHT = 1L << 31;
 
   private static final int MOST_GPUS = 0xff;
 
@@ -44,6 +45,15 @@ public record NodeOffer(
 
   public static long weightOf(Node node) {
     return NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) ? POWER_UP_WEIGHT : node.weight();
+  }
+
+  /** The same offer, ranked behind the nodes of the job's FLEX reservation. */
+  public NodeOffer outsideReservation() {
+    return ofTwin(
+        node.toBuilder()
+            .weight(OUTSIDE_WEIGHT + Math.min(node.weight(), OUTSIDE_WEIGHT / 2))
+            .build(),
+        index);
   }
 
   /** A {@link #weight} without the part that counts GPUs. */
