@@ -13,7 +13,7 @@ reset_cluster() {
   fi
   [[ $played != *fail-* ]] || rm -f "$dir"/out/fail-*
   [[ $played != *scrontab* ]] || quietly 'for user in alice bob; do scrontab -u $user -r; done'
-  [[ $played != *strigger* ]] || quietly 'for id in $(strigger --get -n | cut -c1-8); do strigger --clear --id=$id; done'
+  [[ $played != *strigger* ]] || quietly 'strigger --clear --user=slurm'
   # After a restart, priority/basic counts down from the lowest priority of any job that is not held.
   [[ $played != *Nice=* ]] || quietly 'scontrol hold "$(squeue -a -h -o %A | paste -sd,)"'
   within 60 cancel_all || die "jobs do not end with ${controller##*/}: $(as_root squeue -a)"

@@ -64,6 +64,12 @@ public enum NodeRule implements FormatRule {
   /** A node is idle since its first registration; before, since its first job. */
   UNUSED_NODES_ARE_IDLE(Format.V5),
 
+  /** State=FAIL fires triggers, and any node update fires those for a reconfiguration. */
+  NODE_UPDATES_FIRE_TRIGGERS(Format.V5),
+
+  /** A trigger can be set again while it waits for its offset; that was a duplicate. */
+  FIRED_TRIGGERS_ARE_NO_DUPLICATES(Format.V5),
+
   /** ResumeAfter ends with the state that it was given for; before, it resumed a later one. */
   RESUME_AFTER_IS_FOR_ONE_STATE(Format.V5),
 

@@ -64,9 +64,7 @@ public final class NodeUpdates {
     if (hasInvalidExtra(change, command)) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_EXTRA);
     }
-    if (command.state() == NodeFlag.RESUME.bit()) {
-      Triggers.resumed(change, command.nodes());
-    }
+    Triggers.updated(change, command);
     if (change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
       NodeFailure.endJobsOn(change, losingTheirJobs(change, command));
     }

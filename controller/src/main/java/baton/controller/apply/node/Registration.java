@@ -116,7 +116,8 @@ public final class Registration {
   }
 
   /**
-   * 22.05 does not save LastBusyTime. A registration sets it, but a down node is asked for none.
+   * Older releases do not save LastBusyTime. A registration sets it, but a down node is asked for
+   * none.
    */
   public static Node imported(Change change, Node node) {
     boolean lacksTime =

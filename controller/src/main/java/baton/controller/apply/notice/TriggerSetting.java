@@ -1,6 +1,7 @@
 package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ClearTriggers;
 import baton.controller.command.SetTriggers;
@@ -49,7 +50,12 @@ public final class TriggerSetting {
     } else if (!areKnown(change, asked)) {
       return SlurmError.ESLURM_INVALID_NODE_NAME;
     }
-    return change.triggers().values().stream().anyMatch(other -> isSame(other, asked))
+    return change.triggers().values().stream()
+            .filter(
+                other ->
+                    other.due() == null
+                        || !change.follows(NodeRule.FIRED_TRIGGERS_ARE_NO_DUPLICATES))
+            .anyMatch(other -> isSame(other, asked))
         ? SlurmError.ESLURM_TRIGGER_DUP
         : null;
   }

@@ -1,6 +1,8 @@
 package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
+import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -13,10 +15,12 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.TriggerId;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.TriggerEvent;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.JobId;
@@ -92,21 +96,32 @@ public final class Triggers {
   private static long events(Change change, Node before, Node now) {
     boolean wasDown = NodeLifecycle.isDown(before);
     boolean isDown = NodeLifecycle.isDown(now);
-    boolean wasDraining = NodeLifecycle.has(before, NodeFlag.DRAIN);
-    boolean isDraining = NodeLifecycle.has(now, NodeFlag.DRAIN);
+    long fail = change.follows(NodeRule.NODE_UPDATES_FIRE_TRIGGERS) ? NodeFlag.FAIL.bit() : 0;
+    boolean failIsApart =
+        Behaviour.FAILING_NODES_HAVE_THEIR_TRIGGER.in(EmulatedRelease.of(change.config()));
+    boolean fails = failIsApart && (now.flags() & ~before.flags() & fail) != 0;
+    long draining = NodeFlag.DRAIN.bit() | (failIsApart ? 0 : fail);
+    boolean wasDraining = NodeLifecycle.hasAny(before, draining);
+    boolean isDraining = NodeLifecycle.hasAny(now, draining);
     boolean wasDrained = wasDraining && change.before().holdingsOn(now.name()).isEmpty();
     boolean isDrained = isDraining && change.holdingsOn(now.name()).isEmpty();
     return (isDown && !wasDown ? TriggerEvent.DOWN : 0)
         | (wasDown && !isDown ? TriggerEvent.UP : 0)
+        | (fails ? TriggerEvent.FAIL : 0)
         | (isDraining && !wasDraining ? TriggerEvent.DRAINING : 0)
         | (isDrained && !wasDrained ? TriggerEvent.DRAINED : 0);
   }
 
-  /** An operator has resumed nodes, whatever was with them. */
-  public static void resumed(Change change, List<NodeName> names) {
-    Map<NodeName, Long> events = new LinkedHashMap<>();
-    names.forEach(name -> events.put(name, TriggerEvent.RESUMED));
-    note(change, events);
+  /** An operator updates nodes, whatever their state is. */
+  public static void updated(Change change, UpdateNodes command) {
+    if (command.state() == NodeFlag.RESUME.bit()) {
+      Map<NodeName, Long> events = new LinkedHashMap<>();
+      command.nodes().forEach(name -> events.put(name, TriggerEvent.RESUMED));
+      note(change, events);
+    }
+    if (change.follows(NodeRule.NODE_UPDATES_FIRE_TRIGGERS)) {
+      reconfigured(change);
+    }
   }
 
   /** slurm.conf was read again. */
@@ -281,6 +296,15 @@ public final class Triggers {
     return trigger.toBuilder().due(change.now().plusSeconds(seconds)).build();
   }
 
+  /** Nodes take precedence over a reconfiguration in the same period. */
+  private static String argument(Change change, List<String> happened) {
+    List<String> names = new ArrayList<>(happened);
+    if (names.size() > 1 && change.follows(NodeRule.NODE_UPDATES_FIRE_TRIGGERS)) {
+      names.remove(RECONFIGURED);
+    }
+    return HostList.of(names).sorted().ranged();
+  }
+
   /** Runs it if it is due; null if it goes with that. */
   private static EventTrigger run(Change change, EventTrigger trigger) {
     if (trigger == null || trigger.due() == null || trigger.due().isAfter(change.now())) {
@@ -290,7 +314,7 @@ public final class Triggers {
     List<String> arguments = new ArrayList<>(words.subList(1, words.size()));
     arguments.add(
         isOfNodes(trigger)
-            ? HostList.of(trigger.happened()).sorted().ranged()
+            ? argument(change, trigger.happened())
             : Objects.requireNonNullElse(trigger.resource(), ""));
     change.owe(
         Effect.builder()

@@ -22,6 +22,8 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** strigger: what is run, with which arguments, and when it waits again. */
 final class TriggersTest {
@@ -156,5 +158,31 @@ final class TriggersTest {
     return cluster
         .apply(ClearTriggers.builder().time(cluster.now()).caller(caller).triggerId(id).build())
         .reply();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.05, drained", "25.11, fail"})
+  void aFailingNodeFiresTheTriggerOfItsRelease(String release, String fired) {
+    cluster.configure(config -> config.release(release));
+    set(trigger(TriggerEvent.DRAINED).program("/site/tell drained"));
+    set(trigger(TriggerEvent.FAIL).program("/site/tell fail"));
+    update(NodeFlag.FAIL.bit(), "n1");
+    assertEquals(List.of(List.of(fired, "n1")), look());
+  }
+
+  @Test
+  void aNodeUpdateCountsAsAReconfiguration() {
+    set(trigger(TriggerEvent.RECONFIGURED));
+    set(trigger(TriggerEvent.RECONFIGURED | TriggerEvent.DOWN));
+    update(NodeState.DOWN.value(), "n1");
+    assertEquals(List.of(List.of("now", "reconfig"), List.of("now", "n1")), look());
+  }
+
+  @Test
+  void aFiredTriggerCanBeSetAgainDuringItsOffset() {
+    set(trigger(TriggerEvent.DOWN).offsetSeconds(600));
+    update(NodeState.DOWN.value(), "n1");
+    assertEquals(List.of(), look());
+    assertEquals(Reply.ACCEPTED, set(trigger(TriggerEvent.DOWN).offsetSeconds(600)));
   }
 }

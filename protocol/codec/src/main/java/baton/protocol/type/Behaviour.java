@@ -392,7 +392,9 @@ public enum Behaviour {
   /** State=IDLE is refused for a node whose reboot was issued. */
   REBOOTING_NODES_REFUSE_IDLE(V25_11),
   /** A node's LastBusyTime survives a restart (node_mgr.c). */
-  LAST_BUSY_TIME_IS_SAVED(V23_02),
+  LAST_BUSY_TIME_IS_SAVED(V24_05),
+  /** State=FAIL fires {@code strigger --fail}; before, it counts as a drain (node_mgr.c). */
+  FAILING_NODES_HAVE_THEIR_TRIGGER(V25_11),
   /** A drained or maintained node is not down when it was rebooted. */
   DRAINED_NODES_MAY_REBOOT(V23_11),
   /** scontrol powers nodes down and up without any SuspendTime (slurmctld/power_save.c). */
