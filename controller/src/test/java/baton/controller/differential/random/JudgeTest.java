@@ -250,6 +250,16 @@ final class JudgeTest {
   }
 
   @Test
+  void aRowMayAskForARefusedCommand() throws IOException {
+    assertTrue(differs("Trace=1", "Trace=2"));
+
+    ScriptedSide theirs = new ScriptedSide(side -> "Trace=1");
+    ScriptedSide ours = new ScriptedSide(side -> "Trace=2");
+    Stream.of(theirs, ours).forEach(each -> each.answer("release", side -> "exit code 1"));
+    assertEquals(List.of(), player(theirs, ours).play(SESSION, Player.Pace.FAST).findings());
+  }
+
+  @Test
   void aRowNeedsAllOfItsCommands() throws IOException {
     Player player = player(side -> "Both=1 Half=1", side -> "Both=2 Half=2");
     assertEquals(
@@ -352,6 +362,7 @@ final class JudgeTest {
         | all | `*--hold* && *sbatch*` | `Both=` | applies |
         | all | `*--hold* && *--absent*` | `Half=` | lacks one of its commands |
         | all | `*State=DOWN` | `Down=` | needs a command that succeeds |
+        | all | `*release * (refused)` | `Trace=` | needs a command that fails |
         | all | `*--tmp=1*` | `Tried=` | needs an option of this job |
         | all | `*Partition=?,*` | `Listing=` | needs a list in this word |
         """);
