@@ -8,6 +8,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
@@ -40,6 +41,8 @@ final class BackfillSchedule {
   /** Nobody knows when a limit will let a job start. This is slurmctld's guess. */
   private static final Duration LIMIT_DELAY = Duration.ofSeconds(500);
 
+  private static final Duration BURST = Duration.ofMinutes(1);
+
   private final NodePool pool;
   private final LicenseSchedule licenses;
   private final QosStops qosStops;
@@ -47,6 +50,7 @@ final class BackfillSchedule {
   private final Instant now;
   private final Duration window;
   private final boolean freeNodesFirst;
+  private final boolean groupsEnds;
 
   /** When what is held now, or promised, becomes free. */
   private final NavigableSet<Instant> changes;
@@ -74,6 +78,7 @@ final class BackfillSchedule {
     this.slots = new HashMap<>();
     this.freeNodesFirst =
         Behaviour.BACKFILL_PREFERS_FREE_NODES.in(EmulatedRelease.of(snapshot.config()));
+    this.groupsEnds = !SelectPlugin.isLinear(snapshot.config());
     this.changes = pool.ends();
     for (Reservation reservation : snapshot.reservations().values()) {
       Reservations.Span span = Reservations.span(reservation, now);
@@ -89,6 +94,7 @@ final class BackfillSchedule {
     this.now = whole.now;
     this.window = whole.window;
     this.freeNodesFirst = whole.freeNodesFirst;
+    this.groupsEnds = whole.groupsEnds;
     this.changes = whole.changes;
     this.licenses = whole.licenses;
     this.qosStops = whole.qosStops;
@@ -223,8 +229,12 @@ final class BackfillSchedule {
       Instant end = moment.plus(time);
       Allocation allocation = NodeSelector.find(pool.during(moment, end), job, partition);
       if (allocation != null) {
-        allocation = preferred(job, partition, allocation, moment, end);
-        return new PlannedStart(partition, allocation, moment);
+        PlannedStart place = afterBurst(job, new PlannedStart(partition, allocation, moment), last);
+        Instant start = place.start();
+        return new PlannedStart(
+            partition,
+            preferred(job, partition, place.allocation(), start, start.plus(time)),
+            start);
       }
       if (++failures == FAILURES_BEFORE_DOUBT
           && NodeSelector.needsMoreSwitches(pool, job, partition)) {
@@ -233,6 +243,27 @@ final class BackfillSchedule {
       moment = changes.higher(moment);
     }
     return null;
+  }
+
+  /**
+   * Like slurmctld, treats jobs that end within a minute as ending together, and takes the best of
+   * all their nodes. The minute begins at the first of these ends, so later plans do not move the
+   * start any further.
+   */
+  private PlannedStart afterBurst(Job job, PlannedStart earliest, Instant last) {
+    Instant since = earliest.start().minus(BURST);
+    Instant first = groupsEnds && since.isAfter(now) ? changes.higher(since) : null;
+    if (first == null || first.isAfter(earliest.start())) {
+      return earliest;
+    }
+    Instant start = changes.lower(first.plus(BURST));
+    Allocation best =
+        start.isAfter(earliest.start()) && !start.isAfter(last)
+            ? find(job, earliest.partition(), start, new BitSet())
+            : null;
+    return best == null || best.equals(earliest.allocation())
+        ? earliest
+        : new PlannedStart(earliest.partition(), best, start);
   }
 
   /** False if a job certainly finds nothing at once. That stays so while places are kept. */

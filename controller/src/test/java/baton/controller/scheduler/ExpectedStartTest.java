@@ -7,11 +7,14 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The start that {@code --test-only} names, however far away it is. */
@@ -56,5 +59,22 @@ final class ExpectedStartTest {
             .changes(all)
             .build());
     assertEquals(Optional.of(70L), minutesUntil(Fixture.batch().timeLimitMinutes(30)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, n[1-2], RUNNING", "120, 'n[1,3]', PENDING"})
+  void jobsThatEndWithinAMinuteEndTogether(int gap, String nodes, JobState small) {
+    Fixture three = Fixture.withNodes(3);
+    three.configure(config -> config.release("24.11"));
+    for (int i = 0; i < 2; i++) {
+      three.accepted(Fixture.batch().shareMode(0).timeLimitMinutes(60));
+      three.schedule();
+      three.pass(gap);
+    }
+    JobId wide = three.accepted(Fixture.batch().shareMode(0).minNodes(2).timeLimitMinutes(60));
+    JobId behind = three.accepted(Fixture.batch().timeLimitMinutes(60));
+    three.schedule();
+    assertEquals(nodes, three.job(wide).expectedNodes());
+    assertEquals(small, three.job(behind).state());
   }
 }
