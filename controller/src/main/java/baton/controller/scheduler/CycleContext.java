@@ -10,6 +10,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.queue.PendingReport;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import java.time.Instant;

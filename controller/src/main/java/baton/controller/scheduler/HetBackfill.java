@@ -8,6 +8,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.scheduler.queue.Eligibility;
+import baton.controller.scheduler.queue.PendingReport;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.JobId;

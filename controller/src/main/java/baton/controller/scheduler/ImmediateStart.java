@@ -8,29 +8,18 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.fit.Constraints;
-import baton.controller.rules.license.FreeLicenses;
-import baton.controller.rules.limit.NodeLimit;
-import baton.controller.rules.limit.StartLimits;
-import baton.controller.rules.limit.WallLimits;
-import baton.controller.rules.placement.Misfit;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
-import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.CompleteWait;
 import baton.controller.scheduler.queue.Eligibility;
-import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
-import baton.controller.scheduler.queue.RequestShape;
-import baton.controller.scheduler.select.NodePool;
-import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
-import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.HashSet;
@@ -67,71 +56,37 @@ public final class ImmediateStart {
    */
   public record Decision(JobStart start, SlurmError hindrance) {}
 
-  /** Looks for a place for a waiting job of the snapshot. */
+  /** Looks for a place for a job with --immediate. */
   public static Decision of(ClusterState snapshot, Job job, Instant now) {
+    return decide(snapshot, job, now, false);
+  }
+
+  /** The same for a job that may wait. Its client is told of missing nodes even behind others. */
+  public static Decision orQueued(ClusterState snapshot, Job job, Instant now) {
+    return decide(snapshot, job, now, true);
+  }
+
+  private static Decision decide(ClusterState snapshot, Job job, Instant now, boolean mayWait) {
     PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
     SlurmError notNext = whyNotNext(snapshot, partitionFilter, job, now);
-    if (notNext != null) {
+    if (notNext != null && !mayWait) {
       return hindered(notNext);
     }
-    Partition own = snapshot.partitions().require(job.partition());
-    if (!hasLicenses(snapshot, job, own, now)) {
-      return hindered(SlurmError.ESLURM_LICENSES_UNAVAILABLE);
+    ImmediateSelection selection = new ImmediateSelection(snapshot, now, partitionFilter);
+    FirstAttempt.Result result =
+        new FirstAttempt(snapshot, now, selection)
+            .of(job, notNext == null && !needsPlan(snapshot, job));
+    if (result.error() != SlurmError.SLURM_SUCCESS) {
+      return hindered(result.error());
     }
-    NodePool pool = new NodePool(snapshot, now);
-    StartLimits limits = new StartLimits(snapshot, now, new IdleClusterFit(pool));
-    boolean isTrial = needsPlan(snapshot, job);
-    Decision first = null;
-    for (Job choice : JobQos.each(snapshot, job)) {
-      Job one = WallLimits.under(snapshot, job, choice.qosId(), own.name());
-      List<Partition> allowed =
-          JobQueue.byTier(snapshot, one).stream()
-              .filter(
-                  partition ->
-                      isTrial
-                          ? !failsTrial(limits, one, partition.name())
-                          : limits.of(one, partition.name()) == null)
-              .toList();
-      if (!allowed.isEmpty()) {
-        Decision decision = choose(snapshot, pool, allowed, partitionFilter, limits, one, now);
-        if (decision.start() != null) {
-          return decision;
-        }
-        first = first == null ? decision : first;
-      }
+    if (selection.start() != null) {
+      return new Decision(selection.start(), null);
     }
-    return first == null ? hindered(errorAtLimit(snapshot, partitionFilter, limits, job)) : first;
-  }
-
-  /**
-   * The error for a job that a limit holds. If its only partition denies it too, slurmctld makes at
-   * most a trial selection.
-   */
-  private static SlurmError errorAtLimit(
-      ClusterState snapshot, PartitionFilter partitionFilter, StartLimits limits, Job job) {
-    JobReason denied = partitionFilter.of(job, JobQueue.partition(snapshot, job, job.partition()));
-    if (denied == null || job.request().partitions().size() > 1) {
-      return SlurmError.ESLURM_ACCOUNTING_POLICY;
-    }
-    Release release = EmulatedRelease.of(snapshot.config());
-    boolean hasTrial =
-        switch (denied) {
-          case PARTITION_DOWN, ACCOUNT_NOT_ALLOWED, QOS_NOT_ALLOWED -> true;
-          case PARTITION_NODE_LIMIT, PARTITION_CONFIG ->
-              Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release)
-                  && !Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(release);
-          default -> Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release);
-        };
-    return hasTrial && failsTrial(limits, job, job.partition())
-        ? SlurmError.ESLURM_ACCOUNTING_POLICY
-        : error(denied);
-  }
-
-  /** A selection that is to start nothing checks only limits on jobs, wall time and nodes. */
-  private static boolean failsTrial(StartLimits limits, Job job, PartitionName partition) {
-    JobReason limit = limits.of(job, partition);
-    return limits.holdsBeforeSelection(job, partition)
-        || (limit != null && NodeLimit.REASONS.contains(limit));
+    // only a trial has succeeded, for which slurmctld grants an allocation without nodes
+    return hindered(
+        result.isBarred() && !mayWait
+            ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE
+            : SlurmError.ESLURM_NODES_BUSY);
   }
 
   /** Why a new job may not start yet, whatever nodes there are; null if it may. */
@@ -147,7 +102,7 @@ public final class ImmediateStart {
     }
     Partition own = snapshot.partitions().get(job.partition()).orElse(null);
     if (!Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(snapshot.config()))
-        && (own == null || !hasLicenses(snapshot, job, own, now))) {
+        && (own == null || !ImmediateSelection.hasLicenses(snapshot, job, own, now))) {
       return SlurmError.ESLURM_DEPENDENCY;
     }
     boolean placedByRoot =
@@ -163,107 +118,6 @@ public final class ImmediateStart {
         : SlurmError.ESLURM_NOT_TOP_PRIORITY;
   }
 
-  private static boolean hasLicenses(ClusterState snapshot, Job job, Partition own, Instant now) {
-    return FreeLicenses.grant(snapshot, job, now, now.plus(RequestShape.time(job, own))) != null;
-  }
-
-  private static Decision choose(
-      ClusterState snapshot,
-      NodePool pool,
-      List<Partition> partitions,
-      PartitionFilter partitionFilter,
-      StartLimits limits,
-      Job job,
-      Instant now) {
-    SlurmError hindrance = null;
-    boolean prefers = job.request().prefer() != null;
-    boolean isTrial = needsPlan(snapshot, job);
-    Job asked = new ExtraFilter(snapshot).narrowed(prefers ? JobQueue.preferring(job) : job);
-    for (Partition partition : partitions) {
-      JobReason denied = partitionFilter.of(job, partition);
-      Instant end = now.plus(RequestShape.time(job, partition));
-      if (denied == null) {
-        NodeLimit reached = isTrial ? null : limits.onNodes(job, partition);
-        NodePool open = pool.during(now, end);
-        NodeSelector.Selected answer =
-            NodeSelector.choose(
-                reached == null ? open : open.without(reached.others()), asked, partition);
-        boolean limited =
-            answer.allocation() == null
-                ? (reached != null
-                        && !NodeSelector.awaitsCountedNodes(open, asked, partition, reached))
-                    || (!isTrial && limits.holdsWithoutNodes(job, partition))
-                : !isTrial && limits.of(job, partition, answer.allocation()) != null;
-        if (limited) {
-          hindrance = told(hindrance, SlurmError.ESLURM_ACCOUNTING_POLICY);
-          continue;
-        }
-        if (answer.allocation() != null && !isTrial) {
-          pool.promise(job, partition, answer.allocation(), now, end);
-          return new Decision(
-              JobStart.builder()
-                  .jobId(job.id())
-                  .version(job.version())
-                  .partition(partition.name())
-                  .preferred(prefers)
-                  .knownRivalStarts(snapshot.facts().started())
-                  .allocation(answer.allocation())
-                  .qos(JobQos.chosen(job))
-                  .replacements(pool.replaceNodes(job.request()))
-                  .build(),
-              null);
-        }
-        if (ReservedNodes.MAINTENANCE.equals(answer.text())
-            && job.request().reservation() == null) {
-          hindrance = told(hindrance, SlurmError.ESLURM_RESERVATION_BUSY);
-          continue;
-        }
-        if (partitions.size() > 1 && partitionFilter.neverFits(asked, partition)) {
-          continue;
-        }
-        if (partitions.size() == 1) {
-          hindrance = Misfit.errorOf(answer.text()).orElse(null);
-        }
-        boolean busy =
-            answer.reserved() && NodeSelector.lacksOnlyReservedCores(open, asked, partition);
-        denied = busy ? JobReason.RESOURCES : answer.reason();
-      } else if (triesNodesDespite(snapshot, job, denied)
-          && NodeSelector.choose(pool.during(now, end), asked, partition).reason()
-              == JobReason.NODE_NOT_AVAILABLE) {
-        denied = JobReason.NODE_NOT_AVAILABLE;
-      }
-      hindrance = told(hindrance, error(denied));
-    }
-    return hindered(hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance);
-  }
-
-  /** True if slurmctld reports unavailable nodes rather than this denial by the only partition. */
-  private static boolean triesNodesDespite(ClusterState snapshot, Job job, JobReason denied) {
-    if (snapshot.config().enforcePartLimits() != 0 || job.request().partitions().size() > 1) {
-      return false;
-    }
-    return switch (denied) {
-      case PARTITION_DOWN -> true;
-      case PARTITION_TIME_LIMIT, MAX_MEMORY_PER_LIMIT ->
-          Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(snapshot.config()));
-      default -> false;
-    };
-  }
-
-  /**
-   * Which of two partitions' errors the client gets. slurmctld looks further after busy nodes, and
-   * stops at unavailable ones or at a limit. Source: 22.05-26.05 job_mgr.c, _select_nodes_parts.
-   *
-   * @param earlier null for none
-   */
-  private static SlurmError told(SlurmError earlier, SlurmError later) {
-    boolean wasBusy =
-        earlier == SlurmError.ESLURM_NODES_BUSY || earlier == SlurmError.ESLURM_RESERVATION_BUSY;
-    boolean stops =
-        later == SlurmError.ESLURM_NODE_NOT_AVAIL || later == SlurmError.ESLURM_ACCOUNTING_POLICY;
-    return earlier == null || (wasBusy && stops) ? later : earlier;
-  }
-
   /**
    * slurmctld leaves deadlines, unchecked constraints and MAGNETIC reservations to its scheduler.
    */
@@ -271,19 +125,6 @@ public final class ImmediateStart {
     return job.request().deadline() != null
         || (job.request().features() != null && Constraints.areUnchecked(snapshot.config()))
         || (job.request().reservation() == null && !MagneticReservations.of(snapshot).isEmpty());
-  }
-
-  private static SlurmError error(JobReason reason) {
-    if (reason == JobReason.PARTITION_DOWN || reason == JobReason.PARTITION_INACTIVE) {
-      return SlurmError.ESLURM_PARTITION_DOWN;
-    }
-    if (reason == JobReason.NODE_NOT_AVAILABLE) {
-      return SlurmError.ESLURM_NODE_NOT_AVAIL;
-    }
-    if (reason == null || reason == JobReason.RESOURCES) {
-      return SlurmError.ESLURM_NODES_BUSY;
-    }
-    return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
   }
 
   /** SchedulerParameters=defer; defer_batch leaves allocations alone in releases that know it. */
@@ -322,7 +163,8 @@ public final class ImmediateStart {
     ArrayRun arrays = new ArrayRun(snapshot);
     for (Job other : snapshot.pendingJobs()) {
       if (PreemptionPolicy.awaitsRoom(other)
-          && clearsNodesOf(snapshot, other, own)
+          && JobQueue.byTier(snapshot, job).stream()
+              .anyMatch(one -> clearsNodesOf(snapshot, other, one))
           && isRival(snapshot, partitionFilter, other, job, now)) {
         return false;
       }

@@ -21,6 +21,7 @@ import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.CompleteWait;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.queue.PendingReport;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;

@@ -6,6 +6,7 @@ import baton.controller.model.JobReason;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.queue.PendingReport;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.JobId;
 import java.time.Instant;

@@ -377,6 +377,33 @@ class AllocationTest {
     assertNull(cluster.job(id).stateDescription());
   }
 
+  @Test
+  void onlyTheFirstSingletonStartsAtOnce() {
+    SubmitJob plain = command(1, true);
+    SubmitJob asked =
+        plain.toBuilder()
+            .request(plain.request().toBuilder().dependency("singleton").build())
+            .build();
+    Reply first = cluster.apply(StartNow.with(cluster.state(), asked)).reply();
+    assertNull(assertInstanceOf(Reply.JobStarted.class, first).job().request().dependency());
+    Reply second = cluster.apply(StartNow.with(cluster.state(), asked)).reply();
+    assertEquals(
+        SlurmError.ESLURM_DEPENDENCY, assertInstanceOf(Reply.JobFailed.class, second).error());
+  }
+
+  @Test
+  void aDeferredClientIsToldOfUnavailableNodes() {
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    SubmitJob plain = command(2, false);
+    JobRequest later = plain.request().toBuilder().beginTime(cluster.now().plusSeconds(60)).build();
+    Reply reply =
+        cluster
+            .apply(StartNow.with(cluster.state(), plain.toBuilder().request(later).build()))
+            .reply();
+    assertEquals(
+        SlurmError.ESLURM_NODE_NOT_AVAIL, assertInstanceOf(Reply.JobAccepted.class, reply).note());
+  }
+
   private Job started(int nodes) {
     return started(nodes, NoVal.INFINITE);
   }

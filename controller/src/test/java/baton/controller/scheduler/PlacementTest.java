@@ -21,6 +21,7 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.placement.ExclusiveBlocks;
+import baton.controller.scheduler.queue.PendingReport;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;

@@ -179,9 +179,6 @@ public enum JobRule implements FormatRule {
   /** Signals, requeues and cancellations of a heterogeneous job reach components in any state. */
   COMPONENTS_FOLLOW_IN_ANY_STATE(Format.V5),
 
-  /** EnforcePartLimits refuses a job whose DefaultTime or MaxWall is beyond MaxTime; it waited. */
-  DERIVED_TIMES_ARE_ENFORCED(Format.V5),
-
   /** A heterogeneous job that is requeued and held has all its components held alike. */
   COMPONENTS_ARE_HELD_WITH_THEIR_LEADER(Format.V5),
 
@@ -286,8 +283,13 @@ public enum JobRule implements FormatRule {
   /** A job that gets whole nodes may ask for more devices per node than its tasks use. */
   WHOLE_NODES_MAY_HAVE_SPARE_DEVICES(Format.V5),
 
-  /** From 24.05, a new job's partitions are ordered by tier alone, whichever could run it. */
-  ONLY_TIERS_ORDER_PARTITIONS(Format.V5),
+  /**
+   * A new job is tried in each partition, with its default time and memory ({@code FirstAttempt}).
+   */
+  NEW_JOBS_TRY_EACH_PARTITION(Format.V5),
+
+  /** A new allocation's singleton dependency is judged before the job may start at once. */
+  SINGLETONS_ARE_JUDGED_AT_SUBMISSION(Format.V5),
 
   /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
   STARTS_ARE_ADMITTED_AGAIN(Format.V5);

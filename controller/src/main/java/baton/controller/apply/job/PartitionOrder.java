@@ -1,7 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
@@ -14,16 +14,30 @@ import java.util.List;
 public final class PartitionOrder {
   private PartitionOrder() {}
 
-  /** By PriorityTier, but before 24.05 first the one whose nodes could run the job. */
-  public static List<PartitionName> of(Change change, JobRequest request) {
+  /**
+   * Orders a pending job's partitions by tier. From 24.05 the last becomes its current partition.
+   * Before, the current one moves to the front.
+   */
+  public static void sort(Change change, Job.Builder job) {
+    if (job.request().partitions().size() < 2) {
+      return;
+    }
+    List<PartitionName> ordered = byTier(change, job.request().partitions());
+    if (Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
+      job.partition(ordered.get(ordered.size() - 1));
+    } else {
+      ordered.remove(job.partition());
+      ordered.add(0, job.partition());
+    }
+    job.request(job.request().toBuilder().partitions(ordered).build());
+  }
+
+  /** The order before format 5: by tier, but first the one whose nodes could run the job. */
+  public static List<PartitionName> fittingFirst(Change change, JobRequest request) {
     if (request.partitions().size() < 2) {
       return request.partitions();
     }
     List<PartitionName> ordered = byTier(change, request.partitions());
-    if (change.follows(JobRule.ONLY_TIERS_ORDER_PARTITIONS)
-        && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
-      return ordered;
-    }
     for (PartitionName name : ordered) {
       if (change.feasibility().check(request, change.partition(name)) == null) {
         ordered.remove(name);

@@ -7,7 +7,6 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.job.Dependents;
-import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.job.Priorities;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.CountedFor;
@@ -16,7 +15,6 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.resource.Counts;
-import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.limit.SubmitLimits;
@@ -39,15 +37,12 @@ final class JobCreation {
 
   /**
    * @param follows whether limits gave it its time limit
-   * @param defaultsFit false if EnforcePartLimits refuses its default time or memory, which
-   *     slurmctld finds only when it tries to start the job
    */
   static Reply accept(
       Change change,
       JobRequest request,
       boolean follows,
-      boolean defaultsFit,
-      Dependencies.Parsed dependency,
+      Dependencies.Parsed parsed,
       JobAssociation standing) {
     Optional<JobId> given = JobIds.next(change);
     if (given.isEmpty()) {
@@ -56,7 +51,8 @@ final class JobCreation {
     JobId id = given.get();
     boolean held = request.priorityAsked() == 0;
     Job.Builder job =
-        pendingJob(change, id, request, held, dependency, standing).timeLimitFollows(follows);
+        pendingJob(change, id, request, held, parsed, standing).timeLimitFollows(follows);
+    Dependencies.Parsed dependency = withSingleton(change, job, parsed);
     BitSet tasks = SubmissionCheck.tasks(change, request);
     addTasks(job, id, tasks);
     JobReason refused = SubmitLimits.refusal(change.state(), job.build(), change.now());
@@ -66,45 +62,34 @@ final class JobCreation {
     ClusterFacts facts = change.facts();
     int count = Math.max(1, tasks.cardinality());
     change.put(facts.toBuilder().submitted(facts.submitted() + count));
-    if (!defaultsFit) {
-      return failed(change, job, SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE, null);
-    }
     CountedFor whose = new CountedFor(standing.association(), standing.qos());
     PartitionAdmission.Denial denial = RunnableCheck.denial(change, request, whose);
-    boolean isForOthers = denial != null && denial.isForOthers();
-    JobReason limit = denial == null || isForOthers ? null : denial.reason();
-    String groupText = RunnableCheck.allowGroupsText(change, request);
-    boolean judged =
-        !held
-            && groupText == null
-            && !isForOthers
-            && (limit == null || RunnableCheck.isJudged(change, request, whose, limit));
-    Feasibility.Infeasible verdict =
-        judged ? RunnableCheck.verdict(change, request, job.build()) : null;
-    if (verdict != null
-        && verdict.text() == null
-        && RunnableCheck.isWiderThanAllowed(change, request, standing.qos())) {
-      verdict = null;
+    JobReason limit = denial == null || denial.isForOthers() ? null : denial.reason();
+    TrialSelection.Verdict verdict =
+        change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
+            ? TrialSelection.of(change, job)
+            : RunnableCheck.ofAllPartitions(change, job, limit);
+    if (verdict.refusal() != null) {
+      return failed(change, job, verdict.refusal(), verdict.text());
     }
-    if (verdict != null
-        && verdict.error() == SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE
-        && UnfitJobs.awaitsItsPartitions(change, request, whose)) {
-      verdict = null;
+    job.stateDescription(held ? null : RunnableCheck.allowGroupsText(change, request));
+    waiting(change, job, held, limit, dependency);
+    return new Reply.JobAccepted(id, verdict.note());
+  }
+
+  /** A singleton needs the job's id. Batch jobs can leave it to the command's follow-ups. */
+  private static Dependencies.Parsed withSingleton(
+      Change change, Job.Builder job, Dependencies.Parsed parsed) {
+    if (parsed.remaining() == null
+        || job.request().batch()
+        || !change.follows(JobRule.SINGLETONS_ARE_JUDGED_AT_SUBMISSION)) {
+      return parsed;
     }
-    if (verdict != null && !UnfitJobs.isExcused(change, job.build(), verdict)) {
-      return failed(change, job, verdict.error(), verdict.text());
-    }
-    if (judged && request.nodeSwitches() > 0 && change.follows(JobRule.TOPOLOGIES_BIND_JOBS)) {
-      job.switchWaitStart(change.now());
-    }
-    waiting(change, job.stateDescription(held ? null : groupText), held, limit, dependency);
-    JobReason told = groupText == null ? limit : JobReason.PARTITION_CONFIG;
-    boolean note = isForOthers || RunnableCheck.isWorthTelling(change, request, told);
-    return new Reply.JobAccepted(
-        id,
-        held
-            ? SlurmError.ESLURM_JOB_HELD
-            : note ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null);
+    Dependencies.Parsed judged =
+        Dependencies.judge(Dependencies.Known.of(change.state()), job.build(), change.now());
+    job.request(job.request().toBuilder().dependency(judged.remaining()).build())
+        .dependencySatisfied(judged.remaining() == null);
+    return judged;
   }
 
   /** Records a job that could never run. */
@@ -174,14 +159,7 @@ final class JobCreation {
       CountedFor whose = new CountedFor(standing.association(), standing.qos());
       Priorities.submitted(change, asFirstRanked(change, request), whose, job);
     }
-    JobRequest kept =
-        request.toBuilder()
-            .dependency(dependency.remaining())
-            .partitions(
-                held
-                    ? request.partitions()
-                    : PartitionOrder.of(change, RunnableCheck.judgedFor(request)))
-            .build();
+    JobRequest kept = request.toBuilder().dependency(dependency.remaining()).build();
     return job.id(id)
         .request(kept)
         .associationId(standing.association())

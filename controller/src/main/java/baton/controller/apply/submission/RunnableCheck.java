@@ -3,6 +3,7 @@ package baton.controller.apply.submission;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.ReservationRule;
+import baton.controller.apply.job.PartitionOrder;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -13,7 +14,6 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.LargeSets;
-import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
@@ -28,6 +28,7 @@ import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -123,51 +124,45 @@ final class RunnableCheck {
   }
 
   /**
-   * Up to 24.05 it is not asked whether nodes could ever run what a partition's limits keep
-   * waiting, unless it has several partitions; from 25.11 not of what asks for more nodes or CPUs
-   * than it has. It is never asked if the partitions are for other accounts or QOS.
+   * The verdict before {@link JobRule#NEW_JOBS_TRY_EACH_PARTITION}.
+   *
+   * @param limit what keeps the job out of all its partitions; null for nothing
    */
-  static boolean isJudged(Change change, JobRequest request, CountedFor whose, JobReason limit) {
-    if (change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
-      PartitionAdmission admission = new PartitionAdmission(change.state());
-      if (request.partitions().stream()
-          .allMatch(name -> admission.accountAndQos(whose, change.partition(name)) != null)) {
-        return false;
-      }
-      if (request.partitions().size() > 1
-          && !Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(change.config()))) {
-        return true;
-      }
+  static TrialSelection.Verdict ofAllPartitions(Change change, Job.Builder job, JobReason limit) {
+    JobRequest request = job.request();
+    if (request.priorityAsked() == 0) {
+      return new TrialSelection.Verdict(null, null, SlurmError.ESLURM_JOB_HELD);
     }
-    boolean asksForMore =
-        limit == JobReason.PARTITION_NODE_LIMIT || limit == JobReason.PARTITION_CONFIG;
-    return limit == JobReason.PARTITION_DOWN
-        || (Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(change.config()))
-            && !(asksForMore
-                && Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(
-                    EmulatedRelease.of(change.config()))));
+    job.request(
+        request.toBuilder()
+            .partitions(PartitionOrder.fittingFirst(change, judgedFor(request)))
+            .build());
+    boolean isOutsider = allowGroupsText(change, request) != null;
+    boolean isBarred = limit != null && limit != JobReason.PARTITION_DOWN;
+    Feasibility.Infeasible unfit =
+        isOutsider || (isBarred && !isJudged(change, limit))
+            ? null
+            : verdict(change, request, job.build());
+    if (unfit != null
+        && (unfit.text() != null || !isWiderThanAllowed(change, request, job.qosId()))) {
+      return new TrialSelection.Verdict(unfit.error(), unfit.text(), null);
+    }
+    return new TrialSelection.Verdict(
+        null,
+        null,
+        isOutsider || isBarred ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null);
   }
 
-  /**
-   * True if a client that waits is told that its partition does not take the job as it is. From
-   * 24.11 on it is not where only time or memory is too much.
-   */
-  static boolean isWorthTelling(Change change, JobRequest request, JobReason limit) {
-    if (limit == null || limit == JobReason.PARTITION_DOWN) {
-      return false;
-    }
-    if (!change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
-      return true;
-    }
-    boolean soft =
-        limit == JobReason.PARTITION_TIME_LIMIT || limit == JobReason.MAX_MEMORY_PER_LIMIT;
-    return Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(change.config()))
-        ? !soft
-        : request.partitions().size() == 1;
+  private static boolean isJudged(Change change, JobReason limit) {
+    Release release = EmulatedRelease.of(change.config());
+    boolean isTooLarge =
+        limit == JobReason.PARTITION_NODE_LIMIT || limit == JobReason.PARTITION_CONFIG;
+    return Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release)
+        && !(isTooLarge && Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(release));
   }
 
   /** True if none of its partitions gives one job so many nodes (MaxNodes), so that it waits. */
-  static boolean isWiderThanAllowed(Change change, JobRequest request, QosId qos) {
+  private static boolean isWiderThanAllowed(Change change, JobRequest request, QosId qos) {
     return request.partitions().stream()
         .map(name -> JobsPartition.of(change.state(), request, qos, change.partition(name)))
         .allMatch(partition -> request.minNodes() > partition.maxNodes());
@@ -258,47 +253,9 @@ final class RunnableCheck {
     return inEnough(change, request, name -> admission.hasMemory(request, change.partition(name)));
   }
 
-  /** The same for default memory, which slurmctld checks only when it tries a partition. */
-  static boolean mayHaveDefaultMemory(Change change, JobRequest request) {
-    if (change.config().enforcePartLimits() == 0 || !checksMemoryLast(change, request)) {
-      return true;
-    }
-    PartitionAdmission admission = new PartitionAdmission(change.state());
-    return inEnough(
-        change,
-        request,
-        name -> {
-          Partition partition = change.partition(name);
-          return partition.stateUp() == PartitionStateFlag.SUBMIT.bit()
-              || admission.hasMemory(request, partition);
-        });
-  }
-
   private static boolean checksMemoryLast(Change change, JobRequest request) {
     return !RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags())
         && change.follows(JobRule.DEFAULT_MEMORY_IS_ENFORCED_LAST);
-  }
-
-  /**
-   * The same for its time. A job that asked for none has passed the first check of its partitions,
-   * and has since got a DefaultTime or a MaxWall.
-   */
-  static boolean mayHaveTime(Change change, JobRequest request, CountedFor whose) {
-    if (change.config().enforcePartLimits() == 0
-        || !change.follows(JobRule.DERIVED_TIMES_ARE_ENFORCED)) {
-      return true;
-    }
-    PartitionAdmission admission = new PartitionAdmission(change.state());
-    Predicate<PartitionName> within =
-        name -> {
-          Partition partition =
-              JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
-          PartitionAdmission.Denial denial =
-              admission.limits(
-                  PartitionAdmission.Candidate.of(change.state(), request, whose), partition);
-          return denial == null || denial.reason() != JobReason.PARTITION_TIME_LIMIT;
-        };
-    return inEnough(change, request, within);
   }
 
   /** Whether it is within all its partitions, or any, as EnforcePartLimits asks. */

@@ -16,6 +16,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.Expansion;
 import baton.controller.rules.job.JobLifecycle;
@@ -132,12 +133,7 @@ public final class Submission {
     request = withinMinuteLimits(change, request, whose, isOpen);
     boolean follows =
         full.timeLimitMinutes() != open.timeLimitMinutes() || request.timeLimitMinutes() != minutes;
-    boolean isDerived =
-        asked.timeLimitMinutes() == NoVal.NO_VAL && full.timeLimitMinutes() != NoVal.NO_VAL;
-    boolean defaultsFit =
-        (!isDerived || RunnableCheck.mayHaveTime(change, request, whose))
-            && RunnableCheck.mayHaveDefaultMemory(change, full);
-    Reply reply = JobCreation.accept(change, request, follows, defaultsFit, dependency, standing);
+    Reply reply = JobCreation.accept(change, request, follows, dependency, standing);
     if (reply instanceof Reply.JobFailed failed) {
       return withFirstError(change, command, failed);
     }
@@ -187,6 +183,9 @@ public final class Submission {
       }
       SlurmError error = hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance;
       return new Reply.JobFailed(job.id(), error, null);
+    }
+    if (hindrance != null && change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)) {
+      return new Reply.JobAccepted(job.id(), FirstAttempt.note(hindrance));
     }
     boolean worthTelling =
         hindrance == SlurmError.ESLURM_NODE_NOT_AVAIL

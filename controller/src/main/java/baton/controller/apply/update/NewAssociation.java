@@ -50,7 +50,7 @@ final class NewAssociation {
     JobAssociation standing =
         new JobAssociation(null, asked(before, wanted), job.associationId(), job.qosId());
     if (associated) {
-      standing = standing.withAssociation(change, next.build().partition());
+      standing = standing.withAssociation(change, before.partitions().get(0));
     }
     if (wanted.qos() != null) {
       standing = standing.withQos(change, caller.may(Permission.FAVOUR_JOBS));

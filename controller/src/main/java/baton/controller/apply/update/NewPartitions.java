@@ -72,7 +72,10 @@ final class NewPartitions {
       }
     }
     request.partitions(ordered).partitionGiven(true);
-    next.partition(ordered.get(0));
+    boolean endsAtLast =
+        change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
+            && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()));
+    next.partition(ordered.get(endsAtLast ? ordered.size() - 1 : 0));
     return null;
   }
 

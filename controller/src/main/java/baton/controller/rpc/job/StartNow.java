@@ -43,9 +43,11 @@ public final class StartNow {
       return plain;
     }
     Job job = outcome.next().jobs().require(accepted.jobId());
+    ClusterState next = ReservationTimes.untilRepeated(outcome.next(), plain.time());
     ImmediateStart.Decision answer =
-        ImmediateStart.of(
-            ReservationTimes.untilRepeated(outcome.next(), plain.time()), job, plain.time());
+        plain.immediate()
+            ? ImmediateStart.of(next, job, plain.time())
+            : ImmediateStart.orQueued(next, job, plain.time());
     if (answer.start() != null) {
       return plain.toBuilder().starts(List.of(answer.start())).build();
     }

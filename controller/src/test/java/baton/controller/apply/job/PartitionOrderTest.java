@@ -1,10 +1,12 @@
 package baton.controller.apply.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -12,6 +14,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -85,5 +88,38 @@ final class PartitionOrderTest {
             ? new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE)
             : Reply.ACCEPTED,
         cluster.update(id, JobChanges.builder().comment("x")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, 0, false, open, open",
+    "24.11, 0, false, main, open",
+    "24.11, 0, true, open, main",
+    "24.11, 1, true, main, main"
+  })
+  void aDeferredJobStaysInThePartitionThatWasVisitedLast(
+      String release, int enforced, boolean held, String current, String namedFirst) {
+    List<Partition> partitions =
+        List.of(partition(MAIN, "n1").build(), partition(OPEN, "n2").priorityTier(2).build());
+    cluster.configure(
+        config -> config.release(release).partitions(partitions).enforcePartLimits(enforced));
+    JobRequest.Builder request = Fixture.batch().partitions(List.of(MAIN, OPEN));
+    JobId id =
+        cluster.accepted(
+            held ? request.priorityAsked(0) : request.beginTime(cluster.now().plusSeconds(60)));
+    assertEquals(current, cluster.job(id).partition().value());
+    assertEquals(namedFirst, cluster.job(id).request().partitions().get(0).value());
+  }
+
+  @Test
+  void enforcedLimitsRefuseAJobThatFitsOnlyAPartitionThatDeniesIt() {
+    emulate("24.11");
+    cluster.configure(config -> config.enforcePartLimits(2));
+    Reply reply =
+        cluster.submit(
+            Fixture.batch().excludedNodes("n1").partitions(List.of(MAIN, TIGHT)).build());
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
+        assertInstanceOf(Reply.JobFailed.class, reply).error());
   }
 }

@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.queue;
 
 import baton.controller.command.JobWait;
 import baton.controller.model.Allocation;
@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /** What a plan tells of jobs that wait, where that differs from what the state says already. */
-final class PendingReport {
+public final class PendingReport {
   /** An expected start that moved by less is not worth telling. */
   private static final Duration SAME_START = Duration.ofSeconds(60);
 
   private final Map<JobId, JobWait> told = new LinkedHashMap<>();
 
   /** The first of them, which are then forgotten. */
-  List<JobWait> take(int most) {
+  public List<JobWait> take(int most) {
     List<JobWait> taken = new ArrayList<>();
     Iterator<JobWait> next = told.values().iterator();
     while (next.hasNext() && taken.size() < most) {
@@ -35,12 +35,12 @@ final class PendingReport {
     return taken;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return told.isEmpty();
   }
 
   /** A job that waits without an expectation. */
-  void put(Job job, JobReason reason, String text) {
+  public void put(Job job, JobReason reason, String text) {
     put(job, reason, text, null, null, null);
   }
 
@@ -51,7 +51,7 @@ final class PendingReport {
    * @param nodes where, or null
    * @param tried which of its partitions was tried last, or null
    */
-  void put(
+  public void put(
       Job job, JobReason reason, String text, Instant start, String nodes, PartitionName tried) {
     boolean same =
         job.reason() == reason
@@ -83,7 +83,7 @@ final class PendingReport {
     return Duration.between(before, after).abs().compareTo(SAME_START) < 0;
   }
 
-  static String nodes(Allocation allocation) {
+  public static String nodes(Allocation allocation) {
     List<String> names = new ArrayList<>();
     for (NodeAllocation share : allocation.nodes()) {
       names.add(share.node().value());

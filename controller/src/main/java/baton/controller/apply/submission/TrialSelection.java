@@ -1,0 +1,88 @@
+package baton.controller.apply.submission;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.job.PartitionOrder;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.rules.attempt.FirstAttempt;
+import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.limit.SubmitLimits;
+import baton.protocol.error.SlurmError;
+import java.util.List;
+
+/** Tries a new job on idle nodes, to refuse it if it could never run. */
+final class TrialSelection implements FirstAttempt.Selection {
+  private final Change change;
+  private String text;
+  private boolean hasFoundNodes;
+
+  /**
+   * What becomes of a new job.
+   *
+   * @param refusal why it is recorded as failed; null if it is queued
+   * @param text the refusal's detail; null for none
+   * @param note what the client of a queued job is told; null for nothing
+   */
+  record Verdict(SlurmError refusal, String text, SlurmError note) {}
+
+  private TrialSelection(Change change) {
+    this.change = change;
+  }
+
+  /** Also stores in the job what the trial leaves behind, such as its current partition. */
+  static Verdict of(Change change, Job.Builder job) {
+    TrialSelection trial = new TrialSelection(change);
+    FirstAttempt.Result result =
+        new FirstAttempt(change.state(), change.now(), trial).of(job.build(), false);
+    job.partition(result.partition());
+    if (result.isFatal(change.config())) {
+      return new Verdict(result.error(), trial.text, null);
+    }
+    if (trial.hasFoundNodes) {
+      if (job.request().nodeSwitches() > 0) {
+        job.switchWaitStart(change.now());
+      }
+    }
+    if (result.error() == SlurmError.SLURM_SUCCESS) {
+      PartitionOrder.sort(change, job);
+    }
+    boolean isSilent = job.request().batch() && result.error() == SlurmError.ESLURM_PARTITION_DOWN;
+    return new Verdict(null, null, isSilent ? null : FirstAttempt.note(result.error()));
+  }
+
+  @Override
+  public boolean isAtLimit(Job job, Partition partition) {
+    return SubmitLimits.holdBeforeSelection(change.state(), job, partition.name(), change.now());
+  }
+
+  @Override
+  public SlurmError select(Job job, Partition partition, boolean mayStart) {
+    JobRequest request = job.request().toBuilder().partitions(List.of(partition.name())).build();
+    Job there = job.toBuilder().request(request).partition(partition.name()).build();
+    Feasibility.Infeasible unfit = RunnableCheck.verdict(change, request, there);
+    if (unfit != null && unfit.nowhere()) {
+      text = unfit.text() == null ? text : unfit.text();
+      return unfit.error();
+    }
+    text = null;
+    if (SubmitLimits.allowFewerNodes(change.state(), job, partition.name(), change.now())) {
+      return SlurmError.ESLURM_ACCOUNTING_POLICY;
+    }
+    long most =
+        request.maxNodes() == 0
+            ? partition.maxNodes()
+            : Math.min(request.maxNodes(), partition.maxNodes());
+    if (most < Math.max(request.minNodes(), partition.minNodes())) {
+      return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
+    }
+    if (unfit == null) {
+      hasFoundNodes = true;
+      return SlurmError.SLURM_SUCCESS;
+    }
+    Job judged = there.toBuilder().request(RunnableCheck.judgedFor(request)).build();
+    return change.feasibility().awaitsNamedNode(judged, partition, change.now())
+        ? SlurmError.ESLURM_NODE_NOT_AVAIL
+        : unfit.error();
+  }
+}
