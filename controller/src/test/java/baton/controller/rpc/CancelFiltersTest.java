@@ -12,6 +12,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobIdMessage;
 import baton.protocol.message.JobStepKill;
 import baton.protocol.message.KillJobs;
@@ -117,6 +118,15 @@ final class CancelFiltersTest {
     controller.apply(submission(Fixture.batch().qos("high")));
     send(SIGKILL, KillJobs.builder().qos("high"));
     assertEquals(JobState.PENDING, job(1).state());
+  }
+
+  @Test
+  void aKeyFromAnUpdateInLowerCase() {
+    controller.apply(submission(Fixture.batch()));
+    JobDescription update = JobDescription.builder().jobIdString("1").wckey("Lab").build();
+    controller.ask(Release.NEWEST, MessageType.REQUEST_UPDATE_JOB, update, OWNER);
+    send(SIGKILL, KillJobs.builder().wckey("lab"));
+    assertEquals(JobState.CANCELLED, job(1).state());
   }
 
   @Test

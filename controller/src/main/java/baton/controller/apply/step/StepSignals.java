@@ -2,6 +2,7 @@ package baton.controller.apply.step;
 
 import static baton.controller.model.job.SignalNumbers.SIGKILL;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.StepRule;
@@ -87,7 +88,11 @@ public final class StepSignals {
       next.exitCode(OUT_OF_MEMORY_STATUS);
     }
     if (command.signal() == SIGKILL) {
-      next.requesterUid(command.caller().uid());
+      // srun answers the notice with a kill of its own
+      if (step.requesterUid().value() == NoVal.NO_VAL
+          || !change.follows(AccountingRule.RECORDS_NAME_WHO_CANCELLED)) {
+        next.requesterUid(command.caller().uid());
+      }
       tell(change, step, EffectKind.CLIENT_JOB_COMPLETE, 0);
     }
     if (KillFlag.NO_SIGNAL_FAILURE.isIn(command.flags())

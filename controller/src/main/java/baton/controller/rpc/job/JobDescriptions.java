@@ -300,7 +300,7 @@ final class JobDescriptions {
     return text == null || text.isEmpty() ? null : text;
   }
 
-  private static String lower(String text) {
+  static String lower(String text) {
     return text == null ? null : text.toLowerCase(Locale.ROOT);
   }
 

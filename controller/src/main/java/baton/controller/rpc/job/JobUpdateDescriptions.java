@@ -1,6 +1,7 @@
 package baton.controller.rpc.job;
 
 import static baton.controller.rpc.job.JobDescriptions.instant;
+import static baton.controller.rpc.job.JobDescriptions.lower;
 
 import baton.controller.command.JobChanges;
 import baton.controller.model.ClusterConfig;
@@ -60,7 +61,7 @@ final class JobUpdateDescriptions {
 
   private static void texts(JobDescription asked, JobChanges.Builder changes) {
     changes
-        .account(asked.account())
+        .account(lower(asked.account()))
         .adminComment(asked.adminComment())
         .burstBuffer(asked.burstBuffer())
         .clusterFeatures(ofFederation(asked))
@@ -89,7 +90,7 @@ final class JobUpdateDescriptions {
         .tresPerNode(asked.tresPerNode())
         .tresPerSocket(asked.tresPerSocket())
         .tresPerTask(asked.tresPerTask())
-        .wckey(asked.wckey())
+        .wckey(lower(asked.wckey()))
         .workDir(asked.workDir());
   }
 

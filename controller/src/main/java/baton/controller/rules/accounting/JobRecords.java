@@ -244,7 +244,10 @@ public final class JobRecords {
         .failedNode(job.failedNode() == null ? null : job.failedNode().value())
         .jobState(outcome == JobState.PENDING ? JobFlag.REQUEUE.bit() : outcome.value())
         .nodeList(NodeLists.ofJob(state, nodes(job)))
-        .requestUserId(job.requesterUid())
+        .requestUserId(
+            state.facts().format().atLeast(Format.V5)
+                ? StepRecords.requester(job.requesterUid())
+                : job.requesterUid())
         .submitTime(WireTimes.seconds(submitted(job)))
         .startTime(WireTimes.seconds(job.resizeTime() == null ? job.startTime() : job.resizeTime()))
         .endTime(WireTimes.seconds(job.endTime()))

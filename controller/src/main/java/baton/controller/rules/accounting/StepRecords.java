@@ -94,11 +94,16 @@ public final class StepRecords {
         .stepId(endId(state, job, step))
         .startTime(WireTimes.seconds(step.startTime()))
         .exitCode(step.exitCode())
-        .requestUserId(step.requesterUid().value() == NoVal.NO_VAL ? NOBODY : step.requesterUid())
+        .requestUserId(requester(step.requesterUid()))
         .state((int) step.state().value())
         .taskCount(step.taskCount())
         .usage(StepUsages.told(step.usage()))
         .build();
+  }
+
+  /** Who cancelled a job or step. sacct would show NO_VAL as a user. */
+  static Uid requester(Uid stored) {
+    return stored.value() == NoVal.NO_VAL ? NOBODY : stored;
   }
 
   /** A job's script begins with the job, on one of its nodes. */

@@ -10,6 +10,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.Ledger;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.BatchScriptCompleted;
+import baton.controller.command.CreateStep;
 import baton.controller.command.DbdAnswered;
 import baton.controller.command.DeleteReservation;
 import baton.controller.command.EpilogCompleted;
@@ -36,6 +37,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.StepRequest;
 import baton.controller.model.StepUsage;
 import baton.controller.model.TresKind;
 import baton.controller.model.accounting.AssociationId;
@@ -59,6 +61,7 @@ import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Duration;
 import java.time.Instant;
@@ -121,6 +124,33 @@ class DbdRecordsTest {
     assertEquals("0", started.nodeIndexes());
     DbdJobComplete ended = assertInstanceOf(DbdJobComplete.class, all.get(4).body());
     assertEquals(3 << 8, ended.exitCode());
+    assertEquals(NoVal.INFINITE, ended.requestUserId().value(), "nobody cancelled it");
+  }
+
+  @Test
+  void aStepNamesWhoCancelledItFirst() {
+    JobId id = running();
+    StepRequest request =
+        StepRequest.builder()
+            .stepId(NoVal.NO_VAL)
+            .userId(Fixture.ALICE.uid())
+            .minNodes(1)
+            .maxNodes(1)
+            .taskCount(1)
+            .taskDistribution(2)
+            .build();
+    cluster.apply(
+        CreateStep.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(id)
+            .request(request)
+            .build());
+    SignalJob.Builder kill = SignalJob.builder().time(cluster.now()).jobId(id).stepId(0).signal(9);
+    cluster.apply(kill.caller(Fixture.ROOT).build());
+    cluster.apply(kill.caller(Fixture.ALICE).build());
+
+    assertEquals(Fixture.ROOT.uid(), cluster.state().stepsOf(id).iterator().next().requesterUid());
   }
 
   @ParameterizedTest
