@@ -2,7 +2,6 @@ package baton.controller.query;
 
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
-import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -11,30 +10,23 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
-import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.MemoryFlag;
-import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.LinearFit;
-import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.TaskCount;
-import baton.controller.rules.limit.NodeRanges;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLists;
-import baton.controller.rules.partition.JobsPartition;
-import baton.controller.rules.partition.PartitionAdmission;
-import baton.controller.rules.partition.PartitionLimits;
 import baton.controller.rules.placement.NodeCounts;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -51,7 +43,7 @@ final class JobShape {
   private final Job job;
   private final JobRequest request;
   private final Release release;
-  private final Instant now;
+
   private final LargestNodes largestNodes;
   private final boolean pending;
   private final boolean completing;
@@ -66,7 +58,7 @@ final class JobShape {
     this.state = state;
     this.job = job;
     this.release = requester.release();
-    this.now = requester.now();
+
     this.largestNodes = largestNodes;
     this.request = request;
     this.pending = JobLifecycle.isPending(job);
@@ -98,22 +90,12 @@ final class JobShape {
     if (started) {
       allocated(info);
     } else {
-      info.billableTres(NoVal.NO_VAL);
+      info.billableTres(NoVal.NO_VAL)
+          .tresAllocated(JobTres.allocated(state, job).map(TresText::of).orElse(null));
     }
-    resized(info, started);
-  }
-
-  /** A job may count as having asked for what it was made to hold. */
-  private void resized(JobInfo.Builder info, boolean started) {
-    if (!started
-        || job.resizeTime() == null
-        || !Behaviour.RESIZED_JOBS_ASKED_FOR_IT.in(EmulatedRelease.of(state.config()))) {
-      return;
-    }
-    if (job.givenAway()) {
+    if (job.givenAway()
+        && Behaviour.RESIZED_JOBS_ASKED_FOR_IT.in(EmulatedRelease.of(state.config()))) {
       info.tresRequested(null).tresAllocated(null);
-    } else {
-      info.tresRequested(info.build().tresAllocated());
     }
   }
 
@@ -143,71 +125,37 @@ final class JobShape {
 
   private long tasks() {
     if (tasksGiven()) {
-      return pending ? request.taskCount() : TaskCount.of(state, job);
+      long tasks = pending ? request.taskCount() : TaskCount.of(state, job);
+      boolean shrunk =
+          job.resizeTime() != null
+              && !shares.isEmpty()
+              && Behaviour.RESIZED_JOBS_ASKED_FOR_IT.in(EmulatedRelease.of(state.config()));
+      return shrunk
+          ? Math.min(
+              tasks,
+              JobTres.requested(state, job).tres().cpus() / NodeCapacity.cpusPerTask(request))
+          : tasks;
     }
     if (pending) {
       return request.minNodes();
     }
-    return shares.isEmpty() ? NoVal.NO_VAL : shares.size();
-  }
-
-  /**
-   * slurmctld shows the size of its last trial selection, which takes as much of a range as it can.
-   * A query cannot afford a selection for each job, so only the partition and the tasks limit it.
-   */
-  private long expectedNodes() {
-    Partition partition = JobsPartition.of(state, job, partition());
-    boolean takesMost =
-        request.maxNodes() > request.minNodes()
-            && !NodeRanges.takesFewest(job)
-            && !RequestFlag.USE_MIN_NODES.isIn(request.bitFlags())
-            && !RequestFlag.IMPLICIT_MAX_NODES.isIn(request.bitFlags());
-    if (!takesMost
-        || partition == null
-        || request.maxNodes() > partition.maxNodes()
-        || isUntried()) {
-      long named = isUntried() ? 0 : RequiredNodes.covered(state, request).minNodes();
-      return Math.max(askedNodes(), request.maxNodes() == 0 ? named : 0);
+    if (!shares.isEmpty()) {
+      return shares.size();
     }
-    long most = Math.min(request.maxNodes(), partition.members().size());
-    return Math.max(askedNodes(), tasksGiven() ? Math.min(most, request.taskCount()) : most);
+    return job.lastRunTres() == null ? NoVal.NO_VAL : job.lastRunTres().nodes();
   }
 
-  /** True if slurmctld would never have looked for the job's nodes. */
-  private boolean isUntried() {
-    boolean held = job.priority() == 0;
-    // a job submitted on hold is first tried after both its release and its begin time
-    boolean deferred =
-        request.priorityAsked() == 0
-            && request.beginTime() != null
-            && (held || request.beginTime().isAfter(now));
-    return pending
-        && ((held && job.eligibleTime() == null)
-            || deferred
-            || isStoppedByLimit()
-            || isDeniedByAccountOrQos()
-            || PartitionLimits.isOutsideAllowGroups(request, partition()));
+  private long expectedNodes() {
+    if (showsLastRun()) {
+      return shares.isEmpty() ? job.lastRunTres().nodes() : heldNodes();
+    }
+    return job.trialNodes() == 0 ? askedNodes() : job.trialNodes();
   }
 
-  private boolean isDeniedByAccountOrQos() {
-    return switch (job.reason()) {
-      case ACCOUNT_NOT_ALLOWED, QOS_NOT_ALLOWED -> true;
-      case PARTITION_CONFIG ->
-          partition() != null
-              && new PartitionAdmission(state).accountAndQos(CountedFor.of(job), partition())
-                  != null;
-      default -> false;
-    };
-  }
-
-  /** True if the job exceeds a limit that slurmctld checks before it selects nodes. */
-  private boolean isStoppedByLimit() {
-    return switch (job.reason()) {
-      case PARTITION_NODE_LIMIT -> true;
-      case PARTITION_TIME_LIMIT, MAX_MEMORY_PER_LIMIT ->
-          !Behaviour.JOBS_BEYOND_LIMITS_ARE_TRIED.in(EmulatedRelease.of(state.config()));
-      default -> false;
-    };
+  /** A requeued job shows the size of its last run while that completes, and with 22.05 after. */
+  private boolean showsLastRun() {
+    return !shares.isEmpty()
+        || (job.lastRunTres() != null && !Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(release));
   }
 
   /** The fewest nodes that the tasks fit on, as far as the partition's largest node tells. */
@@ -221,10 +169,10 @@ final class JobShape {
       least = tasks / request.tasksPerNode();
     } else if (request.cpusPerTask() > 1 && request.cpusPerTask() != NoVal.NO_VAL16) {
       long perNode = Math.max(1, cpus / request.cpusPerTask());
-      boolean roundsDown =
-          Behaviour.UNTRIED_JOBS_ROUND_NODES_DOWN.in(EmulatedRelease.of(state.config()))
-              && isUntried();
-      least = roundsDown ? tasks / perNode : ceiling(tasks, perNode);
+      boolean roundsUp =
+          tasks % perNode != 0
+              && !Behaviour.UNTRIED_JOBS_ROUND_NODES_DOWN.in(EmulatedRelease.of(state.config()));
+      least = Math.max(tasks / perNode, request.minNodes()) + (roundsUp ? 1 : 0);
     } else if (perCore > 0 && perCore != NoVal.INFINITE16 && perCore != NoVal.NO_VAL16) {
       long cores = NodeResources.coreCount(largest);
       least = ceiling(ceiling(tasks, perCore), cores);
@@ -234,13 +182,9 @@ final class JobShape {
     return Math.max(least, request.minNodes());
   }
 
-  /**
-   * 22.05 shows none for a job that ran before. From 23.11 it is at least what is asked for, of a
-   * job for which nodes were never looked for, or whose tasks do not fit on its most nodes.
-   */
+  /** From 23.11 the range of an untried job ends no lower than it starts. */
   private long mostNodes() {
-    boolean requeued = job.restartCount() > 0;
-    if (requeued && (completing || !Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(release))) {
+    if (showsLastRun()) {
       return 0;
     }
     if (ImplicitNodes.areMeant(request) && Behaviour.TASKS_LIMIT_NODES.in(release)) {
@@ -252,20 +196,10 @@ final class JobShape {
             || (request.tasksPerCore() > 0
                 && request.tasksPerCore() != NoVal.INFINITE16
                 && request.tasksPerCore() != NoVal.NO_VAL16);
-    boolean tooFew =
-        pending
-            && !request.overcommit()
-            && request.maxNodes() != 0
-            && request.maxNodes() < askedNodes();
-    return Behaviour.UNTRIED_JOBS_HAVE_A_MOST.in(release)
-            && (tooFew || (!requeued && isUntried()))
-            && !counted
+
+    return Behaviour.UNTRIED_JOBS_HAVE_A_MOST.in(release) && job.trialNodes() == 0 && !counted
         ? Math.max(askedNodes(), request.maxNodes())
         : request.maxNodes();
-  }
-
-  private Partition partition() {
-    return state.partitions().get(job.partition()).orElse(null);
   }
 
   private static long ceiling(long dividend, long divisor) {
@@ -273,7 +207,7 @@ final class JobShape {
   }
 
   private void requested(JobInfo.Builder info) {
-    JobTres asked = JobTres.asked(state, job);
+    JobTres asked = JobTres.requested(state, job);
     // slurmctld lets go of the memory of its CPUs once a job that counts it by GPU is started
     boolean untouched = pending && job.request().memoryPerTres() != null;
     JobRequest counted = untouched ? job.request() : request;

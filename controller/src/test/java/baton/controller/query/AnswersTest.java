@@ -25,6 +25,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.TresCount;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.LiftedLimit;
@@ -290,7 +291,8 @@ class AnswersTest {
   void from2302ARequeuedJobShowsItsRangeOfNodes() {
     Fixture cluster = Fixture.withNodes(2);
     JobId id = cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2));
-    Job requeued = cluster.job(id).toBuilder().restartCount(1).build();
+    Job requeued =
+        cluster.job(id).toBuilder().lastRunTres(TresCount.builder().nodes(2).build()).build();
     assertEquals(0, JobView.of(cluster.state(), requeued, asker(Release.V22_05, 0)).maxNodes());
     assertEquals(2, JobView.of(cluster.state(), requeued, asker(Release.V23_02, 0)).maxNodes());
   }
@@ -334,23 +336,6 @@ class AnswersTest {
   }
 
   @Test
-  void aPendingJobShowsAsMuchOfItsRangeAsThePartitionHas() {
-    assertEquals(2, pending(request().maxNodes(3), 1).numNodes());
-    assertEquals(1, pending(request().maxNodes(3).taskCount(1), 1).numNodes());
-    assertEquals(
-        1, pending(request().maxNodes(3).bitFlags(RequestFlag.USE_MIN_NODES.bit()), 1).numNodes());
-  }
-
-  @Test
-  void aJobSubmittedOnHoldShowsItsRequestUntilItMayBegin() {
-    JobRequest.Builder held = request().priorityAsked(0).beginTime(START);
-    assertEquals(1, pending(held, 0).maxNodes());
-    assertEquals(1, pending(held.maxNodes(3), 0).numNodes());
-    assertEquals(2, pending(held, 1).numNodes());
-    assertEquals(1, pending(held.beginTime(START.plusSeconds(60)), 1).numNodes());
-  }
-
-  @Test
   void from2411AnUntriedJobShowsTheNodesThatItsTasksFill() {
     for (String release : List.of("22.05", "24.11")) {
       Fixture cluster = Fixture.withNodes(3);
@@ -362,18 +347,6 @@ class AnswersTest {
       assertEquals(
           release.equals("22.05") ? 3 : 2,
           JobView.of(cluster.state(), held, asker(Release.V22_05, 0)).numNodes());
-    }
-  }
-
-  @Test
-  void before2411AJobBeyondMaxTimeShowsTheLeastOfItsRange() {
-    for (String release : List.of("24.05", "24.11")) {
-      Fixture cluster = Fixture.withNodes(2);
-      cluster.configure(config -> config.release(release));
-      Job job = cluster.job(cluster.accepted(Fixture.batch().maxNodes(2)));
-      Job stopped = job.toBuilder().reason(JobReason.PARTITION_TIME_LIMIT).build();
-      JobInfo info = JobView.of(cluster.state(), stopped, asker(Release.V24_05, 0));
-      assertEquals(release.equals("24.05") ? 1 : 2, info.numNodes());
     }
   }
 
@@ -683,20 +656,6 @@ class AnswersTest {
             .partition(PartitionName.of("short"));
     assertNull(view(add(job.priority(0)), Release.V22_05, 0).cpusPerTres());
     assertEquals("gpu:2", view(add(job.priority(1)), Release.V22_05, 0).cpusPerTres());
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"ACCOUNT_NOT_ALLOWED", "QOS_NOT_ALLOWED"})
-  void aJobThatItsPartitionDeniesShowsItsNodeRange(JobReason reason) {
-    Job.Builder job =
-        Job.builder()
-            .id(JobId.of(5))
-            .request(request().minNodes(1).maxNodes(2).build())
-            .state(JobState.PENDING)
-            .priority(1)
-            .partition(PartitionName.of("main"));
-    assertEquals(2, view(add(job), Release.V22_05, 0).numNodes());
-    assertEquals(1, view(add(job.reason(reason)), Release.V22_05, 0).numNodes());
   }
 
   @Test

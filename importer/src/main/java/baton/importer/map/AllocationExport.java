@@ -105,15 +105,16 @@ final class AllocationExport {
     }
     JobResources held = JobHoldings.of(state, now, requester.release());
     boolean none = held.nodeCount() == NoVal.NO_VAL;
+    long trialNodes = now.trialNodes() > now.request().minNodes() ? now.trialNodes() : 0;
     saved
         .resources(held)
         .nodes(none ? held.nodeList() : withScriptFirst(now, held.nodeList()))
         .nodeBitmap(held.nodeBitmap())
         .totalCpus(none ? held.cpuCount() : JobTres.held(state, now).tres().cpus())
-        // of a job that waits this is how many slurmctld expects it to get: a range is shown no
-        // more
-        .totalNodes(none ? 0 : held.nodeCount())
-        .tresAllocated(none ? null : tres.held(JobTres.held(state, now)));
+        // slurmctld would show this instead of a pending job's range, so it is written only if it
+        // says more
+        .totalNodes(none ? trialNodes : held.nodeCount())
+        .tresAllocated(JobTres.allocated(state, now).map(tres::held).orElse(null));
     if (differsInDevicesAlone(now.allocation(), before)) {
       // its nodes have changed places, and nothing else in the record shows it
       saved
@@ -148,17 +149,21 @@ final class AllocationExport {
     if (resized) {
       saved.details(Translation.inForce(saved.details()));
     }
-    boolean recounted = resized || asksOthers;
+    boolean recounted =
+        resized
+            || asksOthers
+            || (now.requestedTres() != null
+                && !now.requestedTres().equals(SavedTresIds.count(was.tresRequested())));
     if (recounted) {
       saved.tresRequested(
-          tres.of(JobTres.asked(state, now), asksOthers ? null : was.tresRequested()));
+          tres.of(JobTres.requested(state, now), asksOthers ? null : was.tresRequested()));
     }
     if (elsewhere || recounted) {
       JobInfo view = JobView.of(state, now, requester);
       if (moved) {
-        boolean none = saved.resources().nodeCount() == NoVal.NO_VAL;
+
         saved
-            .tresAllocatedFormatted(none ? null : view.tresAllocated())
+            .tresAllocatedFormatted(view.tresAllocated())
             .gresUsed(now.allocation().isEmpty() ? null : view.gresTotal());
       }
       if (elsewhere) {

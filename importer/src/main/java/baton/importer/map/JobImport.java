@@ -1,5 +1,6 @@
 package baton.importer.map;
 
+import baton.controller.model.Allocation;
 import baton.controller.model.BlobId;
 import baton.controller.model.CronSchedule;
 import baton.controller.model.Job;
@@ -62,10 +63,14 @@ public final class JobImport {
     JobRequest request = request(saved, blobs);
     boolean waits = (saved.jobState() & 0xff) == JobState.PENDING.value();
     boolean interactive = !request.batch() && !waits;
+    List<Allocation> allocation = Allocations.of(saved, order, gres);
     return job.request(request)
         .arrayPendingTasks(ArrayFacts.pendingTasks(saved.arrayTasks(), saved.arrayTaskId()))
-        .allocation(Allocations.of(saved, order, gres))
+        .allocation(allocation)
         .sluid(sluid(saved))
+        .requestedTres(SavedTresIds.count(saved.tresRequested()))
+        .lastRunTres(allocation.isEmpty() ? SavedTresIds.count(saved.tresAllocated()) : null)
+        .trialNodes(saved.totalNodes())
         .associationId(AssociationId.of(saved.associationId()))
         .qosId(QosId.of(saved.qosId()))
         .liftedLimits(LimitFacts.lifted(saved.limitSet()))

@@ -1,6 +1,8 @@
 package baton.importer.map;
 
+import baton.controller.model.TresCount;
 import baton.controller.model.TresKind;
+import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.OtherTres;
@@ -70,6 +72,31 @@ final class SavedTresIds {
       all = others.of(kind.id()) > 0 ? with(all, kind.id(), others.of(kind.id())) : all;
     }
     return all;
+  }
+
+  /** Saved amounts as a job stores them; null if there are none, or they cannot be read. */
+  static TresCount count(String saved) {
+    TresAmounts all;
+    try {
+      all = saved == null ? TresAmounts.NONE : TresAmounts.of(saved);
+    } catch (IllegalArgumentException unreadable) {
+      return null;
+    }
+    Map<Long, Long> others = new LinkedHashMap<>();
+    for (int i = 0; i < all.size(); i++) {
+      if (all.id(i) > TresId.BILLING) {
+        others.put(all.id(i), all.amount(i));
+      }
+    }
+    return all.of(TresId.NODE, 0) == 0 && all.of(TresId.CPU, 0) == 0
+        ? null
+        : TresCount.builder()
+            .cpus(all.of(TresId.CPU, 0))
+            .memoryMiB(all.of(TresId.MEMORY, 0))
+            .nodes(all.of(TresId.NODE, 0))
+            .billing(all.of(TresId.BILLING, 0))
+            .others(TresAmounts.of(others))
+            .build();
   }
 
   /** The energy among saved amounts; NO_VAL64 if there is none. */

@@ -349,7 +349,7 @@ final class AccountingExportTest {
         counting(fixture, "gres/gpu,license/matlab")
             .with(held.toBuilder().request(more).build())
             .with(fixture.job("later").toBuilder().request(licensed).build())
-            .with(gpus.toBuilder().request(none).build());
+            .with(gpus.toBuilder().request(none).requestedTres(null).build());
     StateDirectory saved = exported("24.11", state);
     Map<String, SavedJob> back = new HashMap<>();
     saved.read(StateFormats.JOBS).records().forEach(job -> back.put(job.name(), job));

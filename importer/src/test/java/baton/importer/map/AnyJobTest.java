@@ -225,7 +225,7 @@ class AnyJobTest {
         Job back = imported(fixture, saved).jobs().require(id);
         assertEquals(
             Map.of(),
-            RandomRecord.differences(comparable(job, release), comparable(back, release)),
+            RandomRecord.differences(comparable(withSavedTrial(job), release), comparable(back, release)),
             () -> "of request " + asked);
       }
     }
@@ -352,4 +352,9 @@ class AnyJobTest {
   private static int orNone(int count) {
     return count == 0 ? NoVal.NO_VAL16 : count;
   }
+
+/** A trial is exported only if it found more nodes than the job asks for. */
+private static Job withSavedTrial(Job job) {
+ return job.trialNodes() > job.request().minNodes() ? job : job.toBuilder().trialNodes(0).build();
+}
 }

@@ -306,7 +306,7 @@ class StateExportTest {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job waits = fixture.job("script");
     JobRequest large = waits.request().toBuilder().memoryMiB(1536).memoryPerCpu(false).build();
-    Job job = waits.toBuilder().request(large).build();
+    Job job = waits.toBuilder().request(large).requestedTres(null).build();
     SavedJob changed = savedAlone(fixture, job);
     assertEquals("cpu=1,mem=1.50G,node=1,billing=1", changed.tresRequestedFormatted());
     assertEquals("1=1,2=1536,4=1,5=1", changed.tresRequested());

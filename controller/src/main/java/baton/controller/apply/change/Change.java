@@ -36,7 +36,7 @@ public final class Change extends ChangingState {
 
   private final ClusterState before;
   private final Instant now;
-  private final List<JobTransition> transitions = new ArrayList<>();
+
   private final List<Failure> passedOver = new ArrayList<>();
   private final List<Object> without = new ArrayList<>();
 
@@ -93,11 +93,7 @@ public final class Change extends ChangingState {
       return true;
     } catch (RuntimeException bug) {
       // an Error, as of memory, is not the same on every replica, and stops this one
-      state = start;
-      // what was touched stays noted: that only says where to look for changes
-      if (transitions.size() > became) {
-        transitions.subList(became, transitions.size()).clear();
-      }
+      undo(start, became);
       without.add(subject.apply(record));
       if (passedOver.size() < MOST_PASSED_OVER) {
         passedOver.add(new Failure(task, subject.apply(record), null, bug));

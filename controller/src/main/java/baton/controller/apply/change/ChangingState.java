@@ -22,13 +22,16 @@ import baton.controller.model.machine.Machines;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.Uid;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * A state that takes replacements of its records, and knows which: all but jobs and effects, from
  * which more follows.
  */
 abstract class ChangingState extends StateView {
+  final List<JobTransition> transitions = new ArrayList<>();
   final ChangedKeys touched = new ChangedKeys();
   ClusterState state;
 
@@ -168,5 +171,24 @@ abstract class ChangingState extends StateView {
   public void removeDbdMessage(DbdMessageId id) {
     state = state.without(id);
     touched.dbdMessage(id);
+  }
+
+  /** Runs one part of a command. If that is refused, the other parts still stand. */
+  public Reply undoneIfRefused(Supplier<Reply> part) {
+    ClusterState start = state;
+    int became = transitions.size();
+    Reply reply = part.get();
+    if (reply instanceof Reply.Rejected) {
+      undo(start, became);
+    }
+    return reply;
+  }
+
+  /** What was touched stays noted: that only says where to look for changes. */
+  void undo(ClusterState start, int became) {
+    state = start;
+    if (transitions.size() > became) {
+      transitions.subList(became, transitions.size()).clear();
+    }
   }
 }

@@ -67,6 +67,15 @@ public enum JobUpdateRule implements FormatRule {
   /** An update ends a reason that a waiting job would otherwise keep behind other jobs. */
   UPDATES_END_KEPT_REASONS(Format.V5),
 
+  /** A started job may be given the tasks that it has, and no job tasks without CPUs. */
+  SIZES_ARE_CHECKED_LIKE_SLURMS(Format.V5),
+
+  /** A refusal undoes the update of that one task or component: all of it, and no other. */
+  RECORDS_ARE_UPDATED_SEPARATELY(Format.V5),
+
+  /** A job stores its requested TRES, those of its last run, and the size of its last trial. */
+  JOBS_STORE_THEIR_COUNTS(Format.V5),
+
   /** With 22.05 a job needs all nodes of an updated list; it got as many as it had asked for. */
   UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5);
 

@@ -1,5 +1,6 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.ControllerScripts;
@@ -15,7 +16,6 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.job.ExternalStep;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.tres.JobTres;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -71,7 +71,7 @@ final class JobMerge {
         to.toBuilder()
             .resizeTime(change.now())
             .allocation(List.of(together(change, to.allocation().get(0), gift)));
-    change.put(JobTres.priced(change.state(), grown));
+    change.put(StoredCounts.resized(change, grown));
     return null;
   }
 

@@ -1,5 +1,6 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
@@ -259,6 +260,7 @@ public final class JobStarts {
             .endTold(null)
             .hasStepManager(false)
             .stateFlags(flags);
+    StoredCounts.started(change, running);
     change.put(JobTres.priced(change.state(), running));
     GangOrder.jobStarted(change, change.job(job.id()));
     NodeReasons.busy(change, nodes);
@@ -314,6 +316,7 @@ public final class JobStarts {
     if (wait.reason() == JobReason.BAD_CONSTRAINTS && BadConstraintsHold.is(change, job)) {
       next.priority(0);
     }
+    StoredCounts.waits(change, next);
     boolean isLetGo = wasThrottled(change, job) && wait.reason() != JobReason.ARRAY_TASK_LIMIT;
     if (eligible && (job.eligibleTime() == null || isLetGo)) {
       next.eligibleTime(change.now());

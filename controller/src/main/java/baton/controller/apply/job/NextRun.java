@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.DerivedTimeLimits;
+import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
@@ -75,6 +76,7 @@ public final class NextRun {
   /** Clears what the last run left, so that the job looks new. */
   static void makeNew(Change change, Job.Builder next) {
     Job draft = next.build();
+    StoredCounts.requeued(change, draft, next);
     JobRequest request = nextRequest(change, draft);
     Instant submitted = submittedAnew(change, draft.submitTime());
     next.request(request)

@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.StepEnds;
+import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.StepRule;
@@ -108,7 +109,7 @@ public final class Resizing {
     next.resizeTime(change.now())
         .allocation(List.of(allocation.toBuilder().nodes(left).build()))
         .prologNodes(job.prologNodes().stream().filter(name -> !leaving.contains(name)).toList());
-    JobTres.priced(change.state(), next);
+    StoredCounts.resized(change, next);
     if (leaving.contains(job.batchHost())) {
       next.batchHost(left.get(0).node());
     }

@@ -1,5 +1,6 @@
 package baton.controller.apply.submission;
 
+import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
@@ -55,6 +56,7 @@ final class JobCreation {
     Dependencies.Parsed dependency = withSingleton(change, job, parsed);
     BitSet tasks = SubmissionCheck.tasks(change, request);
     addTasks(job, id, tasks);
+    StoredCounts.submitted(change, job);
     JobReason refused = SubmitLimits.refusal(change.state(), job.build(), change.now());
     if (refused != null) {
       return new Reply.Rejected(SlurmError.ESLURM_ACCOUNTING_POLICY, refused.limit());

@@ -1,5 +1,6 @@
 package baton.controller.apply.submission;
 
+import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.model.Job;
@@ -40,6 +41,7 @@ final class TrialSelection implements FirstAttempt.Selection {
       return new Verdict(result.error(), trial.text, null);
     }
     if (trial.hasFoundNodes) {
+      StoredCounts.tried(change, job);
       if (job.request().nodeSwitches() > 0) {
         job.switchWaitStart(change.now());
       }

@@ -168,7 +168,7 @@ public final class ArrayCommands {
     JobId id = command.jobId();
     if (command.arrayTasks() == null) {
       if (isForAll) {
-        return HetJobs.all(change, id, one);
+        return WholeHetJob.updateAll(change, id, one);
       }
       boolean whole = !command.alone() && ArrayRecords.isArray(change, id);
       return whole ? all(change, id, one) : one.apply(id);

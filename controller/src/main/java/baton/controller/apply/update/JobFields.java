@@ -172,7 +172,14 @@ final class JobFields {
       return null;
     }
     if (!JobLifecycle.isPending(job)) {
-      return sizeAfterStart(change, wanted, nodes, next);
+      return change.follows(JobUpdateRule.SIZES_ARE_CHECKED_LIKE_SLURMS)
+          ? NewSize.afterStart(change, wanted, next)
+          : sizeAfterStart(change, wanted, nodes, next);
+    }
+    if (wanted.cpusPerTask() == 0
+        && change.follows(JobUpdateRule.SIZES_ARE_CHECKED_LIKE_SLURMS)
+        && Behaviour.TASKS_NEED_CPUS.in(EmulatedRelease.of(change.config()))) {
+      return SlurmError.ESLURM_INVALID_CPU_COUNT;
     }
     JobRequest before = job.request();
     if (change.follows(JobUpdateRule.UPDATES_COVER_ALL_FIELDS)) {
@@ -196,7 +203,7 @@ final class JobFields {
   }
 
   /** A job that is no longer pending can change only its node count. */
-  private static SlurmError sizeAfterStart(
+  static SlurmError sizeAfterStart(
       Change change, JobChanges wanted, boolean nodes, Job.Builder next) {
     // A client may name the one size as least and most.
     boolean sameSize =

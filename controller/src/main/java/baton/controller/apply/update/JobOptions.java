@@ -47,7 +47,20 @@ final class JobOptions {
       }
       request.tasksPerSocket(wanted.tasksPerSocket());
     }
-    return launch(change, job.request(), wanted, request);
+    return null;
+  }
+
+  /** The fields that slurmctld does not reach if the job's partition bars it. */
+  static SlurmError last(
+      Change change, Access caller, Job job, JobChanges wanted, Job.Builder next) {
+    JobRequest.Builder request = next.request().toBuilder();
+    SlurmError refusal = JobSettings.privileged(caller, job, wanted, request);
+    if (refusal == null) {
+      refusal = launch(change, job.request(), wanted, request);
+    }
+    JobPlacement.mail(wanted, request);
+    next.request(request.build());
+    return refusal;
   }
 
   /** Without an MCS plugin, slurmctld accepts a new label and keeps the old one. */

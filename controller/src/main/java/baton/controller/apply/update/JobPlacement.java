@@ -1,5 +1,6 @@
 package baton.controller.apply.update;
 
+import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.job.Dependents;
@@ -20,6 +21,7 @@ import baton.controller.rules.job.Expansion;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.SystemCores;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Instant;
@@ -43,6 +45,11 @@ final class JobPlacement {
     }
     if (refusal == null) {
       refusal = sharing(change, caller, job, wanted, request);
+    }
+    if (wanted.shareMode() != NoVal.NO_VAL16
+        && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(EmulatedRelease.of(change.config()))) {
+      // The new value shows until the next trial replaces it with the partition's.
+      StoredCounts.waits(change, next.trialNodes(0));
     }
     if (refusal == null) {
       refusal = features(change, job, wanted, request);
@@ -243,7 +250,8 @@ final class JobPlacement {
     Instant earliest = NextRun.earliestStart(change, job);
     Instant begin = wanted.beginTime().isBefore(earliest) ? earliest : wanted.beginTime();
     request.beginTime(begin);
-    next.eligibleTime(begin).accrueTime(null);
+    boolean waits = request.dependency() != null && !begin.isAfter(change.now()) && job.priority() != 0 && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
+next.eligibleTime(waits ? null : begin).accrueTime(null);
     return null;
   }
 
@@ -254,12 +262,19 @@ final class JobPlacement {
     set(wanted.comment(), stays, request::comment);
     set(wanted.name(), stays, request::name);
     set(wanted.extra(), stays, request::extra);
-    set(wanted.mailUser(), request::mailUser);
+
     set(wanted.standardOutput(), request::standardOutput);
     set(wanted.standardError(), request::standardError);
     set(wanted.standardInput(), request::standardInput);
     set(wanted.workDir(), request::workDir);
     set(wanted.wckey(), request::wckey);
+    if (!change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+      mail(wanted, request);
+    }
+  }
+
+  static void mail(JobChanges wanted, JobRequest.Builder request) {
+    set(wanted.mailUser(), request::mailUser);
     if (wanted.mailType() != NoVal.NO_VAL16) {
       request.mailType(wanted.mailType());
     }

@@ -7,6 +7,7 @@ import baton.controller.apply.submission.RequestedGres;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
@@ -60,10 +61,12 @@ final class JobSettings {
     if (wanted.delayBootSeconds() != NoVal.NO_VAL) {
       request.delayBootSeconds(wanted.delayBootSeconds());
     }
-    return privileged(caller, job, wanted, request);
+    return change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
+        ? null
+        : privileged(caller, job, wanted, request);
   }
 
-  private static SlurmError privileged(
+  static SlurmError privileged(
       Access caller, Job job, JobChanges wanted, JobRequest.Builder request) {
     if (wanted.reboot() != NO_VAL8) {
       if (!caller.may(Permission.ADMINISTER_JOBS)) {
@@ -92,7 +95,17 @@ final class JobSettings {
       return SlurmError.ESLURM_JOB_NOT_PENDING_NOR_RUNNING;
     }
     request.reservation(wanted.reservation().isEmpty() ? null : wanted.reservation());
+    if (request.reservation() == null && needsReservation(change, request)) {
+      return SlurmError.ESLURM_ACCESS_DENIED;
+    }
     return ReservationAccess.refusal(change.state(), request.build());
+  }
+
+  private static boolean needsReservation(Change change, JobRequest.Builder request) {
+    return change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
+        && request.partitions().stream()
+            .map(change::partition)
+            .allMatch(one -> one != null && PartitionFlag.REQUIRES_RESERVATION.isIn(one.flags()));
   }
 
   /** What is said of one option takes the place of what was asked for with it; nothing ends it. */

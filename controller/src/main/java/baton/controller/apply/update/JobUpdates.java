@@ -12,6 +12,7 @@ import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.AccountingSettings;
@@ -25,6 +26,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
+import java.util.Set;
 
 /**
  * scontrol update, hold and release of a job, checked in slurmctld's order. Unlike there, a refused
@@ -32,10 +34,21 @@ import java.time.Instant;
  */
 final class JobUpdates {
   private static final int USER_HOLD = 2;
+  private static final Set<JobReason> BARS =
+      Set.of(
+          JobReason.PARTITION_CONFIG, JobReason.PARTITION_INACTIVE, JobReason.MAX_MEMORY_PER_LIMIT);
 
   private JobUpdates() {}
 
   static Reply update(Change change, UpdateJob command) {
+    // A shrink ends work on nodes before later fields are checked, and an array's reply is no
+    // refusal.
+    return change.follows(JobUpdateRule.RECORDS_ARE_UPDATED_SEPARATELY)
+        ? change.undoneIfRefused(() -> updateFields(change, command))
+        : updateFields(change, command);
+  }
+
+  private static Reply updateFields(Change change, UpdateJob command) {
     Job job = change.job(command.jobId());
     if (job == null) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
@@ -79,10 +92,28 @@ final class JobUpdates {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    Job updated = next.request(request.build()).build();
+    Reply reply = finish(change, caller, job, wanted, sized, next.request(request.build()));
+    return note == null || reply instanceof Reply.Rejected ? reply : new Reply.Accepted(note);
+  }
+
+  /** Checks the job as a whole, and stores it with all that follows from its new fields. */
+  private static Reply finish(
+      Change change,
+      Access caller,
+      Job job,
+      JobChanges wanted,
+      JobRequest sized,
+      Job.Builder next) {
+    Job updated = next.build();
+    SlurmError refusal = null;
+    JobReason bar = null;
     if (change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewAssociation.last(change, caller, job, wanted, next);
-      note = note == null ? NewPartitions.warning(change, job, next.build()) : note;
+      NewPartitions.pointAtLast(change, job, next);
+bar = NewPartitions.bar(change, job, NewSize.asJudged(job, wanted, next.build()));
+      if (refusal == null && bar == null) {
+        refusal = JobOptions.last(change, caller, job, wanted, next);
+      }
     } else if (AccountingSettings.isOn(change.config())) {
       updated = NewAssociation.named(job, wanted, next);
       refusal = NewAssociation.anew(change, caller, job, next);
@@ -93,11 +124,29 @@ final class JobUpdates {
     if (change.follows(AccountingRule.OPERATORS_LIFT_LIMITS)) {
       LiftedLimits.change(change, caller, job, wanted, sized, next);
     }
+    if (bar == null) {
+      NewTres.count(change, job, wanted, sized, next);
+    }
+    if (change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+      showBar(next, bar);
+      updated = next.build();
+    }
     NewAssociation.limitTime(change, job, next);
     NewPartitions.takeDefaultMemory(change, next);
     endKeptReason(change, next);
     change.put(Priorities.updated(change, job, updated, next));
-    return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
+    return bar == null
+        ? Reply.ACCEPTED
+        : new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
+  }
+
+  /** Even a running job shows what would bar it from its partition, until its next update. */
+  private static void showBar(Job.Builder next, JobReason bar) {
+    if (next.state() != JobState.PENDING
+        && next.priority() != 0
+        && (next.reason() == JobReason.NONE || BARS.contains(next.reason()))) {
+      next.reason(bar == null ? JobReason.NONE : bar);
+    }
   }
 
   /**

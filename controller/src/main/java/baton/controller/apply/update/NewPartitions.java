@@ -111,10 +111,10 @@ final class NewPartitions {
   }
 
   /**
-   * The error for an updated job that its partition would not start; null for none. As with
-   * slurmctld the update stands, so that a user can repair a job in several steps.
+   * Why its partition would not start an updated job; null if that is no error. As with slurmctld
+   * the update stands, so that a user can repair a job in several steps.
    */
-  static SlurmError warning(Change change, Job before, Job job) {
+  static JobReason bar(Change change, Job before, Job job) {
     Partition partition = change.partition(judging(change, before, job));
     if (partition == null) {
       return null;
@@ -123,7 +123,7 @@ final class NewPartitions {
     PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(change.state(), job);
     Partition effective = JobsPartition.of(change.state(), job, partition);
     if (admission.isBarredByLists(candidate, effective)) {
-      return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
+      return JobReason.PARTITION_CONFIG;
     }
     PartitionAdmission.Denial denial = admission.denial(candidate, effective);
     boolean barred =
@@ -133,7 +133,7 @@ final class NewPartitions {
               case PARTITION_INACTIVE, MAX_MEMORY_PER_LIMIT -> true;
               default -> false;
             };
-    return barred ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null;
+    return barred ? denial.reason() : null;
   }
 
   /**
@@ -164,7 +164,15 @@ final class NewPartitions {
         : job.partition();
   }
 
-  private static boolean isQueuedIn(Change change, Job job, PartitionName name) {
+  /** Ordering a job's new partitions leaves slurmctld at the last, whose defaults the job shows. */
+static void pointAtLast(Change change, Job before, Job.Builder next) {
+  List<PartitionName> names = next.request().partitions();
+  if (!names.equals(before.request().partitions()) && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
+    next.partition(names.get(names.size() - 1));
+  }
+}
+
+private static boolean isQueuedIn(Change change, Job job, PartitionName name) {
     Partition partition = change.partition(name);
     return partition != null && new PartitionAdmission(change.state()).fitsMemory(job, partition);
   }

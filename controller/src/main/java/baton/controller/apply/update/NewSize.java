@@ -2,9 +2,13 @@ package baton.controller.apply.update;
 
 import static baton.controller.apply.update.JobFields.or;
 
+import baton.controller.apply.change.Change;
 import baton.controller.command.JobChanges;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.resource.Counts;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
@@ -57,6 +61,28 @@ final class NewSize {
   }
 
   /**
+   * From 23.02 a started job may be given the tasks that it has, but no nodes that imply others.
+   */
+  static SlurmError afterStart(Change change, JobChanges wanted, Job.Builder next) {
+    boolean nodes = wanted.minNodes() != NoVal.NO_VAL || wanted.maxNodes() != NoVal.NO_VAL;
+    if (!Behaviour.NEW_TASKS_GET_CPUS.in(EmulatedRelease.of(change.config()))) {
+      return JobFields.sizeAfterStart(change, wanted, nodes, next);
+    }
+    long tasks = tasks(next.request(), wanted);
+    boolean perNode = wanted.minCpusPerNode() != NoVal.NO_VAL16 && wanted.minCpusPerNode() != 0;
+    if (perNode || (tasks != NoVal.NO_VAL && tasks != TaskCount.of(change.state(), next.build()))) {
+      return SlurmError.ESLURM_JOB_NOT_PENDING;
+    }
+    // INFINITE stands for the nodes that it has
+    JobChanges rest =
+        wanted.toBuilder()
+            .taskCount(NoVal.NO_VAL)
+            .minNodes(or(wanted.minNodes(), NoVal.INFINITE))
+            .build();
+    return JobFields.sizeAfterStart(change, rest, true, next);
+  }
+
+  /**
    * Several tasks that have grown get all the CPUs that they need, or the job would start with room
    * for fewer of them. slurmctld keeps the old sum, and such a job waits.
    */
@@ -72,7 +98,13 @@ final class NewSize {
     }
   }
 
-  /** As asked for, or as many as a fixed number of nodes has of them; NO_VAL if neither is said. */
+  /** The CPUs that {@link #serveAllTasks} adds do not make the update an error. */
+static Job asJudged(Job before, JobChanges wanted, Job now) {
+  boolean onlyLarger = wanted.cpusPerTask() != NoVal.NO_VAL16 && wanted.minCpus() == NoVal.NO_VAL && wanted.minNodes() == NoVal.NO_VAL;
+  return onlyLarger ? now.toBuilder().request(now.request().toBuilder().minCpus(before.request().minCpus()).build()).build() : now;
+}
+
+/** As asked for, or as many as a fixed number of nodes has of them; NO_VAL if neither is said. */
   private static long tasks(JobRequest before, JobChanges wanted) {
     if (wanted.taskCount() != NoVal.NO_VAL) {
       return wanted.taskCount();

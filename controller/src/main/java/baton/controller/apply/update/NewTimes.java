@@ -52,7 +52,11 @@ final class NewTimes {
       if (!caller.may(Permission.FAVOUR_JOBS) && job.timeLimitMinutes() <= asked && !within) {
         return SlurmError.ESLURM_ACCESS_DENIED;
       }
-      if (asked < Math.max(request.build().timeMinMinutes(), or(wanted.timeMinMinutes(), 0))) {
+      long least =
+          change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
+              ? or(wanted.timeMinMinutes(), request.timeMinMinutes())
+              : Math.max(request.timeMinMinutes(), or(wanted.timeMinMinutes(), 0));
+      if (asked < least) {
         return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
       }
       next.timeLimitMinutes(asked);

@@ -2,7 +2,9 @@ package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.submission.HetJobs;
 import baton.controller.command.JobChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.UpdateJob;
@@ -11,6 +13,8 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.util.List;
+import java.util.function.Function;
 
 /** SchedulerParameters=whole_hetjob: a signal, hold or release of one component reaches all. */
 final class WholeHetJob {
@@ -43,6 +47,19 @@ final class WholeHetJob {
       }
     }
     return reply;
+  }
+
+  /**
+   * The last component's answer is the reply, but its refusal does not undo the others' updates.
+   */
+  static Reply updateAll(Change change, JobId leader, Function<JobId, Reply> one) {
+    List<Job> before = HetGroups.of(change.state(), change.job(leader));
+    Reply last = HetJobs.all(change, leader, one);
+    return last instanceof Reply.Rejected refused
+            && change.follows(JobUpdateRule.RECORDS_ARE_UPDATED_SEPARATELY)
+            && before.stream().anyMatch(job -> job.version() != change.job(job.id()).version())
+        ? new Reply.Accepted(refused.error())
+        : last;
   }
 
   private static boolean isHeld(Job job) {

@@ -113,7 +113,7 @@ public final class JobRecords {
             .timeLimit(job.timeLimitMinutes())
             .submitLine(request.submitLine())
             .workDirectory(request.workDir())
-            .requestedTres(TresNumbers.of(JobTres.asked(state, job)))
+            .requestedTres(TresNumbers.of(JobTres.requested(state, job)))
             .allocatedTres(held(state, job))
             .allocatedNodes(nodes.size())
             .nodeList(NodeLists.ofJob(state, nodes))
@@ -220,9 +220,9 @@ public final class JobRecords {
   }
 
   static String held(ClusterState state, Job job) {
-    return job.allocation().isEmpty()
-        ? null
-        : TresNumbers.withEnergy(JobTres.held(state, job), job.consumedJoules());
+    return JobTres.allocated(state, job)
+        .map(held -> TresNumbers.withEnergy(held, job.consumedJoules()))
+        .orElse(null);
   }
 
   /**

@@ -235,6 +235,44 @@ public record Feasibility(ClusterState state) {
     return Math.max(least, nodesForTasks(request));
   }
 
+  /**
+   * How many of a partition's idle nodes hold a request, taken in their order after those that it
+   * names. All usable ones are counted if they do not suffice.
+   */
+  long nodesNeeded(JobRequest asked, Partition partition) {
+    ClusterConfig config = state.config();
+    JobRequest request =
+        atLeast(GpuDefaults.in(config, partition, PartitionMemory.in(state, partition, asked)));
+    RequiredNodes named = RequiredNodes.of(request);
+    Set<String> skipped = excluded(request);
+    FeatureRequest features = FeatureRequest.of(config, request);
+    GresFit gres = new GresFit(config, request, state.facts().format(), Long.MAX_VALUE);
+    long least = leastNodes(request, partition);
+    long missingCpus = request.overcommit() ? 0 : request.minCpus();
+    long count = 0;
+    for (List<NodeName> names :
+        List.of(named.all().hosts().stream().map(NodeName::of).toList(), partition.members())) {
+      for (NodeName name : names) {
+        Node node = state.nodes().get(name).orElse(null);
+        if (node == null
+            || !named.allows(name.value())
+            || !features.accepts(node)
+            || !isLargeEnough(request, node.definition())
+            || !skipped.add(name.value())) {
+          continue;
+        }
+        int usable =
+            gres.cpus(node, partition, gres.idleCpus(node, partition, allocatesMemory(partition)));
+        count += usable > 0 ? 1 : 0;
+        missingCpus -= usable;
+        if (count >= least && missingCpus <= 0 && gres.suffices()) {
+          return count;
+        }
+      }
+    }
+    return count;
+  }
+
   /** The nodes that the tasks fill under --ntasks-per-node; 0 for no say. */
   public static long nodesForTasks(JobRequest request) {
     return request.tasksPerNode() > 0 && request.taskCount() != NoVal.NO_VAL

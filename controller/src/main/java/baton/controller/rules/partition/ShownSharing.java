@@ -10,7 +10,6 @@ import static baton.controller.model.flag.ShareMode.SHARED;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
-import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.OverSubscribeFlag;
@@ -40,8 +39,8 @@ public record ShownSharing(JobRequest request, Partition partition) {
     // once slurmctld has looked for a job's nodes, FORCE and EXCLUSIVE count as the job's own wish
     boolean tried =
         !job.allocation().isEmpty()
-            || (job.priority() != 0
-                && !(SelectPlugin.isLinear(state.config()) && awaitsFirstTrial(job))
+            || job.lastRunTres() != null
+            || (job.trialNodes() != 0
                 && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(
                     EmulatedRelease.of(state.config())));
     if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {
@@ -58,13 +57,6 @@ public record ShownSharing(JobRequest request, Partition partition) {
       }
     }
     return new ShownSharing(request, partition);
-  }
-
-  /** slurmctld tries a job at submission, or once it heads the queue if it was submitted held. */
-  private static boolean awaitsFirstTrial(Job job) {
-    return job.request().priorityAsked() == 0
-        && job.restartCount() == 0
-        && job.reason() != JobReason.RESOURCES;
   }
 
   private static boolean isForced(Partition partition) {

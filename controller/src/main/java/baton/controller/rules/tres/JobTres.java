@@ -9,11 +9,13 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
+import baton.controller.model.TresCount;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.NoVal;
+import java.util.Optional;
 
 /**
  * What a job asks for and what it holds, counted, with what it is billed.
@@ -50,6 +52,43 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
         partition,
         new Tres(nodes, asked, memory),
         OtherTres.asked(state.accounting(), request));
+  }
+
+  /**
+   * ReqTRES, for clients, accounting and priorities. These can lag behind an updated request, so
+   * limits use {@link #asked}.
+   */
+  public static JobTres requested(ClusterState state, Job job) {
+    TresCount stored = job.requestedTres();
+    // A TRES may have become tracked since.
+    return stored == null
+        ? asked(state, job)
+        : restored(state, stored, OtherTres.asked(state.accounting(), job.request()));
+  }
+
+  /** AllocTRES: those of its current run, or else of its last; empty if it has never run. */
+  public static Optional<JobTres> allocated(ClusterState state, Job job) {
+    return job.allocation().isEmpty()
+        ? Optional.ofNullable(job.lastRunTres()).map(last -> restored(state, last, OtherTres.NONE))
+        : Optional.of(held(state, job));
+  }
+
+  private static JobTres restored(ClusterState state, TresCount stored, OtherTres fallback) {
+    return new JobTres(
+        new Tres(stored.nodes(), stored.cpus(), stored.memoryMiB()),
+        fallback.with(state.accounting(), stored.others()),
+        (double) stored.billing());
+  }
+
+  /** The form in which a job stores these. */
+  public TresCount stored() {
+    return TresCount.builder()
+        .cpus(tres.cpus())
+        .memoryMiB(tres.memoryMiB())
+        .nodes(tres.nodes())
+        .billing((long) billing)
+        .others(others.byId())
+        .build();
   }
 
   /** What it was given; it must have been given something. New weights do not change its price. */
@@ -132,7 +171,8 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
         OtherTres.ofPartition(state, partition.name()));
   }
 
-  private static JobTres billed(
+  /** Amounts with their billing in a partition, which is null if it is gone. */
+  public static JobTres billed(
       ClusterState state, Partition partition, Tres tres, OtherTres others) {
     double billing = new Billing(tres, others).in(partition, state.config());
     return new JobTres(tres, others, billing);
@@ -150,7 +190,7 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
   }
 
   /** A job that asks for all memory is counted with that of the partition's first node. */
-  private static long firstNodesMemory(ClusterState state, Partition partition) {
+  public static long firstNodesMemory(ClusterState state, Partition partition) {
     if (partition == null || partition.members().isEmpty()) {
       return 0;
     }

@@ -11,6 +11,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Step;
 import baton.controller.model.StepShare;
 import baton.controller.model.TresKind;
+import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.resource.GresKind;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.gres.GresCounts;
@@ -143,6 +144,27 @@ public record OtherTres(Map<TresKind, Long> amounts) {
       count += meant ? one.getValue() : 0;
     }
     return count;
+  }
+
+  TresAmounts byId() {
+    Map<Long, Long> byId = new LinkedHashMap<>();
+    amounts.forEach((kind, count) -> byId.put(kind.id(), count));
+    return TresAmounts.of(byId);
+  }
+
+  /** The same, but with the given amounts of those that are still tracked. */
+  OtherTres with(Accounting accounting, TresAmounts given) {
+    if (given == null || given.isEmpty()) {
+      return this;
+    }
+    Map<TresKind, Long> merged = new LinkedHashMap<>();
+    for (TresKind kind : accounting.tres()) {
+      long count = given.of(kind.id(), of(kind.id()));
+      if (count > 0) {
+        merged.put(kind, count);
+      }
+    }
+    return new OtherTres(merged);
   }
 
   boolean hasTypes() {

@@ -194,4 +194,59 @@ final class JobUpdateTest {
           cluster.update(job, JobChanges.builder().taskCount(0)));
     }
   }
+
+  @Test
+  void aRefusedShrinkOfAnArrayEndsNothingOnItsNodes() {
+    JobId job = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).arrayIndexes("1"));
+    cluster.schedule();
+    int effects = cluster.state().effects().size();
+    cluster.update(job, JobChanges.builder().minNodes(1).workDir("/elsewhere"));
+    assertEquals(2, cluster.job(job).allocation().get(0).nodes().size());
+    assertEquals(effects, cluster.state().effects().size());
+  }
+
+  @Test
+  void aRunningJobMayBeGivenOnlyTheTasksThatItHas() {
+    cluster.configure(config -> config.release("24.11"));
+    JobId job =
+        cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).taskCount(2).tasksPerNode(1));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_CPU_COUNT),
+        cluster.update(job, JobChanges.builder().cpusPerTask(0)));
+    cluster.schedule();
+    Reply refused = Reply.rejected(SlurmError.ESLURM_JOB_NOT_PENDING);
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().taskCount(2)));
+    assertEquals(refused, cluster.update(job, JobChanges.builder().taskCount(3)));
+    assertEquals(refused, cluster.update(job, JobChanges.builder().minNodes(1).maxNodes(1)));
+  }
+
+  @Test
+  void aTimeLimitMayBeLoweredTogetherWithItsMinimum() {
+    JobId job = cluster.accepted(Fixture.batch().timeLimitMinutes(60).timeMinMinutes(40));
+    assertEquals(
+        Reply.ACCEPTED,
+        cluster.update(job, JobChanges.builder().timeLimitMinutes(20).timeMinMinutes(10)));
+  }
+
+  @Test
+  void aHeldAllocationIsFirstToldThatItsPartitionIsTooSmall() {
+    cluster.configure(config -> config.release("22.05"));
+    Reply reply = cluster.submit(Fixture.batch().batch(false).priorityAsked(0).minNodes(3).build());
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE, ((Reply.JobAccepted) reply).note());
+  }
+
+@Test
+void largerTasksAreNoErrorEvenIfThePartitionLacksTheirCpus() {
+  JobId job = cluster.accepted(Fixture.batch().taskCount(5).minCpus(5));
+  assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().cpusPerTask(4)));
+}
+
+@Test
+void startingNowDoesNotMakeADependentJobEligible() {
+  JobId first = cluster.accepted(Fixture.batch());
+  JobId job = cluster.accepted(Fixture.batch().dependency("afterok:" + first));
+  cluster.update(job, JobChanges.builder().beginTime(cluster.now()));
+  assertNull(cluster.job(job).eligibleTime());
+}
 }

@@ -8,7 +8,6 @@ import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
-import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
@@ -43,16 +42,11 @@ final class LinearTest {
   }
 
   @Test
-  void aReleasedJobShowsItsSharingOnceItHeadsTheQueue() {
+  void aPendingJobShowsItsSharingOnceItWasTried() {
     Job held = cluster.job(cluster.accepted(in("main").priorityAsked(0)));
-    assertEquals("OK", sharing(held, JobReason.PRIORITY));
-    assertEquals("NO", sharing(held, JobReason.RESOURCES));
-    assertEquals("NO", sharing(cluster.job(cluster.accepted(in("main"))), JobReason.PRIORITY));
-  }
-
-  private String sharing(Job job, JobReason reason) {
-    return ShownSharing.of(cluster.state(), job.toBuilder().priority(1).reason(reason).build())
-        .sharedWord();
+    Job tried = cluster.job(cluster.accepted(in("main")));
+    assertEquals("OK", ShownSharing.of(cluster.state(), held).sharedWord());
+    assertEquals("NO", ShownSharing.of(cluster.state(), tried).sharedWord());
   }
 
   @Test

@@ -268,8 +268,7 @@ public enum Behaviour {
   NO_REQUEUE_OUTRANKS_EXIT_CODES(V23_11),
   /** A flag keeps whether the number of tasks was asked for. */
   GIVEN_TASKS_ARE_FLAGGED(V23_02),
-  /** Nodes are selected on trial for a job beyond a partition's time or memory (job_mgr.c). */
-  JOBS_BEYOND_LIMITS_ARE_TRIED(V24_11),
+
   /** Where the number of nodes is left open, tasks limit it (node_scheduler.c). */
   TASKS_LIMIT_NODES(V26_05),
   /**
@@ -303,6 +302,8 @@ public enum Behaviour {
   KNOWS_REQUEUE_DELAY(V25_11),
   /** A waiting job that is given another number of tasks has as many CPUs. */
   NEW_TASKS_GET_CPUS(V23_02),
+  /** An update to CPUsPerTask=0 is refused (job_mgr.c). */
+  TASKS_NEED_CPUS(V23_11),
   /** MaxMemPerCPU gives the tasks the CPUs that their memory costs. */
   MEMORY_ENLARGES_TASKS(V24_11),
   /** A time limit that ends after the deadline is refused. */

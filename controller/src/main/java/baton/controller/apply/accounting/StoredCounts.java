@@ -1,0 +1,74 @@
+package baton.controller.apply.accounting;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobUpdateRule;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.Partition;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.TrialSize;
+import baton.controller.rules.limit.NodeRanges;
+import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.tres.JobTres;
+import baton.protocol.type.Behaviour;
+
+/**
+ * Keeps the counts that a job stores beside its request and allocation: its requested TRES, the
+ * TRES of its last run, and the size of its last trial selection.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, node_scheduler.c.
+ */
+public final class StoredCounts {
+  private StoredCounts() {}
+
+  /** Later defaults, weights and partitions do not change what a job has requested. */
+  public static void submitted(Change change, Job.Builder job) {
+    if (areKept(change)) {
+      job.requestedTres(JobTres.asked(change.state(), job.build()).stored());
+    }
+  }
+
+  /** Notes that slurmctld would have selected nodes for the job by now. */
+  public static void tried(Change change, Job.Builder next) {
+    if (areKept(change) && next.trialNodes() == 0) {
+      Job job = next.build();
+      Partition partition =
+          JobsPartition.of(change.state(), job, change.partition(job.partition()));
+      next.trialNodes(
+          TrialSize.of(change.state(), job.request(), partition, NodeRanges.takesFewest(job)));
+    }
+  }
+
+  /** A job at the head of the queue or at a TRES limit is tried again and again. */
+  public static void waits(Change change, Job.Builder next) {
+    if (next.reason() == JobReason.RESOURCES || StartLimits.isOnTres(next.reason())) {
+      tried(change, next);
+    }
+  }
+
+  public static void started(Change change, Job.Builder running) {
+    if (areKept(change)) {
+      running.trialNodes(running.allocation().get(0).nodes().size()).lastRunTres(null);
+    }
+  }
+
+  /** Prices the new allocation, which from 23.11 also becomes the job's requested TRES. */
+  public static Job.Builder resized(Change change, Job.Builder next) {
+    JobTres.priced(change.state(), next);
+    return areKept(change)
+            && Behaviour.RESIZED_JOBS_ASKED_FOR_IT.in(EmulatedRelease.of(change.config()))
+        ? next.requestedTres(JobTres.held(change.state(), next.build()).stored())
+        : next;
+  }
+
+  public static void requeued(Change change, Job run, Job.Builder next) {
+    if (areKept(change) && !run.allocation().isEmpty()) {
+      next.lastRunTres(JobTres.held(change.state(), run).stored());
+    }
+  }
+
+  private static boolean areKept(Change change) {
+    return change.follows(JobUpdateRule.JOBS_STORE_THEIR_COUNTS);
+  }
+}

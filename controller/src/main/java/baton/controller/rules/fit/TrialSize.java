@@ -1,0 +1,51 @@
+package baton.controller.rules.fit;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.NodeCapacity;
+
+/**
+ * The number of nodes that clients show for a pending job. slurmctld selects nodes on trial at
+ * submission and at the head of the queue. Baton counts the first idle nodes that would suffice.
+ */
+public final class TrialSize {
+  private TrialSize() {}
+
+  /**
+   * Looks at nodes only if the request leaves their number open.
+   *
+   * @param fewest whether the job takes the start of its range, although it did not ask for that
+   */
+  public static long of(ClusterState state, JobRequest asked, Partition partition, boolean fewest) {
+    JobRequest request = RequiredNodes.covered(state, asked);
+    if (partition == null || request.maxNodes() == request.minNodes()) {
+      return request.minNodes();
+    }
+    long least = Math.max(request.minNodes(), countedByFeatures(request));
+    long most = Math.min(partition.maxNodes(), TaskCount.mostNodes(state, request, least));
+    most = Math.max(least, request.maxNodes() == 0 ? most : Math.min(most, request.maxNodes()));
+    boolean takesMost =
+        request.maxNodes() != 0
+            && !fewest
+            && !RequestFlag.USE_MIN_NODES.isIn(request.bitFlags())
+            && !RequestFlag.IMPLICIT_MAX_NODES.isIn(request.bitFlags());
+    boolean mayNeedMore =
+        request.minCpus() > least * NodeCapacity.cpusPerTask(request)
+            || request.tresPerJob() != null;
+    if (least == most || !(takesMost || mayNeedMore)) {
+      return least;
+    }
+    JobRequest tried = takesMost ? request.toBuilder().minNodes(most).build() : request;
+    long found = new Feasibility(state).nodesNeeded(tried, partition);
+    return Math.max(least, Math.min(most, found));
+  }
+
+  private static long countedByFeatures(JobRequest request) {
+    return Constraints.of(request.features()).counts().stream()
+        .mapToLong(Constraints.Count::nodes)
+        .sum();
+  }
+}

@@ -1,0 +1,142 @@
+package baton.controller.apply.update;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
+import baton.controller.command.RequeueJob;
+import baton.controller.model.JobRequest;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.query.JobView;
+import baton.controller.query.Requester;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.tres.JobTres;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobInfo;
+import baton.protocol.type.Gid;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The TRES and node counts that clients show for pending, updated and requeued jobs. */
+final class ShownCountsTest {
+  private final Fixture cluster = Fixture.withNodes(3);
+
+  private void emulate(String release) {
+    cluster.configure(config -> config.release(release));
+  }
+
+  private JobInfo shown(JobId id) {
+    Release release = EmulatedRelease.of(cluster.state().config());
+    return JobView.of(
+        cluster.state(),
+        cluster.job(id),
+        new Requester(Uid.ROOT, Gid.of(0), true, release, 0, cluster.now()));
+  }
+
+  private static JobRequest.Builder small() {
+    return Fixture.batch().memoryMiB(100).memoryPerCpu(true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, 'cpu=1,mem=100M,node=1,billing=1'",
+    "24.11, 'cpu=3,mem=100M,node=1,billing=3'"
+  })
+  void moreTasksLeaveTheRequestedMemory(String release, String tres) {
+    emulate(release);
+    JobId job = cluster.accepted(small());
+    cluster.update(job, JobChanges.builder().taskCount(3));
+    assertEquals(tres, shown(job).tresRequested());
+    assertEquals(300, JobTres.asked(cluster.state(), cluster.job(job)).tres().memoryMiB());
+  }
+
+  @Test
+  void otherNodesChangeTheMemoryOnlyIfTheyAddCpus() {
+    JobId job = cluster.accepted(small().memoryPerCpu(false));
+    cluster.update(job, JobChanges.builder().minNodes(3));
+    assertEquals("cpu=3,mem=300M,node=3,billing=3", shown(job).tresRequested());
+    cluster.update(job, JobChanges.builder().minNodes(2));
+    assertEquals("cpu=3,mem=300M,node=2,billing=3", shown(job).tresRequested());
+  }
+
+  @Test
+  void anUpdateOfABarredJobSkipsItsTresAndMail() {
+    cluster.configure(config -> config.maxMemoryMiB(200).maxMemoryPerCpu(false));
+    JobId job = cluster.accepted(small());
+    assertEquals(
+        new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE),
+        cluster.update(job, JobChanges.builder().memoryMiB(300).mailType(2)));
+    assertEquals(300, shown(job).minMemory());
+    assertEquals("cpu=1,mem=100M,node=1,billing=1", shown(job).tresRequested());
+    assertEquals(0, shown(job).mailType());
+  }
+
+  @Test
+  void aRangeShowsItsUsableNodesUntilTheTresChange() {
+    JobId job = cluster.accepted(small().maxNodes(3).excludedNodes("n2"));
+    assertEquals(2, shown(job).numNodes());
+    cluster.update(job, JobChanges.builder().priority(0));
+    assertEquals(2, shown(job).numNodes());
+    cluster.update(job, JobChanges.builder().memoryMiB(50));
+    assertEquals(1, shown(job).numNodes());
+  }
+
+  @Test
+  void aRequeuedJobShowsTheTresOfItsLastRun() {
+    JobId job = cluster.accepted(small().requeue(true));
+    cluster.schedule();
+    String held = shown(job).tresAllocated();
+    cluster.sendLaunch(job);
+    cluster.end(job, 0);
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(job).build());
+    assertEquals(List.of(), cluster.job(job).allocation());
+    assertEquals(held, shown(job).tresAllocated());
+  }
+
+  @Test
+  void onlyAResizeByCountChangesTheRequestedTres() {
+    emulate("24.11");
+    JobId job = cluster.accepted(small().minNodes(3).minCpus(3));
+    cluster.schedule();
+    cluster.update(job, JobChanges.builder().requiredNodes("n[1-2]"));
+    assertEquals("cpu=3,mem=300M,node=3,billing=3", shown(job).tresRequested());
+    cluster.update(job, JobChanges.builder().minNodes(1));
+    assertEquals(shown(job).tresAllocated(), shown(job).tresRequested());
+  }
+
+  @Test
+  void aPendingJobShowsAsMuchOfItsRangeAsThePartitionHas() {
+    assertEquals(3, nodesOf(small().maxNodes(4)));
+    assertEquals(1, nodesOf(small().maxNodes(3).taskCount(1)));
+    assertEquals(1, nodesOf(small().maxNodes(3).bitFlags(RequestFlag.USE_MIN_NODES.bit())));
+  }
+
+  @Test
+  void aJobSubmittedOnHoldShowsItsRequestUntilItHeadsTheQueue() {
+    cluster.accepted(small().minNodes(3).minCpus(3).shareMode(ShareMode.ALONE));
+    JobId job = cluster.accepted(small().maxNodes(3).priorityAsked(0));
+    cluster.update(job, JobChanges.builder().priority(NoVal.INFINITE));
+    assertEquals(1, shown(job).numNodes());
+    cluster.schedule();
+    assertEquals(3, shown(job).numNodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.05, 1", "24.11, 2"})
+  void from2411AJobBeyondItsPartitionsLimitsIsTried(String release, long nodes) {
+    cluster.configure(config -> config.release(release).maxMemoryMiB(50).maxMemoryPerCpu(false));
+    assertEquals(nodes, nodesOf(small().maxNodes(2)));
+  }
+
+  private long nodesOf(JobRequest.Builder request) {
+    return shown(cluster.accepted(request)).numNodes();
+  }
+}
