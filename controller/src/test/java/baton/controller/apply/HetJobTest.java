@@ -17,6 +17,7 @@ import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -252,6 +253,16 @@ class HetJobTest {
     requeue(leader);
     cleanUp();
     assertTrue(cluster.job(JobId.of(leader.value() + 1)).priority() > 0);
+  }
+
+  @Test
+  void itIsSuspendedEvenIfItsLastComponentHasEnded() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.apply(kill(JobId.of(leader.value() + 1)));
+    cluster.apply(
+        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(leader).build());
+    assertEquals(JobState.SUSPENDED, cluster.job(leader).state());
   }
 
   private void held(JobId id, JobReason reason) {

@@ -225,7 +225,8 @@ class AnyJobTest {
         Job back = imported(fixture, saved).jobs().require(id);
         assertEquals(
             Map.of(),
-            RandomRecord.differences(comparable(withSavedTrial(job), release), comparable(back, release)),
+            RandomRecord.differences(
+                comparable(withSavedTrial(job), release), comparable(back, release)),
             () -> "of request " + asked);
       }
     }
@@ -353,8 +354,10 @@ class AnyJobTest {
     return count == 0 ? NoVal.NO_VAL16 : count;
   }
 
-/** A trial is exported only if it found more nodes than the job asks for. */
-private static Job withSavedTrial(Job job) {
- return job.trialNodes() > job.request().minNodes() ? job : job.toBuilder().trialNodes(0).build();
-}
+  /** A trial is exported only if it found more nodes than the job asks for. */
+  private static Job withSavedTrial(Job job) {
+    return job.trialNodes() > job.request().minNodes()
+        ? job
+        : job.toBuilder().trialNodes(0).build();
+  }
 }

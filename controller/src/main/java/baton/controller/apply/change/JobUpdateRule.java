@@ -67,6 +67,9 @@ public enum JobUpdateRule implements FormatRule {
   /** An update ends a reason that a waiting job would otherwise keep behind other jobs. */
   UPDATES_END_KEPT_REASONS(Format.V5),
 
+  /** Permission to suspend comes before tasks and components. Resuming keeps a given priority. */
+  SUSPENSIONS_FOLLOW_SLURMS_ORDER(Format.V5),
+
   /** A started job may be given the tasks that it has, and no job tasks without CPUs. */
   SIZES_ARE_CHECKED_LIKE_SLURMS(Format.V5),
 

@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.command.SuspendJob;
@@ -53,8 +54,15 @@ public final class Suspension {
       change.put(job.toBuilder().priority(0)); // it keeps its cores, and gets no more turns
     } else if (!JobLifecycle.isSuspended(job)) {
       stopProcesses(change, job, job.toBuilder().priority(0).gangRole(GangRole.NONE).gangPlace(0));
+    } else if (isReleased(change, job)) {
+      change.put(job.toBuilder().priority(0));
     }
     return Reply.ACCEPTED;
+  }
+
+  /** {@code scontrol release} gives a suspended job a priority, without resuming it. */
+  private static boolean isReleased(Change change, Job job) {
+    return job.priority() != 0 && change.follows(JobUpdateRule.SUSPENSIONS_FOLLOW_SLURMS_ORDER);
   }
 
   /** Suspends a running job. {@code next} is the job with the caller's own changes. */
@@ -78,7 +86,8 @@ public final class Suspension {
       }
     }
     if (!GangRole.isWaiting(job)) {
-      resumeProcesses(change, job, Priorities.renew(change, job.toBuilder()));
+      Job.Builder next = job.toBuilder();
+      resumeProcesses(change, job, isReleased(change, job) ? next : Priorities.renew(change, next));
     } else if (job.priority() == 0) {
       change.put(Priorities.renew(change, job.toBuilder())); // it awaits its turn
     }

@@ -214,16 +214,21 @@ public final class ArrayCommands {
   }
 
   public static Reply suspend(Change change, SuspendJob command) {
+    Job named = change.job(command.jobId());
+    if (named != null
+        && change.follows(JobUpdateRule.SUSPENSIONS_FOLLOW_SLURMS_ORDER)
+        && !change.access(command.caller()).may(Permission.SUSPEND_JOB, named)) {
+      return Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED);
+    }
     Function<JobId, Reply> one =
         record ->
             Suspension.change(change, command.toBuilder().jobId(record).arrayTasks(null).build());
     JobId id = command.jobId();
     if (command.arrayTasks() == null) {
       if (HetJobs.isWhole(change, id)) {
-        return HetJobs.all(change, id, one);
+        return WholeHetJob.updateAll(change, id, one);
       }
-      Job job = change.job(id);
-      if (job != null && HetGroups.isComponent(job)) {
+      if (named != null && HetGroups.isComponent(named)) {
         return Reply.rejected(SlurmError.ESLURM_NOT_WHOLE_HET_JOB);
       }
       return ArrayRecords.isArray(change, id) ? all(change, id, one) : one.apply(id);

@@ -250,8 +250,12 @@ final class JobPlacement {
     Instant earliest = NextRun.earliestStart(change, job);
     Instant begin = wanted.beginTime().isBefore(earliest) ? earliest : wanted.beginTime();
     request.beginTime(begin);
-    boolean waits = request.dependency() != null && !begin.isAfter(change.now()) && job.priority() != 0 && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
-next.eligibleTime(waits ? null : begin).accrueTime(null);
+    boolean waits =
+        request.dependency() != null
+            && !begin.isAfter(change.now())
+            && job.priority() != 0
+            && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
+    next.eligibleTime(waits ? null : begin).accrueTime(null);
     return null;
   }
 

@@ -165,14 +165,15 @@ final class NewPartitions {
   }
 
   /** Ordering a job's new partitions leaves slurmctld at the last, whose defaults the job shows. */
-static void pointAtLast(Change change, Job before, Job.Builder next) {
-  List<PartitionName> names = next.request().partitions();
-  if (!names.equals(before.request().partitions()) && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
-    next.partition(names.get(names.size() - 1));
+  static void pointAtLast(Change change, Job before, Job.Builder next) {
+    List<PartitionName> names = next.request().partitions();
+    if (!names.equals(before.request().partitions())
+        && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
+      next.partition(names.get(names.size() - 1));
+    }
   }
-}
 
-private static boolean isQueuedIn(Change change, Job job, PartitionName name) {
+  private static boolean isQueuedIn(Change change, Job job, PartitionName name) {
     Partition partition = change.partition(name);
     return partition != null && new PartitionAdmission(change.state()).fitsMemory(job, partition);
   }

@@ -99,12 +99,19 @@ final class NewSize {
   }
 
   /** The CPUs that {@link #serveAllTasks} adds do not make the update an error. */
-static Job asJudged(Job before, JobChanges wanted, Job now) {
-  boolean onlyLarger = wanted.cpusPerTask() != NoVal.NO_VAL16 && wanted.minCpus() == NoVal.NO_VAL && wanted.minNodes() == NoVal.NO_VAL;
-  return onlyLarger ? now.toBuilder().request(now.request().toBuilder().minCpus(before.request().minCpus()).build()).build() : now;
-}
+  static Job asJudged(Job before, JobChanges wanted, Job now) {
+    boolean onlyLarger =
+        wanted.cpusPerTask() != NoVal.NO_VAL16
+            && wanted.minCpus() == NoVal.NO_VAL
+            && wanted.minNodes() == NoVal.NO_VAL;
+    return onlyLarger
+        ? now.toBuilder()
+            .request(now.request().toBuilder().minCpus(before.request().minCpus()).build())
+            .build()
+        : now;
+  }
 
-/** As asked for, or as many as a fixed number of nodes has of them; NO_VAL if neither is said. */
+  /** As asked for, or as many as a fixed number of nodes has of them; NO_VAL if neither is said. */
   private static long tasks(JobRequest before, JobChanges wanted) {
     if (wanted.taskCount() != NoVal.NO_VAL) {
       return wanted.taskCount();

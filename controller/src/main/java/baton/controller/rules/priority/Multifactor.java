@@ -218,8 +218,8 @@ public final class Multifactor {
         CountedFor.of(job),
         partition,
         job.timeLimitMinutes(),
-        held(job),
-        job.trialCpus(),
+        countedTres(job),
+        held(job).map(all -> all.tres().cpus()).orElse(job.trialCpus()),
         age(since, now));
   }
 
@@ -228,8 +228,8 @@ public final class Multifactor {
       CountedFor whose,
       Partition partition,
       long timeLimitMinutes,
-      Optional<JobTres> held,
-      long trialCpus,
+      Optional<JobTres> counted,
+      long selectedCpus,
       double age) {
     return new Factors(
         age * weightAge,
@@ -245,15 +245,10 @@ public final class Multifactor {
             * config.weightFairShare(),
         config.weightJobSize() == 0
             ? 0
-            : size(
-                    request,
-                    partition,
-                    timeLimitMinutes,
-                    held.map(all -> all.tres().cpus()).orElse(trialCpus))
-                * config.weightJobSize(),
+            : size(request, partition, timeLimitMinutes, selectedCpus) * config.weightJobSize(),
         partition(partition) * config.weightPartition(),
         qos(whose.qos()) * config.weightQos(),
-        tres(request, held, partition),
+        tres(request, counted, partition),
         request.siteFactor(),
         request.nice(),
         state.facts().format().atLeast(Format.V5));
@@ -277,7 +272,7 @@ public final class Multifactor {
         last.size(),
         choosesPartition ? partition(partition) * config.weightPartition() : last.partition(),
         JobQos.isList(job.request().qos()) ? qos(job.qosId()) * config.weightQos() : last.qos(),
-        choosesPartition ? tres(job.request(), held(job), partition) : last.tres(),
+        choosesPartition ? tres(job.request(), countedTres(job), partition) : last.tres(),
         last.site(),
         last.nice(),
         last.sumsTresFirst());
@@ -314,6 +309,13 @@ public final class Multifactor {
     return started && state.facts().format().atLeast(Format.V5)
         ? Optional.of(JobTres.held(state, job))
         : Optional.empty();
+  }
+
+  /** The TRES of its current or last run, or else the requested ones, if the job stores them. */
+  private Optional<JobTres> countedTres(Job job) {
+    return tresWeights == null || job.requestedTres() == null
+        ? held(job)
+        : JobTres.allocated(state, job).or(() -> Optional.of(JobTres.requested(state, job)));
   }
 
   private double age(Instant since, Instant now) {
@@ -387,14 +389,14 @@ public final class Multifactor {
     return request.maxCpus() == NoVal.NO_VAL ? request.minCpus() : request.maxCpus();
   }
 
-  private List<Double> tres(JobRequest request, Optional<JobTres> held, Partition partition) {
+  private List<Double> tres(JobRequest request, Optional<JobTres> known, Partition partition) {
     if (tresWeights == null) {
       return List.of();
     }
     boolean raw = PriorityFlag.NO_NORMAL_TRES.isIn(config.flags());
     double[] parts = new double[TresId.BASIC.size()];
     if (shares != null) {
-      JobTres counted = held.orElseGet(() -> JobTres.asked(state, request, partition));
+      JobTres counted = known.orElseGet(() -> JobTres.asked(state, request, partition));
       LongToDoubleFunction share = shares.of(counted, partition, raw);
       for (int i = 0; i < parts.length; i++) {
         // slurmdbd numbers them in this order, from 1 on

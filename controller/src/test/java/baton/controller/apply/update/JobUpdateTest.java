@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -236,17 +237,25 @@ final class JobUpdateTest {
         SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE, ((Reply.JobAccepted) reply).note());
   }
 
-@Test
-void largerTasksAreNoErrorEvenIfThePartitionLacksTheirCpus() {
-  JobId job = cluster.accepted(Fixture.batch().taskCount(5).minCpus(5));
-  assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().cpusPerTask(4)));
-}
+  @Test
+  void largerTasksAreNoErrorEvenIfThePartitionLacksTheirCpus() {
+    JobId job = cluster.accepted(Fixture.batch().taskCount(5).minCpus(5));
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().cpusPerTask(4)));
+  }
 
-@Test
-void startingNowDoesNotMakeADependentJobEligible() {
-  JobId first = cluster.accepted(Fixture.batch());
-  JobId job = cluster.accepted(Fixture.batch().dependency("afterok:" + first));
-  cluster.update(job, JobChanges.builder().beginTime(cluster.now()));
-  assertNull(cluster.job(job).eligibleTime());
-}
+  @Test
+  void startingNowDoesNotMakeADependentJobEligible() {
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId job = cluster.accepted(Fixture.batch().dependency("afterok:" + first));
+    cluster.update(job, JobChanges.builder().beginTime(cluster.now()));
+    assertNull(cluster.job(job).eligibleTime());
+  }
+
+  @Test
+  void aForbiddenSuspensionOfAnArrayGetsOneError() {
+    JobId job = cluster.accepted(Fixture.batch().arrayIndexes("1-2"));
+    SuspendJob suspend =
+        SuspendJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(job).build();
+    assertEquals(Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED), cluster.apply(suspend).reply());
+  }
 }
