@@ -1,7 +1,7 @@
 package baton.controller.apply.submission;
 
-import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.accounting.JobAssociation;
+import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
 import baton.controller.apply.change.JobRule;

@@ -12,6 +12,7 @@ import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.gres.GresCheck;
 import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresRequest;
@@ -147,6 +148,9 @@ final class JobSettings {
       return checked.refusal();
     }
     JobRequest taken = checked.request();
+    if (allFields && lacksNodeCount(change, next, wanted, taken)) {
+      return SlurmError.ESLURM_INVALID_GRES;
+    }
     request
         .tresPerJob(taken.tresPerJob())
         .tresPerNode(taken.tresPerNode())
@@ -164,6 +168,17 @@ final class JobSettings {
     JobRequest resized =
         taken.toBuilder().minNodes(JobFields.or(wanted.minNodes(), taken.minNodes())).build();
     return cpusOfGpus(change, resized, request);
+  }
+
+  /** Unlike a submission, an update does not derive the nodes from GPUs per job and per node. */
+  private static boolean lacksNodeCount(
+      Change change, JobRequest asked, JobChanges wanted, JobRequest taken) {
+    boolean byTasks =
+        ImplicitNodes.areMeant(asked)
+            && Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(change.config()));
+    return asked.maxNodes() == 0
+        && taken.maxNodes()
+            > JobFields.or(wanted.maxNodes(), byTasks ? ImplicitNodes.most(asked) : 0);
   }
 
   /**

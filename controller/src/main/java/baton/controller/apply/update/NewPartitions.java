@@ -137,31 +137,24 @@ final class NewPartitions {
   }
 
   /**
-   * slurmctld checks an update only against the partition that it last visited for the job. It
-   * visits all when it orders them, at a submission or a move, and when it schedules the job.
+   * slurmctld checks an update only against the partition that it last visited for the job. Its
+   * schedulers visit all in which the job is queued.
    */
   private static PartitionName judging(Change change, Job before, Job job) {
     List<PartitionName> names = job.request().partitions();
-    if (names.size() < 2 || !JobLifecycle.isPending(job)) {
-      return job.partition();
-    }
-    boolean moved = !names.equals(before.request().partitions());
-    if (!moved && before.priority() == 0) {
-      return job.partition();
-    }
-    PartitionName last = names.get(names.size() - 1);
     Instant begin = before.request().beginTime();
-    boolean eligible =
-        before.dependencySatisfied() && (begin == null || !begin.isAfter(change.now()));
-    if (!moved && eligible) {
-      return names.stream()
-          .filter(name -> isQueuedIn(change, before, name))
-          .reduce((earlier, later) -> later)
-          .orElse(last);
+    boolean isQueued =
+        JobLifecycle.isPending(job)
+            && before.priority() != 0
+            && before.dependencySatisfied()
+            && (begin == null || !begin.isAfter(change.now()));
+    if (names.size() < 2 || !isQueued || !names.equals(before.request().partitions())) {
+      return job.partition();
     }
-    return Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))
-        ? last
-        : job.partition();
+    return names.stream()
+        .filter(name -> isQueuedIn(change, before, name))
+        .reduce((earlier, later) -> later)
+        .orElse(names.get(names.size() - 1));
   }
 
   /** Ordering a job's new partitions leaves slurmctld at the last, whose defaults the job shows. */

@@ -11,6 +11,7 @@ import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.Parameter;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.error.SlurmError;
@@ -257,5 +258,16 @@ final class JobUpdateTest {
     SuspendJob suspend =
         SuspendJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(job).build();
     assertEquals(Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED), cluster.apply(suspend).reply());
+  }
+
+  @Test
+  void gpusPerJobAndPerNodeNeedANodeCount() {
+    cluster.configure(
+        config ->
+            config.parameters(List.of(Parameter.builder().name("GresTypes").value("gpu").build())));
+    JobId job = cluster.accepted(Fixture.batch().priorityAsked(0).tresPerJob("gres:gpu:2"));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_GRES),
+        cluster.update(job, JobChanges.builder().tresPerNode("gres:gpu:1")));
   }
 }
