@@ -16,6 +16,8 @@ import baton.controller.rules.accounting.StepRecords;
 import baton.controller.rules.accounting.StepUsages;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.ExternalStep;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.DbdStepComplete;
 import baton.protocol.message.MessageType;
@@ -105,22 +107,28 @@ public final class StepEnds {
   }
 
   /**
-   * Nobody is waited for any more: where nodes are lost, nothing will be heard of what the script
-   * and the external step came to.
+   * Closes the records of a run's script and external step, if no node will report their ends: it
+   * is lost, or never started the script.
    */
   public static void givenUp(Change change, Job job) {
-    boolean lost =
-        isTold(change)
-            && job.allocation().get(0).nodes().stream()
-                .map(share -> change.node(share.node()))
-                .anyMatch(node -> node == null || NodeLifecycle.isDown(node));
-    if (!lost) {
+    if (!isTold(change)) {
       return;
     }
+    boolean lost =
+        job.allocation().get(0).nodes().stream()
+            .map(share -> change.node(share.node()))
+            .anyMatch(node -> node == null || NodeLifecycle.isDown(node));
     Node host = job.batchHost() == null ? null : change.node(job.batchHost());
-    boolean silent = host == null || NodeLifecycle.isDown(host);
-    if (job.request().batch() && silent && job.launchState() != LaunchState.ENDED) {
+    boolean silent = lost && (host == null || NodeLifecycle.isDown(host));
+    boolean unreported =
+        LaunchLifecycle.awaitsEnd(job)
+            && HetGroups.hasScript(job)
+            && change.follows(AccountingRule.UNSTARTED_SCRIPTS_ARE_CLOSED);
+    if (job.request().batch() && (silent || unreported) && job.launchState() != LaunchState.ENDED) {
       batchEnded(change, job, NoVal.NO_VAL, null);
+    }
+    if (!lost) {
+      return;
     }
     int exited = job.externExited() == null ? 0 : job.externExited().cardinality();
     if (ExternalStep.isMade(change.config()) && exited < externNodes(change, job)) {

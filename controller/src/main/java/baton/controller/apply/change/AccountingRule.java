@@ -69,6 +69,8 @@ public enum AccountingRule implements FormatRule {
 
   /** A job that is being ended notes that its script has told its end, whatever the status. */
   ENDS_OF_SCRIPTS_ARE_NOTED(Format.V5),
+  /** The batch step ends with its run even if its node never started it; it stayed open. */
+  UNSTARTED_SCRIPTS_ARE_CLOSED(Format.V5),
   /** A step names the first user who cancelled it, and a job that no user cancelled names none. */
   RECORDS_NAME_WHO_CANCELLED(Format.V5),
 

@@ -115,7 +115,7 @@ public final class JobRecords {
             .workDirectory(request.workDir())
             .requestedTres(TresNumbers.of(JobTres.requested(state, job)))
             .allocatedTres(held(state, job))
-            .allocatedNodes(nodes.size())
+            .allocatedNodes(nodes.isEmpty() ? nodesOfLastRun(state, job) : nodes.size())
             .nodeList(NodeLists.ofJob(state, nodes))
             .nodeIndexes(ClusterRecords.indexes(state, nodes));
     if (!StorageSettings.NO_STDIO.in(state.config())) {
@@ -134,6 +134,13 @@ public final class JobRecords {
       record.scriptHash(scriptDigest(state, job)).environmentHash(environmentDigest(state, job));
     }
     return record.build();
+  }
+
+  private static long nodesOfLastRun(ClusterState state, Job job) {
+    return job.lastRunTres() == null
+            || Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(EmulatedRelease.of(state.config()))
+        ? 0
+        : job.lastRunTres().nodes();
   }
 
   private static long flags(Job job, boolean known) {

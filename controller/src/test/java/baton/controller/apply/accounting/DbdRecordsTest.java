@@ -53,6 +53,7 @@ import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdJobSuspend;
 import baton.protocol.message.DbdNodeState;
 import baton.protocol.message.DbdReservation;
+import baton.protocol.message.DbdStepComplete;
 import baton.protocol.message.DbdStepStart;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.TresRecord;
@@ -125,6 +126,24 @@ class DbdRecordsTest {
     DbdJobComplete ended = assertInstanceOf(DbdJobComplete.class, all.get(4).body());
     assertEquals(3 << 8, ended.exitCode());
     assertEquals(NoVal.INFINITE, ended.requestUserId().value(), "nobody cancelled it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 1", "24.11, 0"})
+  void aScriptThatNeverReportsEndsWithItsRun(String release, long nodesOfNextRecord) {
+    cluster.configure(config -> config.release(release));
+    JobId id = running();
+    cluster.sendLaunch(id);
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    told();
+    cluster.apply(
+        EpilogCompleted.builder().time(cluster.now()).jobId(id).node(NodeName.of("n1")).build());
+
+    List<Message> all = told();
+    assertEquals(
+        NoVal.NO_VAL, assertInstanceOf(DbdStepComplete.class, all.get(0).body()).exitCode());
+    assertEquals(
+        nodesOfNextRecord, assertInstanceOf(DbdJobStart.class, all.get(1).body()).allocatedNodes());
   }
 
   @Test
