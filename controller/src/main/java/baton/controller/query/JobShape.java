@@ -147,7 +147,7 @@ final class JobShape {
 
   private long expectedNodes() {
     if (showsLastRun()) {
-      return shares.isEmpty() ? job.lastRunTres().nodes() : heldNodes();
+      return shares.isEmpty() ? job.lastRunNodes() : heldNodes();
     }
     return job.trialNodes() == 0 ? askedNodes() : job.trialNodes();
   }
@@ -155,7 +155,7 @@ final class JobShape {
   /** A requeued job shows the size of its last run while that completes, and with 22.05 after. */
   private boolean showsLastRun() {
     return !shares.isEmpty()
-        || (job.lastRunTres() != null && !Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(release));
+        || (job.lastRunNodes() != 0 && !Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(release));
   }
 
   /** The fewest nodes that the tasks fit on, as far as the partition's largest node tells. */

@@ -25,7 +25,6 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.model.TresCount;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.LiftedLimit;
@@ -291,8 +290,7 @@ class AnswersTest {
   void from2302ARequeuedJobShowsItsRangeOfNodes() {
     Fixture cluster = Fixture.withNodes(2);
     JobId id = cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2));
-    Job requeued =
-        cluster.job(id).toBuilder().lastRunTres(TresCount.builder().nodes(2).build()).build();
+    Job requeued = cluster.job(id).toBuilder().lastRunNodes(2).build();
     assertEquals(0, JobView.of(cluster.state(), requeued, asker(Release.V22_05, 0)).maxNodes());
     assertEquals(2, JobView.of(cluster.state(), requeued, asker(Release.V23_02, 0)).maxNodes());
   }

@@ -18,6 +18,7 @@ import baton.protocol.message.JobInfo;
 import baton.protocol.message.JobResources;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -106,6 +107,10 @@ final class AllocationExport {
     JobResources held = JobHoldings.of(state, now, requester.release());
     boolean none = held.nodeCount() == NoVal.NO_VAL;
     long trialNodes = now.trialNodes() > now.request().minNodes() ? now.trialNodes() : 0;
+    if (!Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(requester.release())
+        && now.lastRunNodes() > 0) {
+      trialNodes = now.lastRunNodes();
+    }
     saved
         .resources(held)
         .nodes(none ? held.nodeList() : withScriptFirst(now, held.nodeList()))

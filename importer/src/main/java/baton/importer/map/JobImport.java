@@ -70,6 +70,7 @@ public final class JobImport {
         .sluid(sluid(saved))
         .requestedTres(SavedTresIds.count(saved.tresRequested()))
         .lastRunTres(allocation.isEmpty() ? SavedTresIds.count(saved.tresAllocated()) : null)
+        .lastRunNodes(allocation.isEmpty() && saved.restartCount() > 0 ? saved.totalNodes() : 0)
         .trialNodes(saved.totalNodes())
         .associationId(AssociationId.of(saved.associationId()))
         .qosId(QosId.of(saved.qosId()))

@@ -7,6 +7,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.TrialSize;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.partition.JobsPartition;
@@ -49,7 +50,10 @@ public final class StoredCounts {
 
   public static void started(Change change, Job.Builder running) {
     if (areKept(change)) {
-      running.trialNodes(running.allocation().get(0).nodes().size()).lastRunTres(null);
+      running
+          .trialNodes(running.allocation().get(0).nodes().size())
+          .lastRunTres(null)
+          .lastRunNodes(0);
     }
   }
 
@@ -62,9 +66,13 @@ public final class StoredCounts {
         : next;
   }
 
+  /** slurmctld forgets a run's TRES only when the cleanup of a requeued job ends. */
   public static void requeued(Change change, Job run, Job.Builder next) {
     if (areKept(change) && !run.allocation().isEmpty()) {
-      next.lastRunTres(JobTres.held(change.state(), run).stored());
+      Job before = change.jobBefore(run.id());
+      boolean hasCleanedUp = before == null || JobLifecycle.isCompleting(before);
+      next.lastRunTres(hasCleanedUp ? null : JobTres.held(change.state(), run).stored())
+          .lastRunNodes(run.allocation().get(0).nodes().size());
     }
   }
 

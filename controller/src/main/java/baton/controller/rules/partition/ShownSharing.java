@@ -39,7 +39,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
     // once slurmctld has looked for a job's nodes, FORCE and EXCLUSIVE count as the job's own wish
     boolean tried =
         !job.allocation().isEmpty()
-            || job.lastRunTres() != null
+            || job.lastRunNodes() != 0
             || (job.trialNodes() != 0
                 && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(
                     EmulatedRelease.of(state.config())));

@@ -66,7 +66,7 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
         : restored(state, stored, OtherTres.asked(state.accounting(), job.request()));
   }
 
-  /** AllocTRES: those of its current run, or else of its last; empty if it has never run. */
+  /** AllocTRES: those of its current run, or those that a requeue has left; else empty. */
   public static Optional<JobTres> allocated(ClusterState state, Job job) {
     return job.allocation().isEmpty()
         ? Optional.ofNullable(job.lastRunTres()).map(last -> restored(state, last, OtherTres.NONE))

@@ -1,12 +1,15 @@
 package baton.controller.apply.update;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.query.JobView;
@@ -90,7 +93,7 @@ final class ShownCountsTest {
   }
 
   @Test
-  void aRequeuedJobShowsTheTresOfItsLastRun() {
+  void aJobRequeuedAfterItsEndShowsTheTresOfItsLastRun() {
     JobId job = cluster.accepted(small().requeue(true));
     cluster.schedule();
     String held = shown(job).tresAllocated();
@@ -134,6 +137,17 @@ final class ShownCountsTest {
   void from2411AJobBeyondItsPartitionsLimitsIsTried(String release, long nodes) {
     cluster.configure(config -> config.release(release).maxMemoryMiB(50).maxMemoryPerCpu(false));
     assertEquals(nodes, nodesOf(small().maxNodes(2)));
+  }
+
+  @Test
+  void theCleanupAfterARequeueClearsTheAllocatedTres() {
+    JobId job = cluster.accepted(small().requeue(true));
+    cluster.schedule();
+    cluster.sendLaunch(job);
+    NodeName node = cluster.job(job).batchHost();
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(job).build());
+    cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(job).node(node).build());
+    assertNull(shown(job).tresAllocated());
   }
 
   private long nodesOf(JobRequest.Builder request) {
