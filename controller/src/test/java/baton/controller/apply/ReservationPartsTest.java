@@ -275,4 +275,15 @@ class ReservationPartsTest {
         SlurmError.ESLURM_NODES_BUSY.name(),
         make(wish("c").flags(perNode).nodeCount(0xffffffL), "cpu=999999999"));
   }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, 1, n1:1", "24.11, 8, n1:0", "26.05, 8, ESLURM_NODES_BUSY"})
+  void ignoreJobsPrefersFreeCores(String release, int used, String given) {
+    configure(release);
+    cluster.configure(config -> config.defaultMemoryMiB(10));
+    cluster.accepted(batch().requiredNodes("n1").minCpus(used).memoryMiB(1));
+    cluster.schedule();
+    long flags = ReservationFlag.IGNORE_JOBS.bit();
+    assertEquals(given, make(wish("r").nodes("n1").coreCount(1).flags(flags), null));
+  }
 }

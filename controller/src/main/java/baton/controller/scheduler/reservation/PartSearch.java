@@ -141,10 +141,28 @@ public final class PartSearch {
       long nodes,
       ReservedNodes reserved,
       boolean asJob) {
-    ClusterState seen =
-        has(ReservationFlag.IGNORE_JOBS)
-            ? state.toBuilder().jobs(SortedTable.empty()).build()
-            : state;
+    if (!has(ReservationFlag.IGNORE_JOBS)) {
+      return parts(state, partition, named, nodes, reserved, asJob);
+    }
+    List<ReservedCores> free =
+        asJob ? parts(state, partition, named, nodes, reserved, true) : List.of();
+    boolean mustBeFree =
+        isCounted()
+            && Behaviour.RESERVED_CORES_NEED_FREE_MEMORY.in(EmulatedRelease.of(state.config()));
+    if (!free.isEmpty() || mustBeFree) {
+      return free;
+    }
+    ClusterState withoutJobs = state.toBuilder().jobs(SortedTable.empty()).build();
+    return parts(withoutJobs, partition, named, nodes, reserved, asJob);
+  }
+
+  private List<ReservedCores> parts(
+      ClusterState seen,
+      Partition partition,
+      List<NodeName> named,
+      long nodes,
+      ReservedNodes reserved,
+      boolean asJob) {
     CoresInOrder cores = new CoresInOrder(seen, draft, reserved);
     if (!asJob) {
       List<NodeName> among = named.isEmpty() ? partition.members() : named;
