@@ -17,6 +17,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Counts;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.reservation.ReservationAccess;
@@ -168,7 +169,7 @@ final class ReservationCreation {
     if (users == null && groups == null && accounts == null && !forJobs) {
       return SlurmError.ESLURM_RESERVATION_EMPTY;
     }
-    if (accounts != null && !NameList.isUniform(accounts)) {
+    if (accounts != null && (!NameList.isUniform(accounts) || areUnknown(change, accounts))) {
       return SlurmError.ESLURM_INVALID_ACCOUNT;
     }
     if (users != null && !NameList.isUniform(users)) {
@@ -179,6 +180,13 @@ final class ReservationCreation {
     }
     made.users(users).groups(groups).accounts(accounts).memberIds(wanted.memberIds());
     return null;
+  }
+
+  /** Without enforcement, an unknown account is the last thing that slurmctld notices. */
+  private static boolean areUnknown(Change change, String accounts) {
+    return AccountingSettings.enforcesAssociations(change.config())
+        && !ReservationAccess.isForKnown(
+            change.state(), Reservation.builder().accounts(accounts).build());
   }
 
   private static SlurmError nodes(

@@ -69,17 +69,33 @@ public final class ReservationAccess {
                         || named.contains(one.userId().toString()))
             .toList();
     if (!accounts.isEmpty() && Reservations.isForUsersInAccounts(reservation)) {
-      boolean required =
-          enforced
-              || Behaviour.RESERVED_USERS_NEED_THE_ACCOUNTS.in(EmulatedRelease.of(state.config()));
-      return !required
-          || users.stream()
-              .allMatch(
-                  user ->
-                      accounts.stream().allMatch(one -> known.stream().anyMatch(is(one, user))));
+      boolean isOlder =
+          Behaviour.RESERVED_USERS_NEED_THE_ACCOUNTS.in(EmulatedRelease.of(state.config()));
+      // Only here do newer releases compare an account's case.
+      boolean isSpelledRight =
+          isOlder
+              || accounts.stream()
+                  .allMatch(one -> all.stream().map(Association::account).anyMatch(one::equals));
+      return !(enforced || isOlder)
+          || (isSpelledRight
+              && membersHave(state, reservation, accounts)
+              && users.stream()
+                  .allMatch(
+                      user ->
+                          accounts.stream()
+                              .allMatch(one -> known.stream().anyMatch(is(one, user)))));
     }
     return (!enforced || users.stream().allMatch(user -> known.stream().anyMatch(is(null, user))))
         && accounts.stream().allMatch(one -> all.stream().anyMatch(is(one, null)));
+  }
+
+  private static boolean membersHave(
+      ClusterState state, Reservation reservation, List<String> accounts) {
+    return reservation.groups() == null
+        || reservation.memberIds().stream()
+            .mapToObj(id -> state.accounting().of(Uid.of(id)))
+            .allMatch(
+                own -> accounts.stream().allMatch(one -> own.stream().anyMatch(is(one, null))));
   }
 
   /** Whether an association is of an account, and of a user by name or number; null for any. */

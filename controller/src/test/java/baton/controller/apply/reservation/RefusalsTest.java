@@ -15,7 +15,9 @@ import baton.controller.model.Parameter;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.limit.LimitedCluster;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Longs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -224,5 +226,18 @@ class RefusalsTest {
                 .users("-bob")
                 .nodeCount(0)));
     assertEquals(2, site.cluster.state().reservations().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.02, false", "23.11, true"})
+  void enforcedAccountsMustExistAndFitTheUsers(String release, boolean comparesCase) {
+    Reserving site = new Reserving(new LimitedCluster().cluster, release);
+    SlurmError invalid = SlurmError.ESLURM_INVALID_ACCOUNT;
+    assertEquals(invalid, site.make(site.wish("r").accounts("nowhere").nodes("n99")));
+    assertEquals(
+        invalid,
+        site.make(site.wish("r").accounts("lab").groups("g").memberIds(Longs.of(2001, 9999))));
+    assertEquals(
+        refusedIf(comparesCase, invalid), site.make(site.wish("r").accounts("LAB").users("2001")));
   }
 }

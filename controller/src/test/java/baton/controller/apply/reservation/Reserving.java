@@ -11,9 +11,14 @@ import baton.protocol.error.SlurmError;
 
 /** A cluster of three nodes in which root makes and changes reservations. */
 final class Reserving {
-  final Fixture cluster = Fixture.withNodes(3);
+  final Fixture cluster;
 
   Reserving(String release) {
+    this(Fixture.withNodes(3), release);
+  }
+
+  Reserving(Fixture cluster, String release) {
+    this.cluster = cluster;
     cluster.configure(config -> config.release(release));
   }
 
