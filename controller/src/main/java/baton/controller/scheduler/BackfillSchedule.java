@@ -182,7 +182,8 @@ final class BackfillSchedule {
           run.partitionsOf(job).stream()
               .map(
                   where ->
-                      pool.next(job, where, since, last, RequestShape.time(job, where), changes))
+                      pool.nextAnywhere(
+                          job, where, since, last, RequestShape.time(job, where), changes))
               .filter(Objects::nonNull)
               .min(Comparator.naturalOrder())
               .orElse(null);

@@ -9,6 +9,7 @@ import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.Parameter;
@@ -33,17 +34,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike|wide [tree|block|linear|gang]]}:
- * processor time of plans that consider the whole queue while every node is busy, as a line of
- * JSON. {@code bin/bench --only plan} starts it, and gives slurmctld the same jobs.
+ * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike|wide|named
+ * [tree|block|linear|gang]]}: processor time of plans that consider the whole queue while every
+ * node is busy, as a line of JSON. {@code bin/bench --only plan} starts it, and gives slurmctld the
+ * same jobs.
  *
  * <p>Arguments: nodes of four cores; jobs that wait; SchedulerParameters; after how many seconds of
  * processor time a plan is given up, which {@code complete} tells; how many users have the waiting
  * jobs, each at a limit of his association. With {@code idle} no node is busy, and each plan begins
  * with that; with {@code alike} all jobs want one CPU for an hour besides. With {@code wide} one
- * job has all nodes, so every waiting job can choose among all. {@code tree} adds three levels of
- * switches, and {@code block} blocks. {@code linear} is select/linear on nodes of two weights.
- * {@code gang} lets two jobs take turns on each core.
+ * job has all nodes, so every waiting job can choose among all. With {@code named} each waiting job
+ * has a {@code --nodelist} of two nodes. {@code tree} adds three levels of switches, and {@code
+ * block} blocks. {@code linear} is select/linear on nodes of two weights. {@code gang} lets two
+ * jobs take turns on each core.
  */
 public final class PlanBench {
   /** A job that fills ten nodes, and one that waits; bin/bench says the same to the load client. */
@@ -78,6 +81,7 @@ public final class PlanBench {
   private ClusterState state = ClusterState.empty();
   private Instant now = Instant.ofEpochSecond(1_700_000_000);
   private int turns;
+  private boolean namesNodes;
   private final int users;
   private final boolean idle;
 
@@ -98,14 +102,16 @@ public final class PlanBench {
     String last = words.length > 4 ? words[4] : "0";
     boolean idle = last.equals("idle") || last.equals("alike");
     boolean wide = last.equals("wide");
-    PlanBench bench = new PlanBench(idle || wide ? 0 : Integer.parseInt(last), idle);
-    JobShapes waiting = last.equals("alike") ? ALIKE : WAITING;
+    boolean named = last.equals("named");
+    PlanBench bench = new PlanBench(idle || wide || named ? 0 : Integer.parseInt(last), idle);
+    JobShapes waiting = last.equals("alike") || named ? ALIKE : WAITING;
     bench.begin(nodes, words[2], words.length > 5 ? words[5] : Topology.FLAT);
     if (wide) {
       bench.start(shapes(new Span(nodes * CPUS, nodes * CPUS), new Span(60, 60)), 1);
     } else if (!idle) {
       bench.start(FILLING, nodes / NODES_OF_A_FILLING_JOB);
     }
+    bench.namesNodes = named;
     System.out.println(Json.line(bench.run(jobs, bound, waiting)));
   }
 
@@ -239,14 +245,19 @@ public final class PlanBench {
               .time(now)
               .caller(Fixture.ROOT)
               .request(
-                  Fixture.batch()
+                  (namesNodes ? onTwoNodes(i) : Fixture.batch().minCpus(shape.tasks()))
                       .userId(Uid.of(FIRST_USER + (among == 0 ? 0 : 1 + i % among)))
-                      .minCpus(shape.tasks())
                       .timeLimitMinutes(shape.limitMinutes())
                       .memoryPerCpu(true)
                       .build())
               .build());
     }
+  }
+
+  private JobRequest.Builder onTwoNodes(int job) {
+    int nodes = state.order().size();
+    String pair = "n" + (1 + job % nodes) + ",n" + (1 + (job + 1 + job / nodes) % nodes);
+    return Fixture.batch().minNodes(2).minCpus(2).requiredNodes(pair);
   }
 
   private void carryOut(Plan plan) {

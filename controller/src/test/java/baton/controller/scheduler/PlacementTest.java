@@ -22,9 +22,13 @@ import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.scheduler.queue.PendingReport;
+import baton.controller.scheduler.queue.RequestShape;
+import baton.controller.scheduler.select.NodePool;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +154,38 @@ final class PlacementTest {
   void aRangeShrinksToItsSwitchesInLaterReleases(String release, String expected) {
     use(release, TREE);
     assertEquals(expected, placed(nodes(2).maxNodes(8).nodeSwitches(1).waitForSwitchesSeconds(60)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3,,", "1, 12,", "1,, n12"})
+  void backfillSkipsTimesAtWhichOnlyTheWrongNodesAreFree(int count, Integer cpus, String named) {
+    use("24.11", BLOCKS);
+    for (int node = 0; node < 12; node++) {
+      // the blocks take turns in freeing a node
+      int minutes = 10 * (1 + node % 3 * 4 + node / 3);
+      JobId unused =
+          cluster.accepted(
+              nodes(1).minCpus(4).requiredNodes("n" + (node + 1)).timeLimitMinutes(minutes));
+    }
+    cluster.schedule();
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .minNodes(count)
+                .minCpus(cpus == null ? count : cpus)
+                .requiredNodes(named)
+                .timeLimitMinutes(60));
+    BackfillSchedule schedule =
+        new BackfillSchedule(
+            cluster.state(),
+            new NodePool(cluster.state(), cluster.now()),
+            cluster.now(),
+            Duration.ofDays(1));
+    Partition main = cluster.state().config().partitions().get(0);
+    Job job = cluster.job(id);
+    Instant start = schedule.place(job, main, RequestShape.of(job, main), true).start();
+    assertEquals(named == null ? 90 : 120, Duration.between(cluster.now(), start).toMinutes());
+    assertEquals(1, schedule.tried());
   }
 
   @Test

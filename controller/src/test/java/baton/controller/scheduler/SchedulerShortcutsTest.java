@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
 import baton.controller.model.ClusterConfig;
@@ -27,6 +28,16 @@ class SchedulerShortcutsTest {
   @Property(tries = 2000)
   void bothStartTheSameJobsAndPromiseTheSamePlaces(@ForAll long seed) {
     assertSamePlans(new RandomCluster(seed));
+  }
+
+  @Property(tries = 300)
+  void bothAgreeInBlocks(
+      @ForAll long seed,
+      @ForAll @IntRange(min = 1, max = 9) int covered,
+      @ForAll @IntRange(min = 1, max = 4) int size) {
+    assertSamePlans(
+        new RandomCluster(
+            seed, config -> config.topologies(List.of(TestTopologies.blocks(covered, size)))));
   }
 
   @Property(tries = 200)

@@ -7,7 +7,9 @@ import baton.controller.model.topology.UnitIndex;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * topology/block: places a job, or each of its segments, in one block. A job with a node range gets
@@ -16,10 +18,19 @@ import java.util.function.IntPredicate;
  * <p>Source of the behaviour: 24.11-26.05 src/plugins/topology/block.
  */
 record BlockPlacement(BlockLayout layout, Release release, JobRequest request)
-    implements Placement {
+    implements SegmentPlacement {
   @Override
   public UnitIndex units() {
     return layout.index();
+  }
+
+  @Override
+  public List<int[]> groups(int segmentSize) {
+    int span = BlockShape.of(layout, segmentSize).span();
+    int count = units().size();
+    return IntStream.iterate(0, first -> first < count, first -> first + span)
+        .mapToObj(first -> units().nodesOf(first, Math.min(count, first + span)).stream().toArray())
+        .toList();
   }
 
   @Override

@@ -110,7 +110,7 @@ public final class PlacementPolicy {
   }
 
   /** The placement that applies if any candidate is in a block; null for none. */
-  public Placement blocks(JobRequest request, Partition partition) {
+  public SegmentPlacement blocks(JobRequest request, Partition partition) {
     return Topologies.of(state, partition) instanceof BlockLayout layout
             && !isFirstFit(request, partition)
         ? new BlockPlacement(layout, release, request)

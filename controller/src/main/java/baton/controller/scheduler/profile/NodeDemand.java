@@ -7,4 +7,8 @@ package baton.controller.scheduler.profile;
  * @param cores cores that must be left there
  * @param memoryMiB memory that must be left there
  */
-public record NodeDemand(int nodes, int cores, long memoryMiB) {}
+public record NodeDemand(int nodes, int cores, long memoryMiB) {
+  public NodeDemand withNodes(int count) {
+    return new NodeDemand(count, cores, memoryMiB);
+  }
+}

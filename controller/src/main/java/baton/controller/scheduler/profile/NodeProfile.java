@@ -42,6 +42,26 @@ final class NodeProfile {
     }
   }
 
+  /** The last of the steps within these slots that have the fewest {@link #usableCores}. */
+  int tightestStep(int from, int until, NodeDemand need) {
+    int tightest = 0;
+    for (int i = 1; i < size && begin[i] < until; i++) {
+      if (begin[i] <= from || usableCores(i, need) <= usableCores(tightest, need)) {
+        tightest = i;
+      }
+    }
+    return tightest;
+  }
+
+  /** A step's cores, or 0 if it has less than a job needs of each node. */
+  int usableCores(int step, NodeDemand need) {
+    return cores[step] >= need.cores() && memoryMiB[step] >= need.memoryMiB() ? cores[step] : 0;
+  }
+
+  int endOf(int step) {
+    return step + 1 < size ? begin[step + 1] : Integer.MAX_VALUE;
+  }
+
   /** The step that begins at this slot, which may be a new one. */
   private int cut(int slot) {
     int at = size;

@@ -3,7 +3,9 @@ package baton.controller.scheduler.profile;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * What is left of every node over the time that a plan looks ahead. It knows amounts alone, and is
@@ -11,11 +13,15 @@ import java.util.Map;
  * Lives within one planning.
  */
 public final class ResourceProfile {
+  /** A search takes up to about 100 kB at 10,000 nodes. */
+  private static final int MAX_SEARCHES = 512;
+
   private final Slots slots;
   private final NodeProfile[] nodes;
   private final Map<Integer, Shortage> ofCores = new HashMap<>();
   private final Map<Long, Shortage> ofMemory = new HashMap<>();
-  private final Map<Key, AvailabilitySearch> outlooks = new HashMap<>();
+  private final LruCache<Key, AvailabilitySearch> outlooks = new LruCache<>(MAX_SEARCHES);
+  private final LruCache<GroupKey, GroupSearch> groupSearches = new LruCache<>(MAX_SEARCHES);
 
   /** Nodes among which some jobs may choose; each is another one, whatever nodes it has. */
   public static final class Region {
@@ -31,6 +37,8 @@ public final class ResourceProfile {
   }
 
   private record Key(Region region, int cores, long memoryMiB) {}
+
+  private record GroupKey(Region region, NodeDemand need, long totalCores) {}
 
   @FunctionalInterface
   private interface Lack {
@@ -59,7 +67,7 @@ public final class ResourceProfile {
       return;
     }
     nodes[node].take(first, end, cores, memoryMiB);
-    if (outlooks.isEmpty()) {
+    if (ofCores.isEmpty()) {
       return;
     }
     nodes[node].tell(
@@ -82,15 +90,38 @@ public final class ResourceProfile {
     // powers of two make few tables, and never ask for more than is needed
     int cores = Integer.highestOneBit(need.cores());
     long memoryMiB = Long.highestOneBit(need.memoryMiB());
-    Key key = new Key(region, cores, memoryMiB);
-    AvailabilitySearch known = outlooks.get(key);
-    if (known == null) {
-      Shortage inCores = ofCores.computeIfAbsent(cores, least -> table((c, m) -> c < least));
-      Shortage inMemory = ofMemory.computeIfAbsent(memoryMiB, least -> table((c, m) -> m < least));
-      known = new AvailabilitySearch(region.nodes(), slots.count(), inCores, inMemory);
-      outlooks.put(key, known);
-    }
-    return known;
+    return outlooks.get(
+        new Key(region, cores, memoryMiB),
+        () ->
+            new AvailabilitySearch(
+                region.nodes(),
+                slots.count(),
+                ofCores.computeIfAbsent(cores, least -> table((c, m) -> c < least)),
+                ofMemory.computeIfAbsent(memoryMiB, least -> table((c, m) -> m < least))));
+  }
+
+  /**
+   * When one group may have the needed nodes, with so many cores together.
+   *
+   * @param groups must depend only on the region and the number of nodes
+   */
+  public GroupSearch inOneOf(
+      Supplier<List<int[]>> groups, Region region, NodeDemand need, long totalCores) {
+    return groupSearches.get(
+        new GroupKey(region, need, totalCores),
+        () ->
+            new GroupSearch(nodes, slots.count(), region.nodes(), need, totalCores, groups.get()));
+  }
+
+  /** When each of these nodes may have what is needed. */
+  public GroupSearch onAll(BitSet required, Region region, NodeDemand need) {
+    return new GroupSearch(
+        nodes,
+        slots.count(),
+        region.nodes(),
+        need.withNodes(required.cardinality()),
+        0,
+        List.of(required.stream().toArray()));
   }
 
   private Shortage table(Lack lack) {

@@ -24,6 +24,7 @@ import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.profile.AvailabilitySearch;
+import baton.controller.scheduler.profile.GroupSearch;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.Slots;
@@ -351,6 +352,28 @@ public final class NodePool {
       Instant last,
       Duration time,
       NavigableSet<Instant> changes) {
+    return search(job, partition, first, last, time, changes, true);
+  }
+
+  /** The same by amounts alone, for a job that stands for several which may lie apart. */
+  public Instant nextAnywhere(
+      Job job,
+      Partition partition,
+      Instant first,
+      Instant last,
+      Duration time,
+      NavigableSet<Instant> changes) {
+    return search(job, partition, first, last, time, changes, false);
+  }
+
+  private Instant search(
+      Job job,
+      Partition partition,
+      Instant first,
+      Instant last,
+      Duration time,
+      NavigableSet<Instant> changes,
+      boolean inGroups) {
     // the profile does not know which cores gang scheduling lets a job overlap now
     if (nodes.exhaustive || (first.equals(nodes.now()) && Gang.isOn(nodes.snapshot()))) {
       return first.isAfter(last) ? null : first;
@@ -361,10 +384,15 @@ public final class NodePool {
     NodeDemand need = NodeSelector.need(nodes, request, partition);
     AvailabilitySearch availability = ahead.outlook(nodes.region(request, partition), need);
     int length = slots.within(time);
+    GroupSearch groups = null;
     Instant moment = first;
     while (moment != null && !moment.isAfter(last)) {
       int slot = slots.at(moment);
       int open = availability.next(slot, slots.at(last), need.nodes(), length);
+      if (open == slot && inGroups) {
+        groups = groups == null ? GroupSearches.of(nodes, ahead, request, partition, need) : groups;
+        open = groups == null ? open : groups.next(slot, slots.at(last), length);
+      }
       if (open == slot) {
         Instant end = moment.plus(time);
         // where many nodes are idle, the first few decide

@@ -443,6 +443,12 @@ public final class NodeSelector {
   }
 
   private Allocation allocate(boolean share) {
+    // one busy named node decides, so the offers of all others are not needed
+    if (!required.isEmpty()
+        && !pool.nodes().exhaustive
+        && candidates().anyMatch(place -> offer(place, share, Resources.NONE) == null)) {
+      return null;
+    }
     // cores near the devices if that goes, else any
     Allocation near = wantsDevices ? allocate(share, true) : null;
     return near == null ? allocate(share, false) : near;

@@ -30,6 +30,7 @@ import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.scheduler.profile.LruCache;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.ResourceProfile.Region;
@@ -54,6 +55,8 @@ import java.util.Set;
  */
 final class PlannedNodes {
 
+  private static final int MAX_REGIONS = 4096;
+
   private ClusterState snapshot;
   private final Instant now;
   private final NodeOrder order;
@@ -66,7 +69,7 @@ final class PlannedNodes {
   private final int[] kinds;
   private int cpusOfCore = 1;
   private final Map<PartitionName, BitSet> members = new HashMap<>();
-  private final Map<Texts, Region> regions = new HashMap<>();
+  private final LruCache<Texts, Region> regions = new LruCache<>(MAX_REGIONS);
   private final Map<NodeName, Set<String>> features = new HashMap<>();
 
   private final Map<Outlook, ResourceProfile> profiles = new LinkedHashMap<>();
@@ -95,14 +98,13 @@ final class PlannedNodes {
   /**
    * What a request says of nodes by name or feature.
    *
-   * @param minNodes decides whether the named nodes are a choice; 0 if none are named
+   * @param choice the --nodelist, if the job may have no other nodes; otherwise null
    */
   private record Texts(
       PartitionName partition,
       String features,
       boolean mayReboot,
-      String named,
-      long minNodes,
+      String choice,
       String excluded) {}
 
   /** What nodes have in common that offer the same to everybody while nobody uses them. */
@@ -278,6 +280,16 @@ final class PlannedNodes {
     return places;
   }
 
+  /** The same for a host list. */
+  BitSet placesOf(HostList hosts) {
+    BitSet places = new BitSet();
+    hosts.hosts().stream()
+        .mapToInt(host -> placeOf(NodeName.of(host)))
+        .filter(place -> place >= 0)
+        .forEach(places::set);
+    return places;
+  }
+
   List<Occupation> occupationsOf(int place) {
     return occupations.get(place);
   }
@@ -318,36 +330,36 @@ final class PlannedNodes {
 
   /** The nodes that a job may have of a partition by what it says of them, whoever uses them. */
   Region region(JobRequest request, Partition partition) {
+    boolean isChoice =
+        request.requiredNodes() != null && !RequiredNodes.of(request).any().isEmpty();
     Texts texts =
         new Texts(
             partition.name(),
             request.features(),
             ChangeableFeatures.mayChange(snapshot.config(), request.userId()),
-            request.requiredNodes(),
-            request.requiredNodes() == null ? 0 : request.minNodes(),
+            isChoice ? request.requiredNodes() : null,
             request.excludedNodes());
-    return regions.computeIfAbsent(texts, key -> new Region(meant(request, partition)));
+    return regions.get(texts, () -> new Region(meant(request, partition)));
   }
 
   private BitSet meant(JobRequest request, Partition partition) {
     BitSet found = (BitSet) members(partition).clone();
     found.and(available);
-    HostList excluded = NodeSelector.hosts(request.excludedNodes());
-    RequiredNodes named = RequiredNodes.of(request);
+    found.andNot(placesOf(NodeSelector.hosts(request.excludedNodes())));
+    HostList choice = RequiredNodes.of(request).any();
+    if (!choice.isEmpty()) {
+      found.and(placesOf(choice));
+    }
     Constraints wanted = Constraints.of(request.features());
     FeatureRequest changed = FeatureRequest.of(snapshot.config(), request);
-    if (excluded.isEmpty() && named.any().isEmpty() && wanted.isNone()) {
+    if (wanted.isNone()) {
       return found;
     }
     for (int place = found.nextSetBit(0); place >= 0; place = found.nextSetBit(place + 1)) {
-      String name = nodes[place].name().value();
       found.set(
           place,
-          !excluded.contains(name)
-              && named.allows(name)
-              && (wanted.isNone()
-                  || wanted.accepts(featuresOf(nodes[place]))
-                  || (changed.mayReboot() && changed.accepts(nodes[place]))));
+          wanted.accepts(featuresOf(nodes[place]))
+              || (changed.mayReboot() && changed.accepts(nodes[place])));
     }
     return found;
   }

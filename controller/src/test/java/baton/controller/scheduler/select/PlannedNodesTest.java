@@ -1,0 +1,41 @@
+package baton.controller.scheduler.select;
+
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.JobRequest;
+import baton.controller.scheduler.profile.AvailabilitySearch;
+import baton.controller.scheduler.profile.NodeDemand;
+import baton.controller.scheduler.profile.ResourceProfile;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A plan's caches must not grow with the number of different node lists. */
+final class PlannedNodesTest {
+  private final Fixture cluster = Fixture.withNodes(3);
+  private final PlannedNodes nodes = new PlannedNodes(cluster.state(), cluster.now(), false);
+
+  private ResourceProfile.Region region(JobRequest.Builder request) {
+    return nodes.region(request.build(), cluster.state().config().partitions().get(0));
+  }
+
+  private AvailabilitySearch searchWithout(String excluded) {
+    return nodes
+        .profile(new PlannedNodes.Outlook(false, AbsentJobs.NONE, 1))
+        .outlook(region(Fixture.batch().excludedNodes(excluded)), new NodeDemand(1, 1, 0));
+  }
+
+  @Test
+  void requiredNodesMakeNoRegionOfTheirOwn() {
+    assertSame(region(Fixture.batch()), region(Fixture.batch().requiredNodes("n2")));
+  }
+
+  @Test
+  void onlyRecentSearchesAreKept() {
+    AvailabilitySearch first = searchWithout("n1");
+    assertSame(first, searchWithout("n1"));
+    IntStream.range(2, 1000).forEach(node -> searchWithout("n" + node));
+    assertNotSame(first, searchWithout("n1"));
+  }
+}
