@@ -276,6 +276,16 @@ join_among_many() {
     hosts cut "$name" n6 && hosts wipe "$name" n6 && on n4 "$baton" agent remove 'x[1-90],n6' >/dev/null 2>&1
 }
 
+topology_is_distributed() {
+  knows_switch() { on n4 timeout 20 srun -w n5 printenv SLURM_TOPOLOGY_ADDR | grep -x rack.n5 && on n4 scontrol show topology | grep rack; }
+  echo 'SwitchName=rack Nodes=n[1-5]' >"$work/switches"
+  echo TopologyPlugin=topology/tree | cat "$work/lines" - >"$work/with-tree"
+  on n4 "$baton" agent set --conf-lines "$work/with-tree" && until_true 60 on n5 grep 'slurmd needs topology.conf' /run/baton-agent/checks &&
+    on n4 "$baton" agent set-file topology.conf "$work/switches" && until_true 90 knows_switch &&
+    on n4 "$baton" agent set --conf-lines "$work/lines" && on n4 "$baton" agent set-file topology.conf - &&
+    until_true 60 on n5 test ! -e /etc/slurm/topology.conf && come_back n5
+}
+
 key_is_misspelled() {
   echo 'PartitionName=main Nodes=ALL MaxTiem=60' | cat "$work/lines" - >"$work/typo"
   on n4 "$baton" agent set --conf-lines "$work/typo" && until_true 30 on n5 grep 'invalid.*MaxTiem' /run/baton-agent/checks &&
@@ -361,6 +371,7 @@ repairs() {
   check "the mesh's link goes down" across "$all" '' link_goes_down
   check "its next port is blocked" across "$all" '' next_port_is_blocked
   check "slurm.conf is truncated" across "$all" '' conf_is_truncated
+  check "a topology is distributed" across "$all" '' topology_is_distributed
   check "a key is misspelled" across "$all" '' key_is_misspelled
   check "a leader's slurm.conf is outdated" across "$all" '' outdated_controller_leads
   check "a reload waits for KillWait" across "$all" '' conf_changes_during_kill_wait

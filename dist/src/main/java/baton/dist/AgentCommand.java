@@ -2,6 +2,7 @@ package baton.dist;
 
 import baton.agent.munge.MungeRelay;
 import baton.controller.machine.MachineWire;
+import baton.controller.model.machine.SiteFiles;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.group.FailureText;
 import baton.dist.console.ExitCode;
@@ -306,6 +307,30 @@ final class AgentCommand implements Runnable {
       throw new ParameterException(spec.commandLine(), "specify at least one setting to change");
     }
     flag(fields, MachineWire.FORCE, force);
+    return access.ask(fields, (out, answer) -> out.println("set"));
+  }
+
+  @Command(
+      name = "set-file",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Distributes a file to all machines, beside the generated slurm.conf.",
+        "The agents check it, and reload the controller and slurmd."
+      })
+  int setFile(
+      @Mixin GroupAccess access,
+      @Parameters(
+              paramLabel = "NAME",
+              description = "topology.conf, topology.yaml or helpers.conf.")
+          String name,
+      @Parameters(paramLabel = "FILE", description = "Its content; - to remove it.") Path file) {
+    Map<String, String> fields = about(MachineWire.SET_FILE, name, false);
+    if (!file.toString().equals("-")) {
+      fields.put(
+          MachineWire.BODY,
+          SiteFiles.pack(fileText(spec, file))
+              .orElseThrow(() -> new ParameterException(spec.commandLine(), SiteFiles.TOO_LARGE)));
+    }
     return access.ask(fields, (out, answer) -> out.println("set"));
   }
 

@@ -49,7 +49,9 @@ public final class RosterFile {
     // an earlier agent can read the first format after a rollback
     MachineSettings settings = roster.settings();
     Format format =
-        settings.k3s().agentTokens() > 0 || settings.allocatesMemory()
+        settings.k3s().agentTokens() > 0
+                || settings.allocatesMemory()
+                || !settings.siteFiles().isEmpty()
             ? Format.V5
             : MachineWire.FIRST;
     HostFile.write(

@@ -12,6 +12,7 @@ import baton.controller.host.StartRefused;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.MachineCheck;
 import baton.controller.model.machine.MachineRole;
+import baton.controller.model.machine.SiteFiles;
 import baton.controller.snapshot.Digests;
 import baton.controller.startup.LoadedConfiguration;
 import baton.protocol.type.Release;
@@ -25,7 +26,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Writes slurm.conf, cgroup.conf and gres.conf if the agents manage them. New files must pass the
+ * Writes slurm.conf and the files beside it if the agents manage them. New files must pass the
  * controller's validation before they replace the old ones.
  */
 public final class ConfReconciler implements Reconciler {
@@ -94,9 +95,13 @@ public final class ConfReconciler implements Reconciler {
       }
       try {
         checked = check(files, paths);
+        if (roster.has(MachineRole.NODE)) {
+          requirePluginFiles(checked);
+        }
       } catch (InvalidConf invalid) {
         updateControllers(files);
-        String advice = "correct your lines, and run baton agent set --conf-lines FILE again";
+        String advice =
+            "correct your lines, and run baton agent set --conf-lines FILE or set-file again";
         return List.of(Checks.failed(name(), invalid.getMessage(), advice));
       } catch (IOException unusable) {
         updateControllers(files);
@@ -182,6 +187,39 @@ public final class ConfReconciler implements Reconciler {
       }
       HostFile.write(path, file.getValue(), HostFile.PUBLIC);
     }
+    for (String name : SiteFiles.NAMES) {
+      if (!files.containsKey(name) && isGenerated(directory.resolve(name))) {
+        Files.delete(directory.resolve(name));
+      }
+    }
+  }
+
+  /** Writes the files as they would be in {@code installed}, with those that the site put there. */
+  static void stage(Map<String, String> files, Path installed, Path trial) throws IOException {
+    for (String name : SiteFiles.NAMES) {
+      Files.deleteIfExists(trial.resolve(name));
+      if (!files.containsKey(name) && !isGenerated(installed.resolve(name))) {
+        Files.createSymbolicLink(trial.resolve(name), installed.resolve(name)); // may dangle
+      }
+    }
+    write(files, trial);
+  }
+
+  /** A controller only warns of a plugin's missing file, but slurmd exits. */
+  static void requirePluginFiles(SlurmConf conf) throws IOException {
+    if (conf.topologies().stream().anyMatch(TopologyFiles::needsConf)) {
+      require(conf, TopologyFiles.CONF);
+    }
+    if (conf.featureHelpers() != null) {
+      require(conf, SiteFiles.HELPERS);
+    }
+  }
+
+  private static void require(SlurmConf conf, String name) throws InvalidConf {
+    if (!Files.exists(conf.file().resolveSibling(name))) {
+      throw new InvalidConf(
+          "slurmd needs " + name + "; run baton agent set-file " + name + " FILE");
+    }
   }
 
   /**
@@ -193,12 +231,7 @@ public final class ConfReconciler implements Reconciler {
     Path trial = paths.run().resolve("conf");
     HostFile.directory(paths.run(), "rwx------", null);
     Files.createDirectories(trial);
-    write(files, trial);
-    // The site installs these itself, and its lines may depend on them. A link may dangle.
-    for (String name : List.of(TopologyFiles.CONF, TopologyFiles.YAML)) {
-      Files.deleteIfExists(trial.resolve(name));
-      Files.createSymbolicLink(trial.resolve(name), HostPaths.SLURM_CONF.resolveSibling(name));
-    }
+    stage(files, HostPaths.SLURM_CONF.getParent(), trial);
     try {
       SlurmConf conf = LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
       LoadedConfiguration.requireMunge(conf);

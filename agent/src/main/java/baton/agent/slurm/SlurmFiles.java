@@ -7,6 +7,8 @@ import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.MeshRange;
+import baton.controller.model.machine.SiteFile;
+import baton.controller.model.machine.SiteFiles;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +26,9 @@ public final class SlurmFiles {
       ConfStamp.GENERATED
           + ", which writes it anew when machines change."
           + " Lines of your own: baton agent set --conf-lines FILE.\n";
+
+  /** Begins a line of slurm.conf. slurmd reads helpers.conf when it loads its plugins. */
+  static final String HELPERS_DIGEST = "# helpers.conf: ";
 
   /** What holds where the site says nothing else. */
   private static final Map<String, String> DEFAULTS = defaults();
@@ -65,8 +70,20 @@ public final class SlurmFiles {
     Map<String, String> files = new LinkedHashMap<>();
     files.put("gres.conf", gres(roster));
     files.put("cgroup.conf", HEAD + "ConstrainCores=yes\nConstrainRAMSpace=yes\n");
+    for (SiteFile file : roster.settings().siteFiles()) {
+      if (SiteFiles.NAMES.contains(file.name())) {
+        String advice = "# To change this file: baton agent set-file " + file.name() + " FILE.\n";
+        files.put(
+            file.name(),
+            HEAD + advice + SiteFiles.unpack(file.packed()).orElseThrow().replace("\r\n", "\n"));
+      }
+    }
     // a digest of slurm.conf stands for all: controllers compare it
     String others = Integer.toHexString(files.hashCode());
+    if (files.containsKey(SiteFiles.HELPERS)) {
+      others +=
+          "\n" + HELPERS_DIGEST + Integer.toHexString(files.get(SiteFiles.HELPERS).hashCode());
+    }
     String stamp = ConfStamp.line(roster.settings(), roster.machines().values());
     files.put("slurm.conf", slurm(roster) + "# beside it: " + others + "\n" + stamp);
     return files;

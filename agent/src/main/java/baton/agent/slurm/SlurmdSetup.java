@@ -11,7 +11,7 @@ final class SlurmdSetup {
       Pattern.compile(
           "(?i)^([^#]*\\s)?(GresTypes|PluginDir|(CoreSpec|Task)Plugin|SlurmUser|Port"
               + "|(Select|Auth|Cred|Proctrack|Switch|JobContainer|Namespace|JobAcctGather)Type"
-              + "|Slurmd(Port|SpoolDir|User))\\s*=");
+              + "|TopologyPlugin|NodeFeaturesPlugins|Slurmd(Port|SpoolDir|User))\\s*=");
 
   private SlurmdSetup() {}
 
@@ -45,7 +45,10 @@ final class SlurmdSetup {
         .lines()
         .map(String::strip)
         .filter(
-            line -> STARTUP_KEY.matcher(line).find() || line.startsWith("NodeName=" + node + " "))
+            line ->
+                STARTUP_KEY.matcher(line).find()
+                    || line.startsWith(SlurmFiles.HELPERS_DIGEST)
+                    || line.startsWith("NodeName=" + node + " "))
         .collect(Collectors.joining(" "));
   }
 }

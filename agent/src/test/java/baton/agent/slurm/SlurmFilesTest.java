@@ -7,16 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.agent.Machinery;
 import baton.agent.group.Roster;
+import baton.controller.conf.SlurmConf;
 import baton.controller.model.machine.ConfStamp;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
+import baton.controller.model.machine.SiteFile;
+import baton.controller.model.machine.SiteFiles;
+import baton.controller.startup.LoadedConfiguration;
+import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -208,5 +214,59 @@ final class SlurmFilesTest {
         Machinery.roster(
             Machinery.settings(), Machinery.machine(1, BOTH), Machinery.machine(2, BOTH));
     assertEquals("10.99.0.2 n2\n", SlurmFiles.hosts(roster, List.of("N1:6900", "n22:6900")));
+  }
+
+  private static Map<String, String> withTopology(String... texts) {
+    List<SiteFile> files =
+        Stream.of(texts)
+            .map(
+                text ->
+                    SiteFile.builder()
+                        .name("topology.conf")
+                        .packed(SiteFiles.pack(text).orElseThrow())
+                        .build())
+            .toList();
+    return SlurmFiles.of(
+        Machinery.roster(
+            Machinery.settings()
+                .slurmConf("TopologyPlugin=topology/tree\nSlurmUser=root")
+                .siteFiles(files),
+            Machinery.machine(1, BOTH)));
+  }
+
+  @Test
+  void anotherTopologyMakesAnotherStamp() {
+    assertFalse(
+        ConfStamp.in(withTopology("SwitchName=a").get("slurm.conf"))
+            .equals(ConfStamp.in(withTopology("SwitchName=b").get("slurm.conf"))));
+  }
+
+  @Test
+  void onlyDistributedFilesAreRemoved(@TempDir Path etc) throws IOException {
+    Files.writeString(etc.resolve("helpers.conf"), "BootTime=1");
+    ConfReconciler.write(withTopology("SwitchName=a\r\n"), etc);
+    assertTrue(Files.readString(etc.resolve("topology.conf")).endsWith("\nSwitchName=a\n"));
+    ConfReconciler.write(withTopology(), etc);
+    assertFalse(Files.exists(etc.resolve("topology.conf")));
+    assertEquals("BootTime=1", Files.readString(etc.resolve("helpers.conf")));
+  }
+
+  @Test
+  void aFileThatSlurmdNeedsCannotBeRemoved(@TempDir Path etc, @TempDir Path trial)
+      throws Exception {
+    Files.writeString(etc.resolve("topology.conf"), "SwitchName=own Nodes=n1");
+    assertEquals("own", checkedSwitch(withTopology(), etc, trial));
+    Map<String, String> given = withTopology("SwitchName=given Nodes=n1");
+    assertEquals("given", checkedSwitch(given, etc, trial));
+    ConfReconciler.write(given, etc);
+    assertThrows(IOException.class, () -> checkedSwitch(withTopology(), etc, trial));
+  }
+
+  private static String checkedSwitch(Map<String, String> files, Path etc, Path trial)
+      throws Exception {
+    ConfReconciler.stage(files, etc, trial);
+    SlurmConf conf = LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
+    ConfReconciler.requirePluginFiles(conf);
+    return conf.topologies().get(0).units().get(0).name();
   }
 }

@@ -151,7 +151,7 @@ public final class SlurmConf {
   }
 
   /** helpers.conf beside it; null without node_features/helpers. */
-  FeatureHelpers featureHelpers() {
+  public FeatureHelpers featureHelpers() {
     return featureHelpers;
   }
 

@@ -20,6 +20,8 @@ import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineReport;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
+import baton.controller.model.machine.SiteFile;
+import baton.controller.model.machine.SiteFiles;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.ControlReplies;
 import baton.controller.replication.control.MachineHost;
@@ -95,7 +97,7 @@ public final class MachineService implements MachineHost {
   public Map<String, String> answer(Map<String, String> request) throws IOException {
     String operation = request.getOrDefault(ControlField.OPERATION, "");
     if (operation.equals(ControlField.MACHINES_READY)) {
-      return ready();
+      return ready("accept a new certificate authority");
     }
     if (operation.equals(ControlField.MACHINES_SEAL)) {
       return sealAnew();
@@ -113,14 +115,15 @@ public final class MachineService implements MachineHost {
       case MachineWire.REMOVE -> warned(members.remove(request));
       case MachineWire.ACCEPT_HARDWARE -> members.acceptHardware(request);
       case MachineWire.SET -> warned(set(request));
+      case MachineWire.SET_FILE -> setFile(request);
       case MachineWire.ROTATE -> rotate(request);
       case MachineWire.STATUS -> warned(orders.status(request));
       default -> ControlReplies.refused("this controller does not support the requested operation");
     };
   }
 
-  /** Whether the group can be given another authority without losing machines or secrets. */
-  private Map<String, String> ready() {
+  /** Whether all controllers, and the agents that have reported, know format 5. */
+  private Map<String, String> ready(String purpose) {
     if (!log.state().facts().format().atLeast(FIFTH)) {
       return ControlReplies.waitFor(
           "some controllers are too old for this operation: finish the rolling upgrade");
@@ -134,8 +137,9 @@ public final class MachineService implements MachineHost {
     return old.isEmpty()
         ? ControlReplies.done()
         : ControlReplies.refused(
-            "the agents on these machines are too old to accept a new certificate authority."
-                + " Upgrade them first: "
+            "the agents on these machines are too old to "
+                + purpose
+                + ". Upgrade them first: "
                 + Samples.of(old));
   }
 
@@ -167,6 +171,32 @@ public final class MachineService implements MachineHost {
     return harm.isPresent() && !request.containsKey(MachineWire.FORCE)
         ? ControlReplies.refused(harm.get())
         : commits.answer(MachineSettingsRequest.settings(request, log, vault));
+  }
+
+  private Map<String, String> setFile(Map<String, String> request) throws IOException {
+    String name = request.getOrDefault(MachineWire.NAME, "");
+    String packed = request.get(MachineWire.BODY);
+    if (!SiteFiles.NAMES.contains(name)) {
+      return ControlReplies.refused(
+          "the agents distribute only " + String.join(", ", SiteFiles.NAMES));
+    }
+    if (packed != null) {
+      if (SiteFiles.unpack(packed).isEmpty()) {
+        return ControlReplies.refused(name + " is damaged or larger than 1 MiB");
+      }
+      Map<String, String> ready = ready("distribute files");
+      if (!ControlField.DONE.equals(ready.get(ControlField.OUTCOME))) {
+        return ready;
+      }
+    } else if (machines().settings().siteFiles().isEmpty()) {
+      return ControlReplies.done();
+    }
+    SiteFile file = SiteFile.builder().name(name).packed(packed).build();
+    Map<String, String> answer =
+        commits.answer(SetMachines.builder().time(log.now()).siteFiles(List.of(file)).build());
+    return machines().settings().source() == ConfSource.GROUP
+        ? answer
+        : with(answer, MachineWire.WARNING, "the agents write files only with --conf group");
   }
 
   private Map<String, String> warned(Map<String, String> answer) {

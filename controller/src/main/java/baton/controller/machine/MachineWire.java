@@ -33,6 +33,7 @@ public final class MachineWire {
   public static final String REMOVE = "machines-remove";
   public static final String ACCEPT_HARDWARE = "machines-accept-hardware";
   public static final String SET = "machines-set";
+  public static final String SET_FILE = "machines-set-file";
   public static final String STATUS = "machines-status";
   public static final String ROTATE = "machines-rotate";
 

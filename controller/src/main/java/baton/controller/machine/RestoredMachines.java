@@ -13,6 +13,7 @@ import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
+import baton.controller.model.machine.SiteFiles;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.TemporaryDrain;
 import baton.protocol.type.Bytes;
@@ -72,15 +73,19 @@ public final class RestoredMachines {
   }
 
   /**
-   * Adds the backup's own slurm.conf lines to the settings of a cluster that was created again
-   * without any. Its jobs need their partitions and accounting.
+   * Adds the backup's own slurm.conf lines and files to the settings of a cluster that was created
+   * again without any. Its jobs need their partitions and accounting.
    */
   public static MachineSettings withSiteLines(
       MachineSettings known, Collection<Machine> members, Machines backup) {
+    if (hasSurvivor(members, backup)) {
+      return known;
+    }
     boolean hasLines = known.slurmConf() != null && !known.slurmConf().isBlank();
-    return hasSurvivor(members, backup) || hasLines
-        ? known
-        : known.toBuilder().slurmConf(backup.settings().slurmConf()).build();
+    return known.toBuilder()
+        .slurmConf(hasLines ? known.slurmConf() : backup.settings().slurmConf())
+        .siteFiles(SiteFiles.with(backup.settings().siteFiles(), known.siteFiles()))
+        .build();
   }
 
   /** Whether a cluster that was created again generates the slurm.conf that the site maintained. */

@@ -38,6 +38,7 @@ import baton.controller.model.machine.MachineReport;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
 import baton.controller.model.machine.SealedSecret;
+import baton.controller.model.machine.SiteFiles;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.Hex;
@@ -59,6 +60,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -305,6 +308,31 @@ final class MachineServiceTest {
     GroupSecret first = GroupSecret.builder().name(Secrets.MUNGE_KEY).generation(1).build();
     SealedSecret sealed = tell(machine, report(machine).wants(List.of(first))).secrets().get(0);
     return new String(sealing.get(machine).open(sealed).toByteArray(), StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void filesAreDistributedOnlyByAgentsThatKnowThem() throws IOException {
+    String large =
+        IntStream.range(0, 500)
+            .mapToObj(
+                i -> "SwitchName=leaf" + i + " Nodes=n[" + 20 * i + "-" + (20 * i + 19) + "]\n")
+            .collect(Collectors.joining());
+    Map<String, String> set =
+        about(
+            MachineWire.SET_FILE,
+            "topology.conf",
+            MachineWire.BODY,
+            SiteFiles.pack(large).orElseThrow());
+    assertDone(set);
+    assertEquals(Optional.of(large), SiteFiles.unpack(settings().siteFiles().get(0).packed()));
+    assertRefused("distribute only", about(MachineWire.SET_FILE, "../topology.conf"));
+    assertRefused("damaged", about(MachineWire.SET_FILE, "helpers.conf", MachineWire.BODY, "AAAA"));
+
+    join("n1");
+    assertEquals(List.of(), tell("n1", report("n1")).settings().siteFiles());
+    assertRefused("Upgrade them first: n1", set);
+    assertDone(about(MachineWire.SET_FILE, "topology.conf"));
+    assertEquals(List.of(), settings().siteFiles());
   }
 
   @Test

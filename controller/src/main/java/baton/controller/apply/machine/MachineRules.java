@@ -17,6 +17,8 @@ import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
+import baton.controller.model.machine.SiteFile;
+import baton.controller.model.machine.SiteFiles;
 import baton.protocol.error.SlurmError;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +52,13 @@ public final class MachineRules {
     if (moves && !machines.members().isEmpty()) {
       return refused("machines have addresses on " + now.mesh() + ": remove them first");
     }
+    List<SiteFile> files = SiteFiles.with(now.siteFiles(), command.siteFiles());
+    if (files.stream().mapToInt(file -> file.packed().length()).sum() > SiteFiles.MAX_PACKED) {
+      return refused(SiteFiles.TOO_LARGE);
+    }
     List<GroupSecret> secrets = with(now.secrets(), command.secrets());
-    MachineSettings.Builder next = now.toBuilder().secrets(sealedAnew(secrets, command.resealed()));
+    MachineSettings.Builder next =
+        now.toBuilder().siteFiles(files).secrets(sealedAnew(secrets, command.resealed()));
     if (command.clusterName() != null) {
       next.clusterName(command.clusterName());
     }

@@ -74,6 +74,11 @@ public final class TopologyFiles {
                         + " is not supported; jobs are placed without it"));
   }
 
+  /** Whether the topology's units come from topology.conf. */
+  public static boolean needsConf(TopologyDefinition topology) {
+    return !topology.fromYaml() && SUPPORTED.contains(topology.plugin());
+  }
+
   private void readConf(Path file, TopologyDefinition header) {
     TopologySource source =
         new TopologySource(header, new ConfLine(file, 0, 0, ""), release, problems);

@@ -30,6 +30,7 @@ public final class ConfStamp {
     StringBuilder inputs = new StringBuilder();
     append(inputs, settings.clusterName(), settings.mesh(), settings.slurmConf());
     inputs.append(settings.allocatesMemory());
+    settings.siteFiles().forEach(file -> append(inputs, file.name(), file.packed()));
     for (Machine machine : members.stream().sorted(Comparator.comparing(Machine::name)).toList()) {
       String address = settings.mesh() == null ? machine.endpoint() : Long.toString(machine.host());
       if (machine.roles().has(MachineRole.CONTROLLER)) {
