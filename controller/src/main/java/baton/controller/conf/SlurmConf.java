@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * slurm.conf with all that it includes, as typed values. Immutable; safe on any thread. {@link
@@ -57,7 +56,6 @@ public final class SlurmConf {
   private final EnforcePartLimits enforcePartLimits;
   private final int preemptMode;
   private final List<TopologyDefinition> topologies;
-  private final List<PlacedSetting> unsupportedTopologies;
   private final NodesAndPartitions lines;
   private final GresConf gres;
   private final FeatureHelpers featureHelpers;
@@ -94,7 +92,6 @@ public final class SlurmConf {
     checks.licenses();
     TopologyFiles topology = new TopologyFiles(file, release, values, problems);
     this.topologies = topology.definitions();
-    this.unsupportedTopologies = topology.unsupportedSettings();
     this.digest = topology.digest(reader.digest());
     this.lines =
         NodesAndPartitions.read(
@@ -381,9 +378,7 @@ public final class SlurmConf {
 
   /** All keys that are set and known, with their places; reads the files again. Blocks. */
   public List<PlacedSetting> placedSettings() {
-    return Stream.concat(
-            PlacedSetting.of(file(), release()).stream(), unsupportedTopologies.stream())
-        .toList();
+    return PlacedSetting.of(file(), release());
   }
 
   /** All keys that no release knows, each where it stands first; reads the files again. Blocks. */

@@ -85,6 +85,12 @@ public final class TopologyIndex {
     return node.topology() == null ? node.definition().topology() : node.topology();
   }
 
+  /** Whether a location can be full: a ring, or a cell of a torus. It resolves nothing. */
+  public boolean limitsNodesPerLocation() {
+    return definitions.stream()
+        .anyMatch(one -> Topology.RING.equals(one.plugin()) || Topology.TORUS.equals(one.plugin()));
+  }
+
   /** Whether some node has exactly this {@code Topology=}. It resolves nothing. */
   public boolean hasNodeAt(String location) {
     return locations.values().contains(location);
@@ -102,7 +108,7 @@ public final class TopologyIndex {
         .findFirst();
   }
 
-  /** The nodes whose {@code Topology=} names something that is no block or leaf switch. */
+  /** The nodes whose {@code Topology=} names no place that they can have. */
   public List<NodeName> misplaced() {
     return resolved().misplaced();
   }
@@ -122,7 +128,7 @@ public final class TopologyIndex {
     }
     NodeLookup lookup = lookupOf(nodes);
     List<TopologyDraft> drafts =
-        definitions.stream().map(one -> new TopologyDraft(one, lookup)).toList();
+        definitions.stream().map(one -> TopologyDraft.of(one, lookup)).toList();
     Map<String, TopologyDraft> byName = new HashMap<>();
     drafts.forEach(draft -> byName.putIfAbsent(draft.name(), draft));
     BitSet moved = new BitSet();

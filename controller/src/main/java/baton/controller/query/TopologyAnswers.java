@@ -2,13 +2,20 @@ package baton.controller.query;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.topology.BlockLayout;
+import baton.controller.model.topology.RingLayout;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyUnit;
+import baton.controller.model.topology.Torus;
+import baton.controller.model.topology.TorusLayout;
+import baton.controller.model.topology.TorusShape;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.message.TopologyBlock;
 import baton.protocol.message.TopologyInfoResponse;
+import baton.protocol.message.TopologyRing;
 import baton.protocol.message.TopologySwitch;
+import baton.protocol.message.TopologyTorus;
+import baton.protocol.message.TopologyTorusPlacement;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
@@ -17,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The response to {@code scontrol show topology}. The client filters it by unit and node.
@@ -26,7 +34,17 @@ import java.util.Map;
 public final class TopologyAnswers {
   private static final int FLAT_ID = 100;
   private static final Map<String, Integer> PLUGIN_IDS =
-      Map.of("3d_torus", 101, "torus3d", 101, Topology.TREE, 102, Topology.BLOCK, 103, "ring", 104);
+      Map.of(
+          "3d_torus",
+          101,
+          Topology.TORUS,
+          101,
+          Topology.TREE,
+          102,
+          Topology.BLOCK,
+          103,
+          Topology.RING,
+          104);
 
   private TopologyAnswers() {}
 
@@ -38,6 +56,14 @@ public final class TopologyAnswers {
       response.switches(switches(state, tree));
     } else if (topology instanceof BlockLayout layout) {
       response.blocks(blocks(state, layout));
+    } else if (topology instanceof RingLayout layout) {
+      response.rings(
+          IntStream.range(0, layout.rings().size()).mapToObj(i -> ring(state, layout, i)).toList());
+    } else if (topology instanceof TorusLayout layout) {
+      response.toruses(
+          IntStream.range(0, layout.toruses().size())
+              .mapToObj(i -> torus(state, layout, i))
+              .toList());
     }
     return response.build();
   }
@@ -101,6 +127,43 @@ public final class TopologyAnswers {
         .aggregated(true)
         .name(HostList.of(parts.stream().map(BlockLayout.Block::name).toList()).ranged())
         .nodes(text(state, nodes));
+  }
+
+  private static TopologyRing ring(ClusterState state, RingLayout layout, int index) {
+    TopologyUnit unit = layout.definition().units().get(index);
+    List<String> names =
+        layout.rings().get(index).stream()
+            .map(node -> state.order().names().get(node).value())
+            .toList();
+    return TopologyRing.builder()
+        .name(unit.name())
+        .nodes(unit.nodes() == null ? null : HostList.of(names).ranged())
+        .ringIndex(index)
+        .size(names.size())
+        .build();
+  }
+
+  private static TopologyTorus torus(ClusterState state, TorusLayout layout, int index) {
+    TopologyUnit unit = layout.definition().units().get(index);
+    Torus torus = layout.toruses().get(index);
+    return TopologyTorus.builder()
+        .name(unit.name())
+        .nodes(text(state, layout.leaves().get(index)))
+        .xSize((int) unit.dims().get(0))
+        .ySize((int) unit.dims().get(1))
+        .zSize((int) unit.dims().get(2))
+        .placements(
+            torus.shapes().stream().map(shape -> placement(torus, shape.definition())).toList())
+        .build();
+  }
+
+  private static TopologyTorusPlacement placement(Torus torus, TorusShape shape) {
+    return TopologyTorusPlacement.builder()
+        .xSize((int) shape.dims().get(0))
+        .ySize((int) shape.dims().get(1))
+        .zSize((int) shape.dims().get(2))
+        .anchorCount(torus.grid().anchorCount(shape))
+        .build();
   }
 
   private static String text(ClusterState state, BitString nodes) {

@@ -4,8 +4,11 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.model.topology.TopologyUnit;
+import baton.controller.model.topology.TorusRegion;
+import baton.controller.model.topology.TorusShape;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Longs;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -41,8 +44,17 @@ public final class TopologyConfigText {
     } else {
       text.append("  flat: {}\n");
     }
-    if (hasRings) {
-      text.append("  ring: {}\n  torus3d: {}\n");
+    if (plugin.equals(Topology.RING)) {
+      rings(one);
+    } else if (hasRings) {
+      text.append("  ring: {}\n");
+    }
+    if (plugin.equals(Topology.TORUS)) {
+      text.append("  torus3d:\n");
+      list("toruses", one.units().size());
+      one.units().forEach(this::torus);
+    } else if (hasRings) {
+      text.append("  torus3d: {}\n");
     }
     if (plugin.equals(Topology.TREE)) {
       switches(one);
@@ -71,6 +83,40 @@ public final class TopologyConfigText {
       pair("    - switch", unit.name());
       pair("      children", unit.children());
       pair("      nodes", unit.nodes());
+    }
+  }
+
+  private void rings(TopologyDefinition one) {
+    text.append("  ring:\n");
+    list("rings", one.units().size());
+    for (TopologyUnit unit : one.units()) {
+      pair("    - ring", unit.name());
+      pair("      nodes", unit.nodes());
+    }
+  }
+
+  private void torus(TopologyUnit unit) {
+    pair("    - name", unit.name());
+    pair("      nodes", unit.nodes());
+    axes("      ", "dims", unit.dims());
+    list("  placements", unit.shapes().size());
+    for (TorusShape shape : unit.shapes()) {
+      axes("      - ", "dims", shape.dims());
+      axes("        ", "anchor_seed", shape.seed());
+      axes("        ", "anchor_spacing", shape.spacing());
+    }
+    list("  regions", unit.regions().size());
+    for (TorusRegion region : unit.regions()) {
+      axes("      - ", "anchor", region.anchor());
+      axes("        ", "dims", region.dims());
+      pair("        nodes", region.nodes());
+    }
+  }
+
+  private void axes(String indent, String key, Longs values) {
+    pair(indent + key, null);
+    for (int axis = 0; axis < values.size(); axis++) {
+      pair(" ".repeat(indent.length() + 2) + "xyz".charAt(axis), values.get(axis));
     }
   }
 

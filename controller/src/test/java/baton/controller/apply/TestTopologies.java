@@ -3,6 +3,9 @@ package baton.controller.apply;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.model.topology.TopologyUnit;
+import baton.controller.model.topology.TorusGrid;
+import baton.controller.model.topology.TorusShape;
+import baton.protocol.type.Longs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -36,6 +39,35 @@ public final class TestTopologies {
         .plugin(Topology.BLOCK)
         .units(leaves(nodes, perBlock))
         .build();
+  }
+
+  public static TopologyDefinition rings(int nodes, int perRing) {
+    return blocks(nodes, perRing).toBuilder().plugin(Topology.RING).build();
+  }
+
+  /** A flat torus for jobs of 1x1, 2x1 and 2x2 nodes. Those of 2x1 may begin at any cell. */
+  public static TopologyDefinition torus(int x, int y) {
+    List<TorusShape> shapes =
+        List.of(
+            shape(flat(1, 1), flat(1, 1)),
+            shape(flat(2, 1), flat(1, 1)),
+            shape(flat(2, 2), flat(2, 2)));
+    TopologyUnit torus =
+        TopologyUnit.builder()
+            .name("t")
+            .nodes("n[1-" + x * y + "]")
+            .dims(flat(x, y))
+            .shapes(shapes)
+            .build();
+    return TopologyDefinition.builder().plugin(Topology.TORUS).units(List.of(torus)).build();
+  }
+
+  private static TorusShape shape(Longs dims, Longs spacing) {
+    return TorusShape.builder().dims(dims).seed(TorusGrid.ORIGIN).spacing(spacing).build();
+  }
+
+  private static Longs flat(long x, long y) {
+    return Longs.copyOf(List.of(x, y, 1L));
   }
 
   private static List<TopologyUnit> leaves(int nodes, int each) {

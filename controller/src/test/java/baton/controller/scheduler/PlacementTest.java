@@ -12,8 +12,10 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
@@ -25,10 +27,12 @@ import baton.controller.scheduler.queue.PendingReport;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +190,50 @@ final class PlacementTest {
     Instant start = schedule.place(job, main, RequestShape.of(job, main), true).start();
     assertEquals(named == null ? 90 : 120, Duration.between(cluster.now(), start).toMinutes());
     assertEquals(1, schedule.tried());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "ring; 2; 0; n5; n[6-7]",
+        "ring; 3; 0; n2; n[3-4,1]",
+        "ring; 4; 2; n5; n[1-2,6-7]",
+        "torus; 4; 0; n1; n[3-4,7-8]",
+        "torus; 2; 0; n3; n[7-8]",
+        "torus; 2; 0; n[2-3,5-8]; n[4,1]"
+      })
+  void ringsAndTorusesGiveNeighboursInTaskOrder(
+      String kind, int count, int segment, String excluded, String expected) {
+    use("26.05", kind.equals("ring") ? TestTopologies.rings(8, 4) : TestTopologies.torus(4, 2));
+    JobId id = cluster.accepted(nodes(count).segmentSize(segment).excludedNodes(excluded));
+    cluster.schedule();
+    List<String> ranked =
+        cluster.job(id).allocation().get(0).nodes().stream()
+            .sorted(Comparator.comparingLong(NodeAllocation::rank))
+            .map(share -> share.node().value())
+            .toList();
+    assertEquals(expected, HostList.of(ranked).ranged());
+  }
+
+  @Test
+  void tasksFillTheFirstNodesOfRingSegments() {
+    use("26.05", TestTopologies.rings(8, 4));
+    JobId id = cluster.accepted(nodes(4).segmentSize(2).minCpus(9).taskCount(9));
+    cluster.schedule();
+    assertEquals(
+        List.of(4, 3, 1, 1),
+        cluster.job(id).allocation().get(0).nodes().stream()
+            .map(share -> NodeResources.heldBy(share).cpus())
+            .toList());
+  }
+
+  @Test
+  void aTorusRefusesASizeWithoutAPlacement() {
+    use("26.05", TestTopologies.torus(4, 3));
+    assertEquals(
+        new Reply.JobFailed(JobId.of(1), SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE, null),
+        cluster.submit(nodes(3).build()));
   }
 
   @Test

@@ -11,6 +11,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.scheduler.select.NodePool;
 import java.util.ArrayList;
@@ -38,6 +39,12 @@ class SchedulerShortcutsTest {
     assertSamePlans(
         new RandomCluster(
             seed, config -> config.topologies(List.of(TestTopologies.blocks(covered, size)))));
+  }
+
+  @Property(tries = 200)
+  void bothAgreeInRingsAndToruses(@ForAll long seed, @ForAll boolean rings) {
+    TopologyDefinition topology = rings ? TestTopologies.rings(8, 4) : TestTopologies.torus(4, 2);
+    assertSamePlans(new RandomCluster(seed, config -> config.topologies(List.of(topology))));
   }
 
   @Property(tries = 200)

@@ -89,10 +89,7 @@ final class SettingsCheckTest {
     one(Verdict.NO_GO, "slurm.conf:1 AuthType=auth/slurm", of("AuthType=auth/slurm"));
     one(Verdict.NO_GO, "slurm.conf:1 FrontendName=f1", of("FrontendName=f1"));
     String ranked = "TopologyPlugin=topology/hypercube";
-    one(
-        Verdict.WARN,
-        "slurm.conf:1 TopologyPlugin=topology/ring",
-        of("TopologyPlugin=topology/ring"));
+    assertEquals(Verdict.GO, of("TopologyPlugin=topology/ring").get(0).verdict());
     one(Verdict.NO_GO, "slurm.conf:1 " + ranked, of(ranked));
   }
 

@@ -54,7 +54,9 @@ public final class TopologyUpdates {
     nodes.stream()
         .filter(node -> node.topology() != null)
         .forEach(node -> locations.put(node.name(), node.topology()));
-    return locations.values().stream().distinct().allMatch(known::hasNodeAt)
+    return locations.values().stream()
+            .distinct()
+            .allMatch(at -> !known.limitsNodesPerLocation() && known.hasNodeAt(at))
         || fit(change, DynamicNodes.withCreated(change.config(), List.copyOf(nodes)), locations);
   }
 

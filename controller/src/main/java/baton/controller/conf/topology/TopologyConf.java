@@ -26,13 +26,13 @@ final class TopologyConf implements ConfReader.Sink {
 
   private final TopologySource source;
   private final ConfProblems problems;
-  private final boolean isTree;
+  private final String plugin;
   private final boolean hasSizes;
 
   TopologyConf(TopologySource source, Release release, ConfProblems problems) {
     this.source = source;
     this.problems = problems;
-    this.isTree = Topology.TREE.equals(source.definition().plugin());
+    this.plugin = source.definition().plugin();
     this.hasSizes = Behaviour.BLOCKS_HAVE_SIZES.in(release);
   }
 
@@ -45,9 +45,11 @@ final class TopologyConf implements ConfReader.Sink {
   public void take(ConfLine line) {
     String sizesKey = hasSizes ? "BlockSizes" : "BlockLevels";
     List<String> keys =
-        isTree
-            ? List.of("SwitchName", "Nodes", "Switches", "LinkSpeed")
-            : List.of("BlockName", "Nodes", sizesKey);
+        switch (plugin) {
+          case Topology.TREE -> List.of("SwitchName", "Nodes", "Switches", "LinkSpeed");
+          case Topology.RING -> List.of("RingName", "Nodes");
+          default -> List.of("BlockName", "Nodes", sizesKey);
+        };
     Optional<String> lookalike = ConfText.lookalike(line.text());
     if (lookalike.isPresent()) {
       problems.error(line, "the line has " + lookalike.get() + "; retype it");
@@ -76,10 +78,10 @@ final class TopologyConf implements ConfReader.Sink {
     }
     if (values.containsKey("SwitchName")) {
       addSwitch(line, values);
-    } else if (values.containsKey("BlockName")) {
+    } else if (values.containsKey(keys.get(0))) {
       source.add(
           line,
-          TopologyUnit.builder().name(values.get("BlockName")).nodes(values.get("Nodes")).build());
+          TopologyUnit.builder().name(values.get(keys.get(0))).nodes(values.get("Nodes")).build());
     }
     if (values.containsKey("BlockSizes")) {
       source.blockSizes(line, Words.of(values.get("BlockSizes")));

@@ -6,9 +6,7 @@ import baton.controller.conf.node.PartitionLine;
 import baton.controller.conf.text.ConfLine;
 import baton.controller.conf.text.ConfProblems;
 import baton.controller.conf.text.ConfReader;
-import baton.controller.conf.text.ConfSection;
 import baton.controller.conf.text.ConfValues;
-import baton.controller.conf.text.PlacedSetting;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -17,6 +15,7 @@ import baton.controller.model.TopologyIndex;
 import baton.controller.model.topology.NodeLookup;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyDefinition;
+import baton.controller.model.topology.TopologyUnit;
 import baton.controller.rules.topology.NodeRanks;
 import baton.controller.snapshot.Digests;
 import baton.protocol.type.Behaviour;
@@ -32,7 +31,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The topologies that the files beside slurm.conf define. */
 public final class TopologyFiles {
@@ -40,7 +38,7 @@ public final class TopologyFiles {
   public static final String YAML = "topology.yaml";
 
   private static final Set<String> FLAT_NAMES = Set.of("", "none", "default", Topology.FLAT);
-  private static final Set<String> SUPPORTED = Set.of(Topology.FLAT, Topology.TREE, Topology.BLOCK);
+  private static final Set<String> IN_CONF = Set.of(Topology.TREE, Topology.BLOCK, Topology.RING);
 
   private final Path slurmConf;
   private final Release release;
@@ -64,26 +62,25 @@ public final class TopologyFiles {
     } else if (!FLAT_NAMES.contains(plugin)) {
       readConf(slurmConf.resolveSibling(CONF), TopologyDefinition.builder().plugin(plugin).build());
     }
-    unsupported()
-        .forEach(
-            source ->
-                problems.warning(
-                    source.start(),
-                    "topology/"
-                        + source.definition().plugin()
-                        + " is not supported; jobs are placed without it"));
   }
 
   /** Whether the topology's units come from topology.conf. */
   public static boolean needsConf(TopologyDefinition topology) {
-    return !topology.fromYaml() && SUPPORTED.contains(topology.plugin());
+    return !topology.fromYaml() && IN_CONF.contains(topology.plugin());
   }
 
   private void readConf(Path file, TopologyDefinition header) {
     TopologySource source =
         new TopologySource(header, new ConfLine(file, 0, 0, ""), release, problems);
     sources.add(source);
-    if (!SUPPORTED.contains(header.plugin())) {
+    if (header.plugin().equals(Topology.TORUS)) {
+      problems.error(slurmConf, "topology/torus3d needs " + YAML + "; copy it from a node");
+      return;
+    }
+    if (!needsConf(header)) {
+      problems.warning(
+          source.start(),
+          "topology/" + header.plugin() + " is not supported; jobs are placed without it");
       return;
     }
     // A controller host that lacks the file can still serve, unless the node order depends on it.
@@ -96,25 +93,6 @@ public final class TopologyFiles {
       new ConfReader(problems, new TopologyConf(source, release, problems), release).read(file);
     }
     source.finish();
-  }
-
-  private Stream<TopologySource> unsupported() {
-    return sources.stream().filter(source -> !SUPPORTED.contains(source.definition().plugin()));
-  }
-
-  /** The unsupported types in topology.yaml, each as the TopologyPlugin that it stands for. */
-  public List<PlacedSetting> unsupportedSettings() {
-    return unsupported()
-        .filter(source -> source.definition().fromYaml())
-        .map(
-            source ->
-                new PlacedSetting(
-                    ConfSection.TOP,
-                    "TopologyPlugin",
-                    "topology/" + source.definition().plugin(),
-                    source.start().file(),
-                    source.start().number()))
-        .toList();
   }
 
   /** The cluster's default comes first. Empty if no topology is configured. */
@@ -140,8 +118,17 @@ public final class TopologyFiles {
               unit ->
                   parts.add(
                       Arrays.asList(unit.name(), unit.nodes(), unit.children(), unit.linkSpeed())));
+      one.units().stream()
+          .filter(unit -> !unit.dims().isEmpty())
+          .forEach(torus -> addTorus(parts, torus));
     }
     return Digests.sha256Hex(parts.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void addTorus(List<Object> parts, TopologyUnit torus) {
+    parts.add(torus.dims());
+    torus.regions().forEach(one -> parts.add(Arrays.asList(one.anchor(), one.dims(), one.nodes())));
+    torus.shapes().forEach(one -> parts.add(List.of(one.dims(), one.seed(), one.spacing())));
   }
 
   /** How slurmctld sorts these nodes into its table. */
@@ -169,7 +156,7 @@ public final class TopologyFiles {
           slurmConf,
           "Topology= of "
               + HostList.of(index.misplaced().stream().map(NodeName::value).toList())
-              + " names no block or leaf switch; write TOPOLOGY:UNIT with names from the topology file");
+              + " names no block, leaf switch or free position; write TOPOLOGY:UNIT with names from the topology file");
     }
     for (PartitionLine partition : lines.partitions()) {
       if (index.named(partition.topology()).isEmpty()) {

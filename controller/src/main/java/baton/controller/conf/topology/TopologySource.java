@@ -4,10 +4,12 @@ import baton.controller.conf.text.ConfLine;
 import baton.controller.conf.text.ConfProblems;
 import baton.controller.model.topology.BlockLayout;
 import baton.controller.model.topology.NodeLookup;
+import baton.controller.model.topology.RingLayout;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.model.topology.TopologyUnit;
+import baton.controller.model.topology.TorusRegion;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * One topology while its file is read. It applies the checks that both file formats share.
@@ -53,8 +56,16 @@ final class TopologySource {
     return start;
   }
 
+  private boolean is(String plugin) {
+    return plugin.equals(definition.plugin());
+  }
+
   private String kind() {
-    return isTree ? "switch" : "block";
+    return switch (definition.plugin()) {
+      case Topology.TREE -> "switch";
+      case Topology.TORUS -> "torus";
+      default -> definition.plugin();
+    };
   }
 
   void add(ConfLine line, TopologyUnit unit) {
@@ -62,12 +73,16 @@ final class TopologySource {
     try {
       HostList.parse(unit.nodes());
       HostList.parse(unit.children());
+      for (TorusRegion region : unit.regions()) {
+        HostList.parse(region.nodes());
+      }
     } catch (HostListException e) {
       problems.error(line, subject + ": " + e.getMessage());
       return;
     }
     if (unit.name() == null) {
-      problems.error(line, "this " + kind() + " has no name; add \"" + kind() + ": NAME\"");
+      String key = is(Topology.TORUS) ? "name" : kind();
+      problems.error(line, "this " + kind() + " has no name; add \"" + key + ": NAME\"");
     } else if (lines.containsKey(unit.name())) {
       problems.error(
           line, subject + " is already defined in line " + lines.get(unit.name()).number());
@@ -115,6 +130,22 @@ final class TopologySource {
     if (problems.refused()) {
       return; // a rejected line would only cause further errors here
     }
+    if ((is(Topology.RING) || is(Topology.TORUS))
+        && !Behaviour.TOPOLOGIES_INCLUDE_RINGS.in(release)) {
+      problems.error(
+          start, "topology/" + definition.plugin() + " needs Slurm 26.05; use a tree or blocks");
+    }
+    if (is(Topology.TORUS)) {
+      TorusCheck check = new TorusCheck();
+      units.forEach(
+          unit ->
+              check
+                  .faultOf(unit)
+                  .ifPresent(
+                      fault ->
+                          problems.error(
+                              lines.get(unit.name()), "torus " + unit.name() + ": " + fault)));
+    }
     if (units.isEmpty() && Behaviour.TOPOLOGIES_NEED_UNITS.in(release)) {
       problems.error(start, "no " + kind() + " is defined; add one, or use a flat topology");
     } else if (units.isEmpty()) {
@@ -143,7 +174,11 @@ final class TopologySource {
     for (TopologyUnit unit : units) {
       ConfLine line = lines.get(unit.name());
       List<String> unknown =
-          NodeLookup.names(unit.nodes()).stream().filter(name -> nodes.indexOf(name) < 0).toList();
+          Stream.concat(
+                  Stream.ofNullable(unit.nodes()), unit.regions().stream().map(TorusRegion::nodes))
+              .flatMap(list -> NodeLookup.names(list).stream())
+              .filter(name -> nodes.indexOf(name) < 0)
+              .toList();
       if (!unknown.isEmpty()) {
         problems.warning(
             line,
@@ -156,12 +191,17 @@ final class TopologySource {
       // Unknown names count, because dynamic nodes may have them.
       int size = nodes.bits(unit.nodes()).cardinality() + unknown.size();
       base = base == 0 ? size - unknown.size() : base;
-      if (!isTree && size < base && !Behaviour.TOPOLOGY_UNITS_MAY_BE_EMPTY.in(release)) {
+      if (is(Topology.RING) && size - unknown.size() > RingLayout.MAX_SIZE) {
+        problems.error(
+            line,
+            "ring " + unit.name() + " has more than " + RingLayout.MAX_SIZE + " nodes; split it");
+      }
+      if (is(Topology.BLOCK) && size < base && !Behaviour.TOPOLOGY_UNITS_MAY_BE_EMPTY.in(release)) {
         problems.error(
             line, "block " + unit.name() + " has fewer nodes than the base block size, " + base);
       }
     }
-    if (!isTree
+    if (is(Topology.BLOCK)
         && base == 0
         && !units.isEmpty()
         && units.stream().allMatch(unit -> unit.nodes() == null)) {

@@ -8,6 +8,11 @@ import baton.controller.model.flag.Words;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.model.topology.TopologyUnit;
+import baton.controller.model.topology.TorusGrid;
+import baton.controller.model.topology.TorusRegion;
+import baton.controller.model.topology.TorusShape;
+import baton.protocol.type.Longs;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +45,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 final class TopologyYaml {
   private static final int MAX_BYTES = 16 * 1024 * 1024;
   private static final List<String> STRUCTURED =
-      List.of(Topology.TREE, Topology.BLOCK, "ring", "torus3d");
+      List.of(Topology.TREE, Topology.BLOCK, Topology.RING, Topology.TORUS);
 
   private final Path file;
   private final Release release;
@@ -97,7 +102,7 @@ final class TopologyYaml {
     if (name == null || plugins.size() != 1) {
       problems.error(
           line(node),
-          "each topology needs \"topology: NAME\" and exactly one of tree, block and flat");
+          "each topology needs \"topology: NAME\" and exactly one of tree, block, ring, torus3d and flat");
       return;
     }
     TopologyDefinition header =
@@ -115,6 +120,13 @@ final class TopologyYaml {
       switches(keys.get(Topology.TREE), source);
     } else if (header.plugin().equals(Topology.BLOCK)) {
       blocks(keys.get(Topology.BLOCK), source);
+    } else if (header.plugin().equals(Topology.RING)) {
+      namedUnits(keys(keys.get(Topology.RING), "rings").get("rings"), "ring", source);
+      source.finish();
+    } else if (header.plugin().equals(Topology.TORUS)) {
+      items(keys(keys.get(Topology.TORUS), "toruses").get("toruses"))
+          .forEach(item -> source.add(line(item), torus(item)));
+      source.finish();
     }
   }
 
@@ -139,15 +151,7 @@ final class TopologyYaml {
 
   private void blocks(Node block, TopologySource source) {
     Map<String, Node> parts = keys(block, "block_sizes", "blocks");
-    for (Node item : items(parts.get("blocks"))) {
-      Map<String, Node> keys = keys(item, "block", "nodes");
-      source.add(
-          line(item),
-          TopologyUnit.builder()
-              .name(text(keys.get("block")))
-              .nodes(text(keys.get("nodes")))
-              .build());
-    }
+    namedUnits(parts.get("blocks"), "block", source);
     Node sizes = parts.get("block_sizes");
     if (sizes != null) {
       source.blockSizes(
@@ -155,6 +159,65 @@ final class TopologyYaml {
           items(sizes).stream().flatMap(size -> Words.of(text(size)).stream()).toList());
     }
     source.finish();
+  }
+
+  private void namedUnits(Node list, String nameKey, TopologySource source) {
+    for (Node item : items(list)) {
+      Map<String, Node> keys = keys(item, nameKey, "nodes");
+      source.add(
+          line(item),
+          TopologyUnit.builder()
+              .name(text(keys.get(nameKey)))
+              .nodes(text(keys.get("nodes")))
+              .build());
+    }
+  }
+
+  private TopologyUnit torus(Node node) {
+    Map<String, Node> keys = keys(node, "name", "nodes", "dims", "placements", "regions");
+    return TopologyUnit.builder()
+        .name(text(keys.get("name")))
+        .nodes(text(keys.get("nodes")))
+        .dims(axes(keys.get("dims")))
+        .shapes(items(keys.get("placements")).stream().map(this::shape).toList())
+        .regions(items(keys.get("regions")).stream().map(this::region).toList())
+        .build();
+  }
+
+  private TorusShape shape(Node node) {
+    Map<String, Node> keys = keys(node, "dims", "anchor_seed", "anchor_spacing");
+    Longs dims = axes(keys.get("dims"));
+    Longs spacing = axes(keys.get("anchor_spacing"));
+    return TorusShape.builder()
+        .dims(dims)
+        .seed(axes(keys.get("anchor_seed")))
+        .spacing(TorusGrid.perAxis(axis -> (spacing.get(axis) == 0 ? dims : spacing).get(axis)))
+        .build();
+  }
+
+  private TorusRegion region(Node node) {
+    Map<String, Node> keys = keys(node, "anchor", "dims", "nodes");
+    return TorusRegion.builder()
+        .anchor(axes(keys.get("anchor")))
+        .dims(axes(keys.get("dims")))
+        .nodes(text(keys.get("nodes")))
+        .build();
+  }
+
+  /** A missing axis is 0. */
+  private Longs axes(Node node) {
+    String[] names = {"x", "y", "z"};
+    Map<String, Node> keys = isEmpty(node) ? Map.of() : keys(node, names);
+    return TorusGrid.perAxis(axis -> coordinate(keys.get(names[axis])));
+  }
+
+  private int coordinate(Node node) {
+    String text = Objects.toString(text(node), "0");
+    if (text.matches("[0-9]{1,5}") && Integer.parseInt(text) <= NoVal.INFINITE16) {
+      return Integer.parseInt(text);
+    }
+    problems.error(line(node), "expected a number from 0 to 65535 instead of " + text);
+    return 0;
   }
 
   /** A single item may stand for a list of one. */

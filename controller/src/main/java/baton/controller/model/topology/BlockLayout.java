@@ -27,6 +27,11 @@ public record BlockLayout(
     return blocks.stream().map(Block::nodes).toList();
   }
 
+  @Override
+  public UnitIndex exclusiveUnits() {
+    return index;
+  }
+
   /** The number of base blocks in each configured block size: ascending powers of two. */
   public List<Integer> spans() {
     return IntStream.range(0, MAX_LEVELS)

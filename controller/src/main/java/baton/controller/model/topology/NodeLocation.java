@@ -8,7 +8,8 @@ import java.util.List;
  * One item of a node's {@code Topology=}, such as {@code racks:b1} or {@code fabric:spine:leaf7}.
  *
  * @param topology the topology's name
- * @param path a block, or switches from an existing one down to a leaf
+ * @param path a block, switches from an existing one down to a leaf, or a ring or torus with the
+ *     position in it
  */
 public record NodeLocation(String topology, List<String> path) {
   public static List<NodeLocation> parse(String text) {
@@ -21,6 +22,13 @@ public record NodeLocation(String topology, List<String> path) {
               : new NodeLocation(names.get(0), names.subList(1, names.size())));
     }
     return locations;
+  }
+
+  /** A position or coordinate in a path; -1 if it is no number below the limit. */
+  static int position(String text, long limit) {
+    return text.matches("[0-9]{1,5}") && Integer.parseInt(text) < limit
+        ? Integer.parseInt(text)
+        : -1;
   }
 
   private static List<String> parts(String text, String separator) {

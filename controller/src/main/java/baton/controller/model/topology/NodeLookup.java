@@ -1,5 +1,6 @@
 package baton.controller.model.topology;
 
+import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import java.util.BitSet;
@@ -7,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Finds the nodes that a topology file lists, by NodeName or else by NodeHostname. */
 public final class NodeLookup {
@@ -49,5 +51,14 @@ public final class NodeLookup {
   /** The nodes as a sorted host list. */
   public String text(BitSet nodes) {
     return HostList.of(nodes.stream().mapToObj(names::get).toList()).sorted().ranged();
+  }
+
+  /** The nodes as a host list in their given order. */
+  String inOrder(IntStream nodes) {
+    return HostList.of(nodes.mapToObj(names::get).toList()).ranged();
+  }
+
+  BitString bitString(IntStream nodes) {
+    return BitString.of(size(), nodes.collect(BitSet::new, BitSet::set, BitSet::or));
   }
 }

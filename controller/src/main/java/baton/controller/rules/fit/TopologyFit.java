@@ -6,6 +6,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TorusLayout;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
@@ -66,6 +67,13 @@ final class TopologyFit {
         state.facts().format().atLeast(Format.V5)
             && !(Topologies.of(state, partition) instanceof Topology.Flat);
     this.placement = isBound ? new PlacementPolicy(state).binding(request, partition, among) : null;
+    if (placement != null
+        && request.segmentSize() > 0
+        && Topologies.of(state, partition) instanceof TorusLayout) {
+      // Segments may fit some of the nodes, but block each other on all, as the scheduler sees
+      // them.
+      nextTrial = Integer.MAX_VALUE;
+    }
   }
 
   void add(int place, int cpus) {

@@ -9,25 +9,28 @@ import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.ShareMode;
-import baton.controller.model.topology.BlockLayout;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.UnitIndex;
 import baton.controller.rules.topology.Topologies;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
-/** {@code --exclusive=topo} and ExclusiveTopo: a job shares its base blocks with no other job. */
+/**
+ * {@code --exclusive=topo} and ExclusiveTopo: a job shares its base blocks or rings with no other
+ * job.
+ */
 public final class ExclusiveBlocks {
   /** {@code Allocation.wholeNode} of such a job, as slurmctld saves it. */
   public static final int WHOLE_TOPO = 8;
 
   private ExclusiveBlocks() {}
 
-  /** False if the cluster has no block topology. */
+  /** False if the cluster has no blocks or rings. */
   public static boolean arePossible(ClusterState state) {
-    return state.groups().topologies().all().stream().anyMatch(BlockLayout.class::isInstance);
+    return state.groups().topologies().all().stream().anyMatch(one -> one.exclusiveUnits() != null);
   }
 
   /** The blocks that such a job does not share; null if it shares them. */
@@ -35,9 +38,7 @@ public final class ExclusiveBlocks {
     boolean isExclusive =
         request.shareMode() == ShareMode.FOR_TOPOLOGY
             || PartitionFlag.EXCLUSIVE_TOPOLOGY.isIn(partition.flags());
-    return isExclusive && Topologies.of(state, partition) instanceof BlockLayout layout
-        ? layout.index()
-        : null;
+    return isExclusive ? Topologies.of(state, partition).exclusiveUnits() : null;
   }
 
   /** The same for the job of a holding, while it runs or is suspended. */
@@ -79,8 +80,8 @@ public final class ExclusiveBlocks {
   public static boolean allow(
       ClusterState state, JobRequest request, Partition partition, Allocation allocation) {
     for (Topology topology : state.groups().topologies().all()) {
-      if (topology instanceof BlockLayout layout) {
-        UnitIndex blocks = layout.index();
+      UnitIndex blocks = topology.exclusiveUnits();
+      if (blocks != null) {
         boolean isExclusive = blocks.equals(of(state, request, partition));
         boolean collides =
             neighbours(state, blocks, allocation)
@@ -101,11 +102,9 @@ public final class ExclusiveBlocks {
   /** The holdings in all blocks that an allocation touches. */
   public static Stream<Holding> neighbours(ClusterState state, Allocation allocation) {
     return state.groups().topologies().all().stream()
-        .flatMap(
-            topology ->
-                topology instanceof BlockLayout layout
-                    ? neighbours(state, layout.index(), allocation)
-                    : Stream.empty());
+        .map(Topology::exclusiveUnits)
+        .filter(Objects::nonNull)
+        .flatMap(blocks -> neighbours(state, blocks, allocation));
   }
 
   private static Stream<Holding> neighbours(

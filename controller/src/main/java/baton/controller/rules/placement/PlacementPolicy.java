@@ -8,7 +8,10 @@ import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.topology.BlockLayout;
+import baton.controller.model.topology.RingLayout;
 import baton.controller.model.topology.SwitchTree;
+import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TorusLayout;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.setting.SchedulerParameters;
@@ -101,7 +104,8 @@ public final class PlacementPolicy {
     return Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(release)
         && !isLeastLoaded(partition)
         && !goesToTheEnd(request, partition)
-        && (oneTask || request.maxNodes() == 1 || partition.maxNodes() == 1);
+        && (oneTask || request.maxNodes() == 1 || partition.maxNodes() == 1)
+        && !(Topologies.of(state, partition) instanceof TorusLayout);
   }
 
   static boolean isArbitrary(JobRequest request, Release release) {
@@ -109,11 +113,17 @@ public final class PlacementPolicy {
         && !ArbitraryLayout.tasksByNode(request, release).isEmpty();
   }
 
-  /** The placement that applies if any candidate is in a block; null for none. */
+  /** The placement that applies if any candidate is in a block, ring or torus; null for none. */
   public SegmentPlacement blocks(JobRequest request, Partition partition) {
-    return Topologies.of(state, partition) instanceof BlockLayout layout
-            && !isFirstFit(request, partition)
-        ? new BlockPlacement(layout, release, request)
+    Topology topology = Topologies.of(state, partition);
+    if (topology instanceof BlockLayout blocks && !isFirstFit(request, partition)) {
+      return new BlockPlacement(blocks, release, request);
+    }
+    if (topology instanceof RingLayout rings && !isFirstFit(request, partition)) {
+      return new RingPlacement(rings, release, request);
+    }
+    return topology instanceof TorusLayout toruses
+        ? new TorusPlacement(toruses, release, request)
         : null;
   }
 

@@ -9,6 +9,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TorusLayout;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.protocol.type.Behaviour;
@@ -23,12 +24,12 @@ import java.util.function.ToLongFunction;
 
 /**
  * The ranks by which a job's steps order its nodes. They are fixed when the job starts. The upper
- * half of a rank numbers the leaf switch or block.
+ * half of a rank numbers the leaf switch, block, ring or torus.
  *
  * <p>Source of the behaviour: 26.05 src/plugins/select/cons_tres/job_test.c, src/plugins/topology.
  */
 public final class TaskRanks {
-  private static final int UNIT_SHIFT = 16;
+  static final int UNIT_SHIFT = 16;
 
   private TaskRanks() {}
 
@@ -52,10 +53,20 @@ public final class TaskRanks {
       return ranked(allocation, node -> ranks.get(node.value()));
     }
     List<BitString> leaves = topology.leaves();
-    int first = topology instanceof SwitchTree ? 1 : 0;
-    return leaves.isEmpty()
-        ? allocation
-        : ranked(allocation, node -> rank(leaves, first, state.order().indexOf(node)));
+    if (leaves.isEmpty()) {
+      return allocation;
+    }
+    int first = topology instanceof SwitchTree || topology instanceof TorusLayout ? 1 : 0;
+    Map<Integer, Integer> positions =
+        UnitPositions.of(
+            topology,
+            allocation.nodes().stream().map(share -> state.order().indexOf(share.node())).toList());
+    return ranked(
+        allocation,
+        node -> {
+          int place = state.order().indexOf(node);
+          return rank(leaves, first, place) + positions.getOrDefault(place, 0);
+        });
   }
 
   private static long rank(List<BitString> leaves, long first, int node) {

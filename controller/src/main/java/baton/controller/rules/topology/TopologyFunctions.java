@@ -2,7 +2,6 @@ package baton.controller.rules.topology;
 
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
-import baton.controller.model.topology.BlockLayout;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.model.topology.Topology;
 import baton.protocol.type.BitString;
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The host list functions {@code switch{s1}}, {@code block{b1}}, {@code switchwith{n1}} and {@code
- * blockwith{n1}}. They use the default topology, and either spelling works with either plugin.
+ * blockwith{n1}}. They use the default topology, and either spelling works with any plugin.
  *
  * <p>Source of the behaviour: 24.11-26.05 src/common/node_conf.c.
  */
@@ -36,8 +35,10 @@ public final class TopologyFunctions {
     this.leaves = topology.leaves();
     if (topology instanceof SwitchTree tree) {
       tree.switches().forEach(one -> units.put(one.name(), one.nodes()));
-    } else if (topology instanceof BlockLayout layout) {
-      layout.blocks().forEach(one -> units.put(one.name(), one.nodes()));
+    } else {
+      for (int i = 0; i < leaves.size(); i++) {
+        units.put(topology.definition().units().get(i).name(), leaves.get(i));
+      }
     }
   }
 

@@ -9,8 +9,6 @@ import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SampleConf;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.node.ConfiguredNode;
-import baton.controller.conf.text.ConfSection;
-import baton.controller.conf.text.PlacedSetting;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.model.topology.TopologyUnit;
 import baton.protocol.type.Release;
@@ -117,19 +115,37 @@ class TopologyFilesTest {
     assertRefused("Topology= of m1 names no", load("26.05", "NodeName=m1 Topology=x:s"));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "nodes: n1|1 nodes are listed for 2 cells",
+        "nodes: \"n1,n1\"|node n1 has two cells",
+        "nodes: n1, regions: {nodes: n2}|both nodes and regions",
+        "regions: {anchor: {x: 2}, dims: {x: 1, y: 1, z: 1}, nodes: n1}|leaves the torus",
+        "regions: {nodes: \"n[1\"}|error: torus t:",
+        "placements: {dims: {x: 1}}|x, y and z above 0",
+        "placements: {dims: {x: 3, y: 1, z: 1}}|within the torus",
+        "placements: {dims: {x: -1}}|expected a number",
+        "dims: {x: 65535, y: 65535, z: 65535}|1048576 cells",
+        "dims: {x: 99, y: 99, z: 99}, placements: {dims: {x: 8, y: 8, z: 8}}|too many anchors"
+      })
+  void refusesAFaultyTorus(String keys, String expected) {
+    write(
+        "topology.yaml",
+        "{topology: a, torus3d: {toruses: {name: t, dims: {x: 2, y: 1, z: 1}, " + keys + "}}}");
+    assertRefused(expected, load("26.05", ""));
+  }
+
   @Test
-  void preflightSeesARingInYaml() {
-    write("topology.yaml", "---;- {topology: a, ring: {rings: []}}");
-    assertTrue(
-        loaded("26.05", "")
-            .placedSettings()
-            .contains(
-                new PlacedSetting(
-                    ConfSection.TOP,
-                    "TopologyPlugin",
-                    "topology/ring",
-                    directory.resolve("topology.yaml"),
-                    2)));
+  void aRingHasAtMostSixteenNodes() {
+    String lines = "TopologyPlugin=topology/ring\nNodeName=m[1-16]\nNodeName=m17";
+    write("topology.conf", "RingName=r Nodes=m[1-16]");
+    assertEquals("r", loaded("26.05", lines).topologies().get(0).units().get(0).name());
+    assertRefused("needs Slurm 26.05", load("25.11", lines));
+    assertRefused("Topology= of m17", load("26.05", lines + " Topology=default:r:3"));
+    write("topology.conf", "RingName=r Nodes=m[1-17]");
+    assertRefused("more than 16 nodes", load("26.05", lines));
   }
 
   @Test

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Selects by a tree or block {@link Placement}. It remembers failures, so it serves one job. */
+/** Selects by a {@link Placement}. It remembers failures, so it serves one job. */
 public final class TopologyStrategy implements SelectionStrategy {
   /** Beyond so many, {@link NodeChoice} drops all nodes of a size at once. */
   private static final int MOST_DROPPED = 32;
