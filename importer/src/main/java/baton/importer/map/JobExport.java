@@ -22,6 +22,7 @@ import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -176,6 +177,7 @@ final class JobExport {
     parts.put("its end time", (now, was, saved, own) -> allocations.end(now, was, saved));
     parts.put("its steps", (now, was, saved, own) -> steps(now, was, saved));
     parts.put("its step manager", this::stepManager);
+    parts.put("its expedited requeue", (now, was, saved, own) -> expediting(now, saved));
     parts.put("its final state", (now, was, saved, own) -> nodeFailed(now, was, saved));
     parts.put("its generic resources", (now, was, saved, own) -> gres(now, was, saved));
   }
@@ -359,6 +361,14 @@ final class JobExport {
       saved.bitFlags(saved.bitFlags() & ~RequestFlag.STEPS_MADE_ON_NODE.bit());
     } else if (own && StepManagers.isDefault(state.config(), now, release)) {
       saved.bitFlags(saved.bitFlags() | RequestFlag.STEPS_MADE_ON_NODE.bit());
+    }
+  }
+
+  /** slurmctld holds an expedited job after its cleanup, unless it knows that a node failed. */
+  private static void expediting(Job now, SavedJob.Builder saved) {
+    if (ExpeditedRequeue.isAskedBy(now.request())) {
+      saved.epilogFailed(
+          ExpeditedRequeue.isUnderWay(now) && JobLifecycle.isCompleting(now) ? 1 : 0);
     }
   }
 

@@ -21,9 +21,9 @@ import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.HostListFunctions;
@@ -220,6 +220,7 @@ public final class StateImport {
           job = SharingFacts.underLinear(job, saved.details());
         }
         job = job.toBuilder().stateFlags(job.stateFlags() & ~UNDER_WAY).build();
+        job = withExpediting(job, saved);
         job = StepImport.withEnds(StepImport.withHost(job, nodes), saved.steps(), config);
         job = withSavedSize(withStepManager(withReservation(job)), saved);
         job = Gang.imported(config, job);
@@ -294,6 +295,17 @@ public final class StateImport {
     return isKnown ? job.toBuilder().billingBits(Double.doubleToLongBits(billing)).build() : job;
   }
 
+  /** Baton marks a job when its Epilog fails; slurmctld does so when all Epilogs have ended. */
+  private static Job withExpediting(Job job, SavedJob saved) {
+    boolean expedites =
+        JobLifecycle.isPending(job)
+            ? JobFlag.EXPEDITING.isIn(saved.jobState())
+            : JobLifecycle.isCompleting(job)
+                && saved.epilogFailed() != 0
+                && ExpeditedRequeue.followsExit(job);
+    return expedites ? ExpeditedRequeue.begun(job) : job;
+  }
+
   private static Job withStepManager(Job job) {
     return StepManagers.wasLaunchedWithOne(job)
         ? job.toBuilder().hasStepManager(true).build()
@@ -356,16 +368,6 @@ public final class StateImport {
 
   /** What is otherwise from now on. */
   private void note(SavedJob saved) {
-    if (RequestFlag.EXPEDITED_REQUEUE.isIn(saved.bitFlags())
-        && !JobLifecycle.isFinished(jobs.get(saved.jobId()))) {
-      changes.add(
-          Fault.of(
-              StateFormats.JOBS.fileName(),
-              "job "
-                  + saved.jobId()
-                  + " has --requeue=expedite, which counts as --requeue: it is not queued again"
-                  + " when its script fails"));
-    }
     if (!JobFacts.isKnownReason(saved.stateReason())) {
       changes.add(
           Fault.of(

@@ -277,6 +277,9 @@ public enum JobRule implements FormatRule {
   /** SchedulerParameters=requeue_delay is honoured. */
   REQUEUE_DELAY_IS_HONOURED(Format.V5),
 
+  /** --requeue=expedite is honoured or refused; it counted as --requeue. */
+  REQUEUES_MAY_BE_EXPEDITED(Format.V5),
+
   /** SchedulerParameters=whole_hetjob is honoured. */
   WHOLE_HETJOB_IS_HONOURED(Format.V5),
 

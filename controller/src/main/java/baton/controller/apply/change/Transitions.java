@@ -46,6 +46,11 @@ public final class Transitions {
                   | JobFlag.REQUEUE_HOLD.bit()
                   | JobFlag.RESERVATION_DELETED.bit()));
     }
+    if (to != JobState.PENDING
+        && JobFlag.EXPEDITING.isIn(job.stateFlags())
+        && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
+      next.stateFlags(next.build().stateFlags() & ~JobFlag.EXPEDITING.bit());
+    }
     return next.state(to);
   }
 

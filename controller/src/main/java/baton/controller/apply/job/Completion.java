@@ -18,6 +18,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
@@ -108,6 +109,10 @@ public final class Completion {
     }
     if (command.returnCode() != 0) {
       Draining.drain(change, command.node(), "Epilog error");
+      if (ExpeditedRequeue.followsExit(job) && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
+        change.put(ExpeditedRequeue.begun(job).toBuilder());
+        job = change.job(job.id());
+      }
     }
     Set<NodeName> nodes = new HashSet<>(command.moreNodes());
     nodes.add(command.node());

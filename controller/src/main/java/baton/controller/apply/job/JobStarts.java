@@ -29,6 +29,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.fit.BatchFeatures;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -234,6 +235,9 @@ public final class JobStarts {
     boolean boots = NodePowerUp.wake(change, job.id(), nodes);
     boolean waits = hasProlog || boots;
     long flags = job.stateFlags() & ~JobFlag.RESERVATION_DELETED.bit();
+    if (ExpeditedRequeue.isUnderWay(job) && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
+      flags &= ~JobFlag.EXPEDITING.bit();
+    }
     flags |= (waits ? JobFlag.CONFIGURING.bit() : 0) | (boots ? JobFlag.POWER_UP_NODE.bit() : 0);
     long limitMinutes = RunLimit.minutes(change, job, partition);
     Instant end = RunLimit.endAfter(now, limitMinutes);

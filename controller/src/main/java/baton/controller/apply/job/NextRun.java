@@ -22,6 +22,7 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LateLaunch;
 import baton.controller.rules.reservation.MagneticReservations;
@@ -186,14 +187,16 @@ public final class NextRun {
   }
 
   /**
-   * What a job becomes whose exit code is listed in RequeueExit or RequeueExitHold, once its nodes
-   * have cleaned up; false if it is not listed.
+   * Requeues a job for its exit code (RequeueExit, RequeueExitHold, --requeue=expedite) once its
+   * nodes have cleaned up; false if none applies.
    */
   static boolean byExitCode(Change change, Job job, Job.Builder next) {
     boolean ended =
         JobLifecycle.isFinished(job) && job.state() != JobState.CANCELLED && job.request().batch();
     long exitCode = (job.exitCode() >> 8) & 0xff;
-    boolean again = isListed(change.config().requeueExit(), exitCode);
+    boolean expedited =
+        ExpeditedRequeue.followsExit(job) && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED);
+    boolean again = expedited || isListed(change.config().requeueExit(), exitCode);
     boolean held = !again && isListed(change.config().requeueExitHold(), exitCode);
     boolean forbidden =
         !job.request().requeue()
@@ -208,6 +211,11 @@ public final class NextRun {
     if (held) {
       next.stateFlags(next.build().stateFlags() | JobFlag.SPECIAL_EXIT.bit())
           .reason(JobReason.HELD_BY_USER)
+          .priority(0);
+    } else if (expedited && !ExpeditedRequeue.isUnderWay(job)) {
+      next.stateFlags(next.build().stateFlags() | JobFlag.REQUEUE_HOLD.bit())
+          .reason(JobReason.HELD_BY_USER)
+          .stateDescription(Requeueing.HELD)
           .priority(0);
     }
     makeNew(change, next);
@@ -243,7 +251,7 @@ public final class NextRun {
    */
   private static long requeueDelaySeconds(Change change, Job job) {
     ClusterConfig config = change.config();
-    Optional<Integer> wanted = configuredDelaySeconds(change);
+    Optional<Integer> wanted = configuredDelaySeconds(change, job);
     if (wanted.isEmpty()) {
       return lifetimeSeconds(change);
     }
@@ -255,7 +263,11 @@ public final class NextRun {
         wanted.get(), inDoubt ? lifetimeSeconds(change) : LateLaunch.latest(config).toSeconds());
   }
 
-  private static Optional<Integer> configuredDelaySeconds(Change change) {
+  private static Optional<Integer> configuredDelaySeconds(Change change, Job job) {
+    if (ExpeditedRequeue.isAskedBy(job.request())
+        && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
+      return Optional.of(0);
+    }
     return SchedulerParameters.REQUEUE_DELAY_SECONDS
         .in(change.config())
         .filter(
@@ -316,7 +328,7 @@ public final class NextRun {
     // requeue_delay may bring the next start forward, but not the node's message
     boolean countsFromRequeue =
         JobLifecycle.isPending(job)
-            || (configuredDelaySeconds(change).isPresent()
+            || (configuredDelaySeconds(change, job).isPresent()
                 && job.startTime().isBefore(job.submitTime().plusSeconds(lifetime)));
     Instant last =
         countsFromRequeue

@@ -23,7 +23,7 @@ import baton.protocol.type.Behaviour;
 
 /** Putting a batch job back into the queue. */
 public final class Requeueing {
-  private static final String HELD = "job requeued in held state";
+  static final String HELD = "job requeued in held state";
   private static final String SPECIAL_EXIT = "job requeued in special exit state";
 
   private Requeueing() {}

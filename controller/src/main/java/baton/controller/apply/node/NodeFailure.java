@@ -22,6 +22,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
@@ -63,7 +64,11 @@ public final class NodeFailure {
     Job.Builder failed = job.toBuilder().failedNode(name);
     if (again) {
       MailOfV1.failed(change, failed.build(), JobState.NODE_FAIL);
-      Requeueing.afterNodeFault(change, failed.build());
+      boolean expedites =
+          ExpeditedRequeue.isAskedBy(job.request())
+              && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED);
+      Requeueing.afterNodeFault(
+          change, expedites ? ExpeditedRequeue.begun(failed.build()) : failed.build());
     } else {
       failed.reason(JobReason.FAIL_DOWN_NODE).stateDescription(null);
       if (change.follows(AccountingRule.SLURMDBD_IS_TOLD)

@@ -92,6 +92,9 @@ public final class NodePower {
         idle.add(node);
       }
     }
+    if (!idle.isEmpty() && poweredDownWithin(saving.minInterval(), nodes, now)) {
+      idle.clear();
+    }
     if (!idle.isEmpty()) {
       Set<NodeName> excluded =
           saving.excluded(nodes, usable, knowsSetsAndJobs ? busy : Set.of(), knowsSetsAndJobs);
@@ -111,6 +114,17 @@ public final class NodePower {
             : PowerSettings.RESUME_RATE_BEFORE_V5;
     asked = atMost(asked, saving.rate(resumeRate), nodes, NodeFlag.POWERING_UP.bit(), now);
     return new Due(idle, off, late, asked);
+  }
+
+  /**
+   * The node waits, not its SuspendProgram: a late program could hit a node that is in use again.
+   */
+  private static boolean poweredDownWithin(Duration interval, Collection<Node> nodes, Instant now) {
+    return !interval.isZero()
+        && nodes.stream()
+            .filter(
+                node -> NodeLifecycle.has(node, NodeFlag.POWERING_DOWN) && node.powerTime() != null)
+            .anyMatch(node -> node.powerTime().plus(interval).isAfter(now));
   }
 
   private static boolean isSpared(

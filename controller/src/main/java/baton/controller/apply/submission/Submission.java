@@ -19,9 +19,11 @@ import baton.controller.rules.access.Permission;
 import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.Expansion;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.MinuteLimits;
 import baton.controller.rules.limit.WallLimits;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
@@ -36,6 +38,12 @@ public final class Submission {
   public static Reply submit(Change change, SubmitJob command) {
     Access caller = change.access(command.caller());
     SlurmError refusal = callerMay(caller, command.caller().gid(), command.request());
+    if (refusal == null
+        && ExpeditedRequeue.isAskedBy(command.request())
+        && !SlurmctldParameters.ENABLE_EXPEDITED_REQUEUE.in(change.config())
+        && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
+      refusal = SlurmError.ESLURM_NOT_SUPPORTED;
+    }
     if (refusal == null) {
       refusal = SubmissionCheck.before(change, command.request());
     }

@@ -20,6 +20,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.priority.Multifactor;
 import baton.protocol.error.SlurmError;
@@ -181,7 +182,11 @@ final class JobUpdates {
     if (stranger && Behaviour.STRANGERS_CHANGE_NOTHING.in(EmulatedRelease.of(change.config()))) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
-    if (wanted.burstBuffer() != null) {
+    boolean isLocked =
+        ExpeditedRequeue.isUnderWay(job)
+            && !caller.may(Permission.FAVOUR_JOBS)
+            && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED);
+    if (isLocked || wanted.burstBuffer() != null) {
       return SlurmError.ESLURM_NOT_SUPPORTED;
     }
     if (JobLifecycle.isFinished(job)) {

@@ -1,5 +1,6 @@
 package baton.controller.dispatch.script;
 
+import baton.controller.apply.health.FeatureReboots;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
@@ -49,6 +50,8 @@ final class PowerCall {
     owed.forEach(one -> hosts.addAll(hosts(one)));
     if (powersDown(owed.get(0))) {
       hosts.removeIf(host -> hasJobsAgain(state, NodeName.of(host)));
+    } else if (powersUp(owed.get(0))) {
+      hosts.removeIf(host -> isOffAgain(state, NodeName.of(host)));
     }
     if (hosts.isEmpty()) {
       return Optional.empty();
@@ -62,6 +65,21 @@ final class PowerCall {
     arguments.set(0, all);
     return Optional.of(
         owed.get(0).toBuilder().arguments(arguments).environment(environment).build());
+  }
+
+  /** True for ResumeProgram, unless it reboots a node for a job. */
+  static boolean powersUp(Effect owed) {
+    return owed.text().startsWith(PowerSettings.RESUME_PROGRAM.name())
+        && !FeatureReboots.isOrder(owed);
+  }
+
+  /** The node was powered down while its ResumeProgram waited. Nothing would stop a new machine. */
+  private static boolean isOffAgain(ClusterState state, NodeName name) {
+    return state
+        .nodes()
+        .get(name)
+        .filter(node -> NodeLifecycle.hasAny(node, NodeFlag.POWERING_DOWN, NodeFlag.POWERED_DOWN))
+        .isPresent();
   }
 
   /** ResumeFailProgram counts, because it usually destroys the machine. */

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Runs SuspendProgram, ResumeProgram and ResumeFailProgram, each at most once a second for all that
  * is owed. They do not queue behind prologs and mail, because a node's ResumeTimeout runs while its
- * program waits. For the dispatcher's thread alone.
+ * program waits. ResumeProgram also waits for power_save_min_interval. For the dispatcher's thread
+ * alone.
  */
 final class PowerPrograms {
   private static final int MOST_AT_ONCE = 1000;
@@ -43,6 +45,7 @@ final class PowerPrograms {
 
   private int processes;
   private long roundNanos;
+  private long nextPowerUpNanos;
 
   /**
    * @param ended is told of each effect whose program has ended, and whether that went well
@@ -58,6 +61,7 @@ final class PowerPrograms {
     this.guard = guard;
     this.ended = ended;
     this.roundNanos = now;
+    this.nextPowerUpNanos = now;
   }
 
   static boolean pays(Effect effect) {
@@ -91,14 +95,26 @@ final class PowerPrograms {
       return 0;
     }
     roundNanos = now + ROUND_NANOS;
-    startOldest(state);
+    Predicate<EffectId> powersUp =
+        id -> state.effects().get(id).filter(PowerCall::powersUp).isPresent();
+    if (nextPowerUpNanos - now > 0) {
+      startOldest(state, powersUp.negate());
+      return 1;
+    }
+    boolean hadPowerUps = waiting.stream().anyMatch(powersUp);
+    startOldest(state, any -> true);
+    // Those that did not fit into this run must not wait for a second interval.
+    if (hadPowerUps && waiting.stream().noneMatch(powersUp)) {
+      nextPowerUpNanos =
+          now + PowerSaving.of(state).map(PowerSaving::minInterval).orElse(Duration.ZERO).toNanos();
+    }
     return 1;
   }
 
   /** Starts what waits, and forgets all; the programs run to their end. */
   void startAllAndLeave(ClusterState state) {
     while (!waiting.isEmpty()) {
-      startOldest(state);
+      startOldest(state, any -> true);
     }
     running.clear();
   }
@@ -110,9 +126,9 @@ final class PowerPrograms {
   }
 
   /** Runs each power program once, for the oldest effects that wait. */
-  private void startOldest(ClusterState state) {
+  private void startOldest(ClusterState state, Predicate<EffectId> isDue) {
     Map<String, List<Effect>> byProgram = new LinkedHashMap<>();
-    for (EffectId id : waiting.stream().limit(MOST_MERGED).toList()) {
+    for (EffectId id : waiting.stream().filter(isDue).limit(MOST_MERGED).toList()) {
       waiting.remove(id);
       state
           .effects()

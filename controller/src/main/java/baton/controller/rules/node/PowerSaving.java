@@ -11,6 +11,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.PowerSettings;
 import baton.controller.rules.setting.Setting;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -109,9 +110,17 @@ public final class PowerSaving {
     return most == NoVal.NO_VAL ? clusterIdle() : most;
   }
 
-  /** ResumeTimeout: how long a node may take to come up. */
+  /** power_save_min_interval: the least time between two power-ups, or two power-downs. */
+  public Duration minInterval() {
+    return state.facts().format().atLeast(Format.V5)
+        ? SlurmctldParameters.POWER_SAVE_MIN_INTERVAL.in(config)
+        : Duration.ZERO;
+  }
+
+  /** How long a node may take to come up: ResumeTimeout, after the wait for ResumeProgram. */
   public Duration upTime(NodeName node) {
-    return longest(node, Partition::resumeTimeoutSeconds, PowerSettings.RESUME_TIMEOUT_SECONDS);
+    return longest(node, Partition::resumeTimeoutSeconds, PowerSettings.RESUME_TIMEOUT_SECONDS)
+        .plus(minInterval());
   }
 
   /** SuspendTimeout: how long a node takes to go down. */

@@ -1,5 +1,6 @@
 package baton.controller.rules.setting;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /** Options of SlurmctldParameters. */
@@ -14,6 +15,8 @@ public final class SlurmctldParameters {
       Setting.optionFlag(KEY, "disable_triggers");
   public static final Setting<Boolean> ENABLE_CONFIGLESS =
       Setting.optionFlag(KEY, "enable_configless");
+  public static final Setting<Boolean> ENABLE_EXPEDITED_REQUEUE =
+      Setting.optionFlag(KEY, "enable_expedited_requeue");
   public static final Setting<Boolean> ENABLE_STEPMGR = Setting.optionFlag(KEY, "enable_stepmgr");
   public static final Setting<Boolean> HEALTH_CHECK_REPORT =
       Setting.optionFlag(KEY, "health_check_report");
@@ -21,6 +24,8 @@ public final class SlurmctldParameters {
       Setting.optionFlag(KEY, "idle_on_node_suspend");
   public static final Setting<Optional<Double>> MAX_POWERED_NODES =
       Setting.optionDecimal(KEY, "max_powered_nodes");
+  public static final Setting<Duration> POWER_SAVE_MIN_INTERVAL =
+      Setting.optionNumber(KEY, "power_save_min_interval", 0, 0, 0xffff).map(Duration::ofSeconds);
   public static final Setting<Boolean> REBOOT_FROM_CONTROLLER =
       Setting.optionFlag(KEY, "reboot_from_controller");
   public static final Setting<Boolean> RECONFIG_ON_RESTART =

@@ -9,6 +9,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.limit.WallLimits;
@@ -28,9 +29,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The order in which waiting jobs are looked at: those in reservations first, then partition tier,
- * priority, id and task. A job for several partitions or with several QOS stands there once for
- * each, with its priority there, and once more for each reservation that draws it in.
+ * The order in which waiting jobs are looked at: expedited ones first, then those in reservations,
+ * then partition tier, priority, id and task. A job for several partitions or with several QOS
+ * stands there once for each, with its priority there, and once more for each reservation that
+ * draws it in.
  */
 public final class JobQueue {
   /** What is done for each job, as a failure names it. */
@@ -117,7 +119,10 @@ public final class JobQueue {
 
   /** Written out, since every plan sorts the whole queue and chained comparators inline badly. */
   private static int compare(Entry one, Entry other) {
-    int order = Boolean.compare(one.isForAll(), other.isForAll());
+    int order =
+        Boolean.compare(
+            ExpeditedRequeue.isUnderWay(other.job()), ExpeditedRequeue.isUnderWay(one.job()));
+    order = order != 0 ? order : Boolean.compare(one.isForAll(), other.isForAll());
     order = order != 0 ? order : Integer.compare(other.tier(), one.tier());
     order = order != 0 ? order : Long.compare(other.priority(), one.priority());
     order = order != 0 ? order : first(one.job()).compareTo(first(other.job()));

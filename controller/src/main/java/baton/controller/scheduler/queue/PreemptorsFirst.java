@@ -3,6 +3,7 @@ package baton.controller.scheduler.queue;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.rules.PreemptType;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.scheduler.queue.JobQueue.Entry;
 import java.time.Instant;
@@ -37,11 +38,12 @@ final class PreemptorsFirst {
 
   static List<Entry> order(ClusterState snapshot, List<Entry> sorted, Instant now) {
     PreemptionPolicy policy = PreemptionPolicy.of(snapshot);
-    // tiers order the queue already, except for the jobs with reservations at its front
+    // tiers order the queue already, except for the expedited and reserved jobs at its front
     if (!policy.isEnabled()
         || sorted.isEmpty()
         || (policy.type() == PreemptType.PARTITION_PRIO
-            && sorted.get(0).job().request().reservation() == null)) {
+            && sorted.get(0).job().request().reservation() == null
+            && !ExpeditedRequeue.isUnderWay(sorted.get(0).job()))) {
       return sorted;
     }
     List<Entry> queue = sorted;

@@ -221,4 +221,27 @@ class PowerPoliciesTest {
     assertEquals(
         Reply.rejected(SlurmError.ESLURM_MAX_POWERED_NODES), power(NodeFlag.POWER_UP.bit(), null));
   }
+
+  @Test
+  void theMinimumIntervalSpacesPowerDowns() {
+    set("SuspendTime=10", "SlurmctldParameters=power_save_min_interval=20");
+    power(NodeFlag.POWER_DOWN.bit(), null);
+    pass(0);
+    pass(19);
+    assertEquals(List.of("/down[n1]"), calls());
+    pass(1);
+    assertEquals(List.of("/down[n1]", "/down[n2]"), calls());
+  }
+
+  @Test
+  void theMinimumIntervalDoesNotCountAgainstResumeTimeout() {
+    set("SuspendTime=10", "ResumeTimeout=60", "SlurmctldParameters=power_save_min_interval=20");
+    pass(11);
+    pass(31);
+    JobId job = startOn("n1");
+    pass(80);
+    assertEquals(0, cluster.job(job).restartCount());
+    pass(1);
+    assertEquals(N1, cluster.job(job).failedNode());
+  }
 }

@@ -151,4 +151,28 @@ final class PowerProgramsTest {
         List.of(List.of("/suspend", "n2"), List.of("/resume", "n1")),
         runs.stream().map(Run::command).toList());
   }
+
+  @Test
+  void theMinimumIntervalCollectsPowerUpsAndDropsCancelledOnes() {
+    List<Parameter> settings = new ArrayList<>(cluster.state().config().parameters());
+    settings.add(
+        Parameter.builder()
+            .name("SlurmctldParameters")
+            .value("power_save_min_interval=30")
+            .build());
+    cluster.configure(config -> config.parameters(settings));
+    for (int node = 1; node <= 4; node++) {
+      wake(node);
+      work();
+      time.pass(Duration.ofSeconds(5));
+    }
+    cluster.setNode(NodeName.of("n4"), NodeFlag.POWER_DOWN.bit() | NodeFlag.POWERED_DOWN.bit());
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    work();
+    time.pass(Duration.ofSeconds(10));
+    work();
+    assertEquals(
+        List.of(List.of("/resume", "n1"), List.of("/suspend", "n4"), List.of("/resume", "n[2-3]")),
+        runs.stream().map(Run::command).toList());
+  }
 }
