@@ -233,10 +233,10 @@ public final class StateImporter {
     List<Fault> odd = UnsupportedNodes.lost(scripts.state());
     changes.addAll(odd);
     losses.addAll(odd);
-    List<Fault> rebooting = SavedReboots.awaited(scripts.state());
-    changes.addAll(rebooting);
+    List<Fault> unlaunched = PromisedStepManagers.of(scripts.state());
+    changes.addAll(unlaunched);
     if (stillRuns()) {
-      losses.addAll(rebooting); // only then does it help to wait
+      losses.addAll(unlaunched); // only then does it help to wait
     }
     if (!losses.isEmpty() && !withoutLost) {
       throw new LeftBehind(losses);

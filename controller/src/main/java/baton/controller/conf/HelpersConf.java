@@ -61,6 +61,7 @@ final class HelpersConf implements ConfReader.Sink {
         case "mutuallyexclusive" -> exclusive.add(pair.value());
         case "allowuserboot" -> helpers.bootUsers(uids(line, pair.value()));
         case "boottime" -> bootTime(line, pair.value());
+        case "noderebootweight" -> rebootWeight(line, pair.value());
         case "helper", "exectime", "flags", "nodename" -> {}
         default -> problems.warning(line, "Baton ignores " + pair.key());
       }
@@ -72,6 +73,14 @@ final class HelpersConf implements ConfReader.Sink {
       helpers.bootTimeSeconds(Long.parseLong(seconds));
     } else {
       problems.error(line, "BootTime=" + seconds + " is not a number of seconds");
+    }
+  }
+
+  private void rebootWeight(ConfLine line, String weight) {
+    if (weight.matches("[0-9]{1,10}") && Long.parseLong(weight) <= NoVal.INFINITE) {
+      helpers.rebootWeight(Long.parseLong(weight));
+    } else {
+      problems.warning(line, "Baton ignores NodeRebootWeight=" + weight + "; use a 32-bit number");
     }
   }
 

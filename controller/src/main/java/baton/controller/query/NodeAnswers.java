@@ -385,8 +385,7 @@ public final class NodeAnswers {
         .mcsLabel(mcsLabel)
         .nodeState(
             shownState(node, running, completing)
-                & ~ChangeableFeatures.hiddenFlags(
-                    state.config(), node, EmulatedRelease.of(state.config())));
+                & ~ChangeableFeatures.hiddenFlags(state, node, EmulatedRelease.of(state.config())));
     if (!running && !completing && SelectPlugin.isLinear(state.config())) {
       // of suspended jobs, select/linear shows only the memory
       info.allocatedCpus(0).allocatedTres(null).allocatedTresWeighted(0.0);

@@ -185,9 +185,7 @@ final class NodeFacts {
    */
   static Node withReboot(ClusterState configured, Node node) {
     boolean reboots =
-        configured.config().featureHelpers() != null
-            && NodeFlag.POWERING_UP.isIn(node.flags())
-            && PowerSaving.of(configured).isEmpty();
+        NodeFlag.POWERING_UP.isIn(node.flags()) && PowerSaving.of(configured).isEmpty();
     return reboots
         ? node.toBuilder().flags(node.flags() | NodeFlag.REBOOT_ISSUED.bit()).build()
         : node;

@@ -202,7 +202,7 @@ public final class StateExport {
    * goes down. So it becomes an ordinary reboot, unless DOWN would end an allocation there.
    */
   private SavedNode withReboot(SavedNode saved, Node node) {
-    if (!ChangeableFeatures.isRebooting(state.config(), node)) {
+    if (!ChangeableFeatures.isRebooting(state, node)) {
       return saved;
     }
     boolean isHeld =
@@ -212,7 +212,7 @@ public final class StateExport {
     long rebooting =
         (saved.nodeState() & ~(NodeFlag.BASE_STATE | NodeFlag.POWERING_UP.bit()))
             | NodeState.DOWN.value();
-    long hidden = ChangeableFeatures.hiddenFlags(state.config(), node, release);
+    long hidden = ChangeableFeatures.hiddenFlags(state, node, release);
     return saved.toBuilder().nodeState(isHeld ? saved.nodeState() & ~hidden : rebooting).build();
   }
 

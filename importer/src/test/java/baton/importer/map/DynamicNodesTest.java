@@ -146,7 +146,7 @@ class DynamicNodesTest {
     Node node =
         NodeFacts.withReboot(
             cluster().toBuilder().config(config).build(), NodeFacts.take(booting, config));
-    assertTrue(ChangeableFeatures.isRebooting(config, node));
+    assertTrue(ChangeableFeatures.isRebooting(cluster(), node));
     List<SavedNode> was = saved("d1", "d2");
     List<SavedNode> nodes =
         export(cluster().toBuilder().config(config).build().with(node), "26.05", was).nodes(was);

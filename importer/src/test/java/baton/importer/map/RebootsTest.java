@@ -14,6 +14,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.importer.ImportAhead;
 import baton.importer.LeftBehind;
@@ -87,20 +89,20 @@ class RebootsTest {
   }
 
   @Test
-  void aJobWhoseNodeRebootsForItIsWaitedFor() throws IOException {
+  void anAllocationThatAwaitsItsStepManagerIsWaitedFor() throws IOException {
     told = List.of(PartitionInfo.DEFAULT);
-    StateImporter importer = importer(rebootingForAJob());
+    StateImporter importer = importer(rebootingForAJob().with(awaitingStepManager()));
     String refusal =
         assertThrows(LeftBehind.class, () -> importer.read(fixture.configured())).getMessage();
-    assertTrue(refusal.contains("waits for its nodes to reboot"), refusal);
+    assertTrue(refusal.contains("has no step manager yet"), refusal);
   }
 
   /** Nobody would run the cluster, and the saved state would never change. */
   @Test
   void withoutSlurmctldItIsOnlyNamed() throws IOException {
-    StateImporter importer = importer(rebootingForAJob());
+    StateImporter importer = importer(rebootingForAJob().with(awaitingStepManager()));
     importer.read(fixture.configured());
-    assertTrue(importer.changes().toString().contains("waits for its nodes to reboot"));
+    assertTrue(importer.changes().toString().contains("has no step manager yet"));
   }
 
   @Test
@@ -128,6 +130,26 @@ class RebootsTest {
     StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.POWERED_DOWN.bit()));
     String refusal = assertThrows(LeftBehind.class, () -> importer.read(configured)).getMessage();
     assertTrue(refusal.contains("node n1 was powered down by hand"), refusal);
+  }
+
+  @Test
+  void aRebootForAJobGoesOn() throws IOException {
+    told = List.of(PartitionInfo.DEFAULT);
+    ClusterState state = importer(rebootingForAJob()).read(fixture.configured());
+    assertTrue(
+        state.nodes().values().stream()
+            .anyMatch(node -> ChangeableFeatures.isRebooting(state, node)));
+  }
+
+  private Job awaitingStepManager() {
+    Job job =
+        rebootingForAJob().jobs().values().stream()
+            .filter(one -> one.request().reboot())
+            .findFirst()
+            .orElseThrow();
+    return job.toBuilder()
+        .request(job.request().toBuilder().bitFlags(RequestFlag.STEPS_MADE_ON_NODE.bit()).build())
+        .build();
   }
 
   private ClusterState rebootingForAJob() {

@@ -118,6 +118,9 @@ public enum NodeRule implements FormatRule {
   /** A node that is brought back into service is not sent a reboot that had not reached it. */
   RESUMED_NODES_OWE_NO_REBOOT(Format.V5),
 
+  /** A job's --reboot reboots its nodes; it had no effect. */
+  JOBS_MAY_ASK_FOR_REBOOTS(Format.V5),
+
   /** The default NextState of scontrol reboot ASAP depends on the emulated release. */
   NEXT_STATE_FOLLOWS_RELEASE(Format.V5),
 

@@ -1,6 +1,7 @@
 package baton.controller.apply.health;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.command.JobStart;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -24,8 +25,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Reboots the nodes of a starting job that lack its features. They are POWERING_UP until they
- * register with a later boot time, and the job is CONFIGURING.
+ * Reboots the nodes of a starting job that lack its features, or all of them for --reboot. They are
+ * POWERING_UP until they register with a later boot time, and the job is CONFIGURING.
  *
  * <p>A repeated order could reach a node that is back and runs the job. So the dispatcher sends
  * each order once at most. If it may be lost, the node is asked to register, and gets a new order
@@ -34,11 +35,14 @@ import java.util.Optional;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c.
  */
 public final class FeatureReboots {
+  /** Unlike null, this marks an effect as an order for a job. */
+  private static final String NO_FEATURES = "";
+
   private FeatureReboots() {}
 
   /** Whether the planned nodes still suit the job, and no job is on one that must reboot. */
   public static boolean allow(Change change, Job job, JobStart start) {
-    if (change.config().featureHelpers() == null) {
+    if (change.config().featureHelpers() == null && !rebootsAll(change, job)) {
       return true;
     }
     FeatureRequest features = request(change, job, start);
@@ -57,7 +61,7 @@ public final class FeatureReboots {
 
   /** Orders the reboots of a start that {@link #allow} has passed. */
   public static void begin(Change change, Job job, JobStart start) {
-    if (change.config().featureHelpers() == null) {
+    if (change.config().featureHelpers() == null && !rebootsAll(change, job)) {
       return;
     }
     FeatureRequest features = request(change, job, start);
@@ -65,15 +69,26 @@ public final class FeatureReboots {
     Optional<String> common = features.toActivate(nodes);
     for (Node node : nodes) {
       if (features.needsReboot(node)) {
-        reboot(change, node, common.or(() -> features.toActivate(List.of(node))).orElseThrow());
+        reboot(
+            change, node, common.or(() -> features.toActivate(List.of(node))).orElse(NO_FEATURES));
       }
     }
   }
 
   private static FeatureRequest request(Change change, Job job, JobStart start) {
     JobRequest asked = job.request();
+    String features = start.preferred() ? asked.prefer() : asked.features();
     return FeatureRequest.of(
-        change.config(), start.preferred() ? asked.prefer() : asked.features(), asked.userId());
+        change.config(),
+        asked.toBuilder().features(features).reboot(rebootsAll(change, job)).build());
+  }
+
+  /** Without a program to reboot them, the nodes would only time out and go down. */
+  private static boolean rebootsAll(Change change, Job job) {
+    return job.request().reboot()
+        && change.follows(NodeRule.JOBS_MAY_ASK_FOR_REBOOTS)
+        && (!PowerSettings.REBOOT_PROGRAM.in(change.config()).isEmpty()
+            || resumeProgramReboots(change));
   }
 
   private static List<Node> nodes(Change change, JobStart start) {
@@ -103,9 +118,12 @@ public final class FeatureReboots {
   }
 
   private static boolean usesResumeProgram(Change change, Node node) {
-    return NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)
-        || (PowerSaving.of(change.state()).isPresent()
-            && !Behaviour.JOB_REBOOTS_ARE_ISSUED.in(EmulatedRelease.of(change.config())));
+    return NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) || resumeProgramReboots(change);
+  }
+
+  private static boolean resumeProgramReboots(Change change) {
+    return PowerSaving.of(change.state()).isPresent()
+        && !Behaviour.JOB_REBOOTS_ARE_ISSUED.in(EmulatedRelease.of(change.config()));
   }
 
   private static void order(Change change, Node node, String features) {
@@ -129,19 +147,22 @@ public final class FeatureReboots {
 
   /** The node has registered with its old boot time. */
   public static void repeatIfInDoubt(Change change, Node node) {
-    if (ChangeableFeatures.isRebooting(change.config(), node) && node.registrationOwed()) {
+    if (ChangeableFeatures.isRebooting(change.state(), node) && node.registrationOwed()) {
       withdraw(change, node.name());
       order(
           change,
           node,
           Objects.requireNonNullElse(
-              ChangeableFeatures.changeableOf(change.config(), node.featuresActive()), ""));
+              ChangeableFeatures.changeableOf(change.config(), node.featuresActive()),
+              NO_FEATURES));
     }
   }
 
   /** Ends the reboot of a node that is back, if it has one, and returns the node. */
   public static Node end(Change change, Node node) {
-    if (NodeLifecycle.has(node, NodeFlag.POWERING_UP) && change.config().featureHelpers() != null) {
+    if (NodeLifecycle.has(node, NodeFlag.POWERING_UP)
+        && (change.config().featureHelpers() != null
+            || ChangeableFeatures.isRebooting(change.state(), node))) {
       withdraw(change, node.name());
       change.put(node.toBuilder().flags(node.flags() & ~NodeFlag.REBOOT_ISSUED.bit()).build());
     }

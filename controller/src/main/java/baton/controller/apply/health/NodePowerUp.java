@@ -74,7 +74,7 @@ public final class NodePowerUp {
     PowerDownOnIdle.unmarkAll(change);
     for (Node node : List.copyOf(change.nodes().values())) {
       if (NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit())
-          && !ChangeableFeatures.isRebooting(change.before().config(), node)) {
+          && !ChangeableFeatures.isRebooting(change.before(), node)) {
         long flags = node.flags() & ~(OFF | NodeFlag.POWERING_UP.bit());
         change.put(node.toBuilder().flags(flags).powerTime(null).registrationOwed(true).build());
       }

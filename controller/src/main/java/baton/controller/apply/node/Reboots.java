@@ -86,7 +86,7 @@ public final class Reboots {
     }
     Node node = change.node(name);
     long flags = (node.flags() & ~PASSED_OVER) | NodeFlag.REBOOT_REQUESTED.bit();
-    if (ChangeableFeatures.isRebooting(change.config(), node)) {
+    if (ChangeableFeatures.isRebooting(change.state(), node)) {
       // A forced reboot replaces the one for a job.
       flags &= ~(NodeFlag.POWERING_UP.bit() | NodeFlag.NO_RESPOND.bit());
     }
@@ -170,6 +170,9 @@ public final class Reboots {
 
   private static void reboot(Change change, Node node) {
     long flags = (node.flags() & ~NodeFlag.REBOOT_REQUESTED.bit()) | NodeFlag.REBOOT_ISSUED.bit();
+    if (change.follows(NodeRule.JOBS_MAY_ASK_FOR_REBOOTS)) {
+      flags &= ~NodeFlag.POWERING_UP.bit(); // Both flags together mean a reboot for a job.
+    }
     Node.Builder next = node.toBuilder().flags(flags).powerTime(change.now()).powerAction(null);
     NodeTransitions.bring(change, because(change, next, "reboot issued"), NodeState.DOWN);
     change.owe(PowerActions.reboot(change.state(), node.name(), node.powerAction(), null));
@@ -252,7 +255,7 @@ public final class Reboots {
   /** An order that has not reached a node would end the jobs that it gets from now on. */
   static void withdraw(Change change, Node node) {
     if (change.follows(NodeRule.RESUMED_NODES_OWE_NO_REBOOT)
-        && !ChangeableFeatures.isRebooting(change.config(), node)
+        && !ChangeableFeatures.isRebooting(change.state(), node)
         && NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)) {
       forget(change, node.name());
     }

@@ -56,7 +56,7 @@ public final class Resuming {
   private static void resumed(Change change, Node node) {
     Reboots.withdraw(change, node);
     // A reboot for a job goes on, and keeps its timeout.
-    long reboot = ChangeableFeatures.isRebooting(change.config(), node) ? 0 : REBOOTING;
+    long reboot = ChangeableFeatures.isRebooting(change.state(), node) ? 0 : REBOOTING;
     Node.Builder next = node.toBuilder().flags(node.flags() & ~(DRAIN_OR_FAIL | reboot));
     if (isOut(node) || NodeLifecycle.has(node, NodeFlag.DRAIN)) {
       next = asked(change, next);

@@ -4,6 +4,7 @@ import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobStarts;
@@ -38,6 +39,11 @@ public final class Submission {
   public static Reply submit(Change change, SubmitJob command) {
     Access caller = change.access(command.caller());
     SlurmError refusal = callerMay(caller, command.caller().gid(), command.request());
+    if (refusal == SlurmError.ESLURM_ACCESS_DENIED
+        && command.request().adminComment() == null
+        && change.follows(NodeRule.JOBS_MAY_ASK_FOR_REBOOTS)) {
+      return new Reply.Rejected(refusal, "rebooting of nodes is only allowed for admins");
+    }
     if (refusal == null
         && ExpeditedRequeue.isAskedBy(command.request())
         && !SlurmctldParameters.ENABLE_EXPEDITED_REQUEUE.in(change.config())

@@ -337,7 +337,8 @@ final class NodeMessages {
   static Message reboot(Effect effect) {
     RebootNodesRequest body =
         RebootNodesRequest.builder()
-            .features(effect.text())
+            // With an empty list, slurmd would drop the arguments of RebootProgram.
+            .features("".equals(effect.text()) ? null : effect.text())
             .powerActionName(effect.arguments().stream().findFirst().orElse(null))
             .build();
     return new Message(MessageType.REQUEST_REBOOT_NODES, body);

@@ -63,6 +63,7 @@ final class PowerCall {
             variable.startsWith(RESUME_FILE) ? RESUME_FILE + file(state, owed, all) : variable);
     List<String> arguments = new ArrayList<>(owed.get(0).arguments());
     arguments.set(0, all);
+    arguments.removeIf(String::isEmpty); // a reboot that changes no features
     return Optional.of(
         owed.get(0).toBuilder().arguments(arguments).environment(environment).build());
   }

@@ -149,12 +149,13 @@ final class JobDescriptions {
     request
         .delayBootSeconds(orDefault(asked.delayBoot(), defaultBootDelay(config)))
         .requeue(asked.requeue() == NoVal.NO_VAL16 ? config.jobRequeue() : asked.requeue() != 0)
-        .reboot(asked.reboot() != NoVal.NO_VAL16 && asked.reboot() != 0)
+        .reboot(reboots(asked))
         .killOnNodeFail(asked.killOnNodeFail() != 0)
         .contiguous(asked.contiguous() != NoVal.NO_VAL16 && asked.contiguous() != 0)
         .overcommit(asked.overcommit() != NoVal.NO_VAL8 && asked.overcommit() != 0)
         .openMode(asked.openMode())
-        .shareMode(hasReservedCores(asked, config) ? ShareMode.ALONE : asked.shared())
+        .shareMode(
+            hasReservedCores(asked, config) || reboots(asked) ? ShareMode.ALONE : asked.shared())
         .bitFlags(asked.bitFlags())
         .profile(asked.profile())
         .waitAllNodes(asked.waitAllNodes())
@@ -314,5 +315,9 @@ final class JobDescriptions {
 
   private static long orDefault(long value, long otherwise) {
     return value == NoVal.NO_VAL ? otherwise : value;
+  }
+
+  private static boolean reboots(JobDescription asked) {
+    return asked.reboot() != NoVal.NO_VAL16 && asked.reboot() != 0;
   }
 }

@@ -4,6 +4,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.Words;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.ChangeableFeatures;
@@ -15,7 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A job's constraint, with the changes of features that could satisfy it. Immutable.
+ * A job's constraint, with the changes of features that could satisfy it, and its --reboot.
+ * Immutable.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/plugins/node_features/helpers.
  */
@@ -28,18 +30,26 @@ public final class FeatureRequest {
   /** Empty if the job changes no features. */
   private final List<List<String>> combinations;
 
+  private final boolean alwaysReboots;
+
   private FeatureRequest(ClusterConfig config, String expression, boolean mayChange) {
+    this(config, expression, mayChange, false);
+  }
+
+  private FeatureRequest(
+      ClusterConfig config, String expression, boolean mayChange, boolean alwaysReboots) {
+    this.alwaysReboots = alwaysReboots;
     this.config = config;
     this.wanted = Constraints.of(expression);
     this.combinations = mayChange && namesChangeable() ? validCombinations(expression) : List.of();
   }
 
   public static FeatureRequest of(ClusterConfig config, JobRequest request) {
-    return of(config, request.features(), request.userId());
-  }
-
-  public static FeatureRequest of(ClusterConfig config, String expression, Uid user) {
-    return new FeatureRequest(config, expression, ChangeableFeatures.mayChange(config, user));
+    return new FeatureRequest(
+        config,
+        request.features(),
+        ChangeableFeatures.mayChange(config, request.userId()),
+        request.reboot());
   }
 
   /** Whether an expression combines changeable features in a way that no user may. */
@@ -92,9 +102,9 @@ public final class FeatureRequest {
         .anyMatch(line -> features.stream().filter(Words.of(line)::contains).count() > 1);
   }
 
-  /** True if the job may have nodes rebooted for its features. */
+  /** True if the job may have nodes rebooted. */
   public boolean mayReboot() {
-    return !combinations.isEmpty();
+    return alwaysReboots || !combinations.isEmpty();
   }
 
   /** True if the node suits the job as it is, or after a reboot. */
@@ -103,9 +113,12 @@ public final class FeatureRequest {
         || (mayReboot() && firstCombination(List.of(node)).isPresent());
   }
 
-  /** True if the node does not suit the job as it is, and the job may change that. */
+  /**
+   * True if the node must reboot for the job. --reboot spares cloud nodes, and those that are off.
+   */
   public boolean needsReboot(Node node) {
-    return mayReboot() && !wanted.accepts(NodeLifecycle.activeFeatures(node));
+    return (alwaysReboots && !NodeLifecycle.hasAny(node, NodeFlag.CLOUD, NodeFlag.POWERED_DOWN))
+        || (!combinations.isEmpty() && !wanted.accepts(NodeLifecycle.activeFeatures(node)));
   }
 
   /** The changeable features of the first combination that all these nodes can have. */

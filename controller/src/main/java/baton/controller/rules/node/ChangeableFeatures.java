@@ -1,7 +1,9 @@
 package baton.controller.rules.node;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.FeatureHelpers;
+import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.Words;
@@ -86,14 +88,14 @@ public final class ChangeableFeatures {
             || NodeLifecycle.has(node, NodeFlag.POWERED_DOWN));
   }
 
-  /** True while the node's slurmd has to change features for a job. */
-  public static boolean isRebooting(ClusterConfig config, Node node) {
-    return config.featureHelpers() != null && (node.flags() & REBOOTING) == REBOOTING;
+  /** True while the node's slurmd has to reboot it for a job. */
+  public static boolean isRebooting(ClusterState state, Node node) {
+    return (node.flags() & REBOOTING) == REBOOTING && state.facts().format().atLeast(Format.V5);
   }
 
   /** The node's flags that slurmctld of this release would not have. */
-  public static long hiddenFlags(ClusterConfig config, Node node, Release release) {
-    return isRebooting(config, node) && !Behaviour.JOB_REBOOTS_ARE_ISSUED.in(release)
+  public static long hiddenFlags(ClusterState state, Node node, Release release) {
+    return isRebooting(state, node) && !Behaviour.JOB_REBOOTS_ARE_ISSUED.in(release)
         ? NodeFlag.REBOOT_ISSUED.bit()
         : 0;
   }

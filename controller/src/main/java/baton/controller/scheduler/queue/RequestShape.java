@@ -71,6 +71,7 @@ public final class RequestShape {
               + (request.overcommit() ? 2 : 0)
               + (request.memoryPerCpu() ? 4 : 0)
               + (NodeRanges.takesFewest(job) ? 8 : 0)
+              + (request.reboot() ? 16 : 0)
         },
         partition.name().value(),
         request.tresPerNode(),

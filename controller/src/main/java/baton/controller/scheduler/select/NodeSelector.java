@@ -353,7 +353,8 @@ public final class NodeSelector {
 
   private boolean mayReboot() {
     ClusterConfig config = pool.nodes().snapshot().config();
-    return config.featureHelpers() != null && FeatureRequest.of(config, request).mayReboot();
+    return request.reboot()
+        || (config.featureHelpers() != null && FeatureRequest.of(config, request).mayReboot());
   }
 
   private Allocation allocate() {

@@ -2,14 +2,18 @@ package baton.controller.scheduler.select;
 
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.collection.LargeSets;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.node.ChangeableFeatures;
+import baton.controller.rules.node.NodeLifecycle;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,14 +62,22 @@ final class RebootChoice {
     for (int place : nodes.region(request, partition).nodes().stream().toArray()) {
       if (!unready.get(place) && features.needsReboot(nodes.at(place))) {
         unready.set(place);
-        if (request.delayBootSeconds() == 0 && canReboot(pool, place)) {
+        if ((request.reboot() || request.delayBootSeconds() == 0) && canReboot(pool, place)) {
           rebootable.add(place);
         }
+      } else if (!unready.get(place) && outweighsReboot(pool, nodes.at(place))) {
+        unready.set(place);
+        rebootable.add(place);
       }
+    }
+    if (request.reboot()) {
+      rebootable.forEach(unready::clear);
+      return select.apply(pool.without(unready));
     }
     Set<String> required = LargeSets.copyOf(RequiredNodes.of(request).all().hosts());
     rebootable.sort(
         Comparator.comparing((Integer place) -> !required.contains(nodes.at(place).name().value()))
+            .thenComparing(place -> outweighsReboot(pool, nodes.at(place)))
             .thenComparingLong(place -> nodes.at(place).weight()));
     Allocation best = select.apply(pool.without(unready));
     int tooFew = 0;
@@ -87,7 +99,7 @@ final class RebootChoice {
 
   /** Tests whether a node must reboot before the request can use it. */
   static Predicate<NodeName> rebootedFor(ClusterState state, JobRequest request) {
-    if (state.config().featureHelpers() == null) {
+    if (state.config().featureHelpers() == null && !request.reboot()) {
       return name -> false;
     }
     FeatureRequest features = FeatureRequest.of(state.config(), request);
@@ -95,8 +107,17 @@ final class RebootChoice {
   }
 
   private static boolean canReboot(NodePool pool, int place) {
-    long bootSeconds = pool.nodes().snapshot().config().featureHelpers().bootTimeSeconds();
+    FeatureHelpers helpers = pool.nodes().snapshot().config().featureHelpers();
+    long bootSeconds = helpers == null ? 0 : helpers.bootTimeSeconds();
     return ChangeableFeatures.canReboot(pool.nodes().at(place))
         && pool.longerBy(Duration.ofSeconds(bootSeconds)).isVacant(place);
+  }
+
+  /** NodeRebootWeight ranks a reboot only against a power-up. Nodes that are ready come first. */
+  private static boolean outweighsReboot(NodePool pool, Node node) {
+    FeatureHelpers helpers = pool.nodes().snapshot().config().featureHelpers();
+    return helpers != null
+        && node.weight() > helpers.rebootWeight()
+        && NodeLifecycle.has(node, NodeFlag.POWERED_DOWN);
   }
 }

@@ -7,6 +7,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.FeatureReboots;
 import baton.controller.command.EffectAnswered;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.FeatureHelpers;
@@ -230,5 +231,58 @@ class FeatureRebootsTest {
     assertEquals(
         refused,
         cluster.submit(Fixture.batch().features(constraint).build()) instanceof Reply.Rejected);
+  }
+
+  private JobId withReboot(JobRequest.Builder request, String rebootProgram) {
+    Parameter program = Parameter.builder().name("RebootProgram").value(rebootProgram).build();
+    cluster.configure(config -> config.featureHelpers(null).parameters(List.of(program)));
+    SubmitJob command =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .request(request.reboot(true).build())
+            .build();
+    JobId job = ((Reply.JobAccepted) cluster.apply(command).reply()).jobId();
+    cluster.schedule();
+    return job;
+  }
+
+  @Test
+  void rebootOptionTakesOnlyVacantNodesAndWaitsForThem() {
+    scheduled(Fixture.batch().requiredNodes("n1"));
+    JobId job = withReboot(Fixture.batch().delayBootSeconds(600), "/reboot");
+    JobId next = withReboot(Fixture.batch().requiredNodes("n2"), "/reboot");
+    assertEquals(List.of(List.of(N2)), orders().stream().map(Effect::nodes).toList());
+    register(N2, "a", firstBoot);
+    assertTrue(JobLifecycle.isConfiguring(cluster.job(job)));
+    cluster.pass(30);
+    register(N2, "a", cluster.now());
+    cluster.schedule();
+    assertEquals(LaunchState.OWED, cluster.job(job).launchState());
+    assertEquals(List.of(), orders());
+    cluster.end(job, 0);
+    cluster.schedule();
+    assertTrue(JobLifecycle.isConfiguring(cluster.job(next)));
+  }
+
+  @Test
+  void rebootOptionNeedsAProgram() {
+    assertEquals(LaunchState.OWED, cluster.job(withReboot(Fixture.batch(), "")).launchState());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, n1", "6, n2"})
+  void nodeRebootWeightRanksARebootAgainstAPowerUp(long weight, String chosen) {
+    cluster.configure(
+        config -> config.featureHelpers(HELPERS.toBuilder().rebootWeight(weight).build()));
+    cluster.show(
+        state ->
+            state.with(
+                state.nodes().require(N2).toBuilder()
+                    .featuresActive("b")
+                    .weight(5)
+                    .flags(NodeFlag.POWERED_DOWN.bit())
+                    .build()));
+    assertEquals(NodeName.of(chosen), cluster.job(scheduled(modeB())).batchHost());
   }
 }

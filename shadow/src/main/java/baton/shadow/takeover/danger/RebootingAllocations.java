@@ -17,7 +17,7 @@ public final class RebootingAllocations {
   public static Optional<Danger> of(ClusterState state) {
     List<String> jobs =
         state.nodes().values().stream()
-            .filter(node -> ChangeableFeatures.isRebooting(state.config(), node))
+            .filter(node -> ChangeableFeatures.isRebooting(state, node))
             .flatMap(node -> state.holdingsOn(node.name()).stream())
             .map(holding -> state.jobs().require(holding.jobId()))
             .filter(job -> !job.request().batch() && !JobLifecycle.isFinished(job))
