@@ -19,6 +19,10 @@ reset_cluster() {
   within 60 cancel_all || die "jobs do not end with ${controller##*/}: $(as_root squeue -a)"
   [[ $played != *Reservation* ]] || quietly 'for name in one two; do scontrol delete ReservationName=$name; done'
   [[ $played != *'create NodeName'* ]] || quietly 'for node in d1 d2; do scontrol delete NodeName=$node; done'
+  if [[ $played = *'event join n0'* ]]; then
+    [ ! -e "$dir/run/n0.pid" ] || cluster stop "$name" n0
+    quietly 'scontrol delete NodeName=n0'
+  fi
   [[ $played != *sacctmgr* ]] || reset_accounting
   if [[ $played =~ PartitionName|SuspendExc|event\ (set|user) ]]; then
     cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"
