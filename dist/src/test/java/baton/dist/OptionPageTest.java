@@ -26,9 +26,11 @@ final class OptionPageTest {
   private static final String HONOURED = "Honoured";
   private static final String MISSING = "Not implemented";
 
-  /** Read only to predict slurmctld, to migrate jobs, or to replay old logs. */
-  private static final Set<String> ONLY_CONSULTED =
-      Set.of("sched_interval", "enable_stepmgr", "kill_invalid_depend");
+  /** Read only to migrate jobs or to replay old logs. */
+  private static final Set<String> ONLY_CONSULTED = Set.of("enable_stepmgr", "kill_invalid_depend");
+
+  /** Not needed, but a sign of a host that is unfit for a controller. */
+  private static final String WARNED_ANYWAY = "no_backup_scheduling";
 
   @TempDir Path directory;
 
@@ -54,7 +56,10 @@ final class OptionPageTest {
       Files.writeString(conf, key + "=first," + option.getKey() + "=1,last\n");
       boolean warns =
           !new SettingsCheck(PlacedSetting.of(conf, Release.V26_05)).differences().isEmpty();
-      assertEquals(option.getValue().equals(MISSING), warns, option.toString());
+      assertEquals(
+          option.getValue().equals(MISSING) || option.getKey().equals(WARNED_ANYWAY),
+          warns,
+          option.toString());
     }
   }
 

@@ -16,6 +16,7 @@ import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.CycleContext.Held;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.CompleteWait;
@@ -36,6 +37,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The first pass of a cycle. It starts jobs in the order of the queue, and a job that lacks
@@ -91,8 +93,14 @@ final class MainScheduler {
     this.waiting = waiting;
     this.reservations = cycle.snapshot.reservations();
     this.blocked = new BlockedPartitions(cycle.snapshot);
-    this.paused = CompleteWait.pausedPartitions(cycle.snapshot, now);
     this.backfill = SlotPolicy.hasBackfill(config);
+    // Backfill alone would start the same jobs, so sched_interval=-1 matters only without it.
+    this.paused =
+        !backfill && SchedulerParameters.MAIN_SCHEDULER_DISABLED.in(config)
+            ? cycle.snapshot.partitions().values().stream()
+                .map(Partition::name)
+                .collect(Collectors.toSet())
+            : CompleteWait.pausedPartitions(cycle.snapshot, now);
     // without what it prefers the job is looked at right after this
     this.preferringHoldsNobodyUp =
         Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(EmulatedRelease.of(config));

@@ -373,4 +373,15 @@ final class SchedulerOptionsTest {
   private long minutesUntil(JobId id) {
     return Duration.between(cluster.now(), cluster.job(id).expectedStart()).toMinutes();
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sched_interval=-1, true",
+    "bf_interval=-1, true",
+    "'sched_interval=-1,bf_interval=-1', false"
+  })
+  void jobsStartUnlessBothSchedulersAreOff(String options, boolean starts) {
+    configure(options);
+    assertEquals(starts, runs(scheduled(nodes(1, 30))));
+  }
 }

@@ -52,6 +52,8 @@ public final class SchedulerParameters {
       Setting.optionNumber(KEY, "bf_min_prio_reserve", 0, 0, 0xffff_ffffL);
   public static final Setting<Boolean> BACKFILL_DISABLED =
       Setting.optionNumber(KEY, "bf_interval", 0).map(seconds -> seconds == -1);
+  public static final Setting<Boolean> MAIN_SCHEDULER_DISABLED =
+      Setting.optionNumber(KEY, "sched_interval", 0).map(seconds -> seconds == -1);
 
   // Heterogeneous jobs
   public static final Setting<Optional<String>> BF_HETJOB_PRIO =
