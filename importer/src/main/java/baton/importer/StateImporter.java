@@ -15,6 +15,7 @@ import baton.importer.map.PartitionFacts;
 import baton.importer.map.StateImport;
 import baton.importer.map.log.LoggedRuns;
 import baton.importer.read.DamagedState;
+import baton.importer.read.PromisedStepManagers;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
 import baton.importer.state.Fault;

@@ -1,4 +1,4 @@
-package baton.importer;
+package baton.importer.read;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.flag.RequestFlag;
@@ -11,10 +11,10 @@ import java.util.List;
  * Allocations of salloc and srun that slurmctld has granted with a step manager, but not launched.
  * The client already knows the manager's node, and Baton would start none there.
  */
-final class PromisedStepManagers {
+public final class PromisedStepManagers {
   private PromisedStepManagers() {}
 
-  static List<Fault> of(ClusterState state) {
+  public static List<Fault> of(ClusterState state) {
     return state.jobs().values().stream()
         .filter(
             job -> JobLifecycle.isRunningOrGangSuspended(job) && JobLifecycle.isConfiguring(job))
