@@ -126,7 +126,10 @@ public enum JobRule implements FormatRule {
   /** Under CR_ONE_TASK_PER_CORE a job fits if the CPUs of its GPUs fit a node's threads. */
   CPUS_OF_GPUS_MAY_BE_THREADS(Format.V5),
 
-  /** CPUs that whole tasks leave over on several nodes do not add up to another task. */
+  /**
+   * CPUs that whole tasks leave over on several nodes do not add up to another task. A node counts
+   * only if it has the CPUs and memory for all tasks that it must run.
+   */
   ONLY_WHOLE_TASKS_FIT(Format.V5),
 
   /**

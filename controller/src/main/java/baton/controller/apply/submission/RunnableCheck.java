@@ -21,6 +21,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
@@ -65,7 +66,7 @@ final class RunnableCheck {
 
   /** True if --ntasks-per-node spreads the tasks over more than MaxNodes, in each partition. */
   private static boolean hasTooManyTasks(Change change, JobRequest request, QosId qos) {
-    long nodes = Feasibility.nodesForTasks(request);
+    long nodes = NodeCapacity.nodesForTasks(request);
     return nodes > request.minNodes()
         && change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)
         && Reservations.haveBegun(change.reservations(), request, change.now())

@@ -21,6 +21,7 @@ import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.placement.NodeCounts;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
@@ -33,6 +34,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -109,8 +111,13 @@ public record Feasibility(ClusterState state) {
     GresFit gres = new GresFit(config, request, state.facts().format(), withTasks);
     long minCpus = request.overcommit() ? 0 : request.minCpus();
     boolean hasRoom =
-        !sinceV5 || request.maxNodes() == 0 || nodesForTasks(request) <= request.maxNodes();
+        !sinceV5
+            || request.maxNodes() == 0
+            || NodeCapacity.nodesForTasks(request) <= request.maxNodes();
     TopologyFit near = new TopologyFit(state, request, partition, among, least, counted);
+    // JobRule.ONLY_WHOLE_TASKS_FIT
+    Map<NodeName, Integer> listed =
+        sinceV5 ? ArbitraryLayout.tasksByNode(request, EmulatedRelease.of(config)) : Map.of();
     String text = null;
     boolean hasLargeNode = false;
     FeatureFit fit =
@@ -138,7 +145,7 @@ public record Feasibility(ClusterState state) {
         continue;
       }
       int usable = gres.cpus(node, partition, gres.idleCpus(node, partition, memory));
-      if (usable > 0) {
+      if (usable > 0 && ArbitraryLayout.fits(request, listed.get(name), usable)) {
         fit.add(node, usable, state.order().indexOf(name));
         near.add(state.order().indexOf(name), usable);
         if (hasRoom
@@ -200,7 +207,7 @@ public record Feasibility(ClusterState state) {
   /** The least that would do for it (JobRule.CPUS_OF_GPUS_MAY_BE_THREADS). */
   private JobRequest atLeast(JobRequest request) {
     return state.facts().format().atLeast(Format.V5)
-        ? GpuDefaults.onAllThreads(state.config(), request).orElse(request)
+        ? GpuDefaults.onAllThreads(state.config(), request)
         : request;
   }
 
@@ -232,7 +239,7 @@ public record Feasibility(ClusterState state) {
 
   private static long leastNodes(JobRequest request, Partition partition) {
     long least = Math.max(1, Math.max(request.minNodes(), partition.minNodes()));
-    return Math.max(least, nodesForTasks(request));
+    return Math.max(least, NodeCapacity.nodesForTasks(request));
   }
 
   /**
@@ -271,13 +278,6 @@ public record Feasibility(ClusterState state) {
       }
     }
     return count;
-  }
-
-  /** The nodes that the tasks fill under --ntasks-per-node; 0 for no say. */
-  public static long nodesForTasks(JobRequest request) {
-    return request.tasksPerNode() > 0 && request.taskCount() != NoVal.NO_VAL
-        ? (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode()
-        : 0;
   }
 
   /** True if the node is no smaller than the job wants each of its nodes, whoever else uses it. */

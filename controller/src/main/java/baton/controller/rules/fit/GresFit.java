@@ -8,6 +8,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.RestrictedCores;
@@ -35,6 +36,7 @@ final class GresFit {
 
   private final long mostNodes;
   private final Format format;
+  private final CpuFit cpuFit;
 
   /**
    * @param mostNodes of how many nodes the devices count together
@@ -45,7 +47,8 @@ final class GresFit {
     this.config = config;
     this.request = request;
     this.asked = GresRequest.of(request, format);
-    this.system = format.atLeast(Format.V5) ? SystemCores.of(config) : null;
+    this.cpuFit = CpuFit.of(config);
+    this.system = format.atLeast(Format.V5) ? cpuFit.system() : null;
   }
 
   /** CPUs that the request can use of a node that nobody else uses. */
@@ -60,22 +63,16 @@ final class GresFit {
     }
     BitString kept = system.keptFrom(request, node.definition());
     NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
-    if (NodeCapacity.areWholeNodes(config, request, partition)) {
-      return system.left(request, node.definition(), open.cpus(request, partition));
+    boolean whole = NodeCapacity.areWholeNodes(config, request, partition);
+    if (!whole) {
+      // JobRule.SOCKETS_KEEP_TO_THE_PARTITION
+      open =
+          open.limitedTo(partition.maxCpusPerNode())
+              .limitedPerSocket(partition.maxCpusPerSocket(), new BitSet());
     }
-    open = open.limitedTo(partition.maxCpusPerNode());
-    // JobRule.SOCKETS_KEEP_TO_THE_PARTITION
-    open = open.limitedPerSocket(partition.maxCpusPerSocket(), new BitSet());
-    // ClusterRule.MEMORY_LIMITS_SINGLE_THREADS
-    int offered = WholeCores.offered(open, request, partition, config.selectTypeParameters());
-    int cpus = system.left(request, node.definition(), offered);
-    int usable = WholeCores.usable(open, request, config.selectTypeParameters(), cpus);
-    if (!WholeCores.areForTasksAlone(config, request)) {
-      return usable;
-    }
-    // JobRule.ONLY_WHOLE_TASKS_FIT
-    boolean tooFew = open.forTasks(request).freeCpus(request) < request.minCpusPerNode();
-    return tooFew ? 0 : WholeCores.ofWholeTasks(request, usable);
+    // JobRule.ONLY_WHOLE_TASKS_FIT, ClusterRule.MEMORY_LIMITS_SINGLE_THREADS
+    return cpuFit.cpus(
+        open, request, asked, partition, SelectPlugin.parameters(config, partition), whole);
   }
 
   /** The node, but for cores that are kept for others. */

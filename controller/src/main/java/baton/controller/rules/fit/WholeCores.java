@@ -1,14 +1,10 @@
 package baton.controller.rules.fit;
 
-import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
-import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 
@@ -18,18 +14,9 @@ import baton.protocol.type.NoVal;
  *
  * <p>Source of the behaviour: 22.05-26.05 src/plugins/select/cons_tres.
  */
-public final class WholeCores {
+final class WholeCores {
 
   private WholeCores() {}
-
-  /** The cores that so many CPUs take. With one task on a core, no two tasks share one. */
-  public static int forCpus(JobRequest request, NodeDefinition node, int cpus) {
-    int used = NodeCapacity.usedOfCore(request, node);
-    int perTask = NodeCapacity.cpusPerTask(request);
-    return request.tasksPerCore() == 1
-        ? cpus / perTask * divideUp(perTask, used) + divideUp(cpus % perTask, used)
-        : divideUp(cpus, used);
-  }
 
   /**
    * The CPUs that a job's tasks could use of a node. Under CR_CPU a job gets single threads, so
@@ -37,7 +24,7 @@ public final class WholeCores {
    *
    * @param selectParameters of the job's partition
    */
-  public static int offered(
+  static int offered(
       NodeCapacity capacity, JobRequest request, Partition partition, int selectParameters) {
     boolean byThread =
         !SelectTypeParameter.allocatesCores(selectParameters)
@@ -68,14 +55,13 @@ public final class WholeCores {
    *
    * @param selectParameters of the job's partition
    */
-  public static int usable(
-      NodeCapacity capacity, JobRequest request, int selectParameters, int cpus) {
+  static int usable(NodeCapacity capacity, JobRequest request, int selectParameters, int cpus) {
     if (cpus == 0 || !SelectTypeParameter.allocatesCores(selectParameters)) {
       return cpus;
     }
     int perTask = NodeCapacity.cpusPerTask(request);
     int usable = cpus;
-    if (request.tasksPerCore() == 1 && !request.overcommit()) {
+    if (request.tasksPerCore() == 1) {
       long cores = Math.min(capacity.free().cores().cardinality(), inMemory(capacity, request));
       int used = NodeCapacity.usedOfCore(request, capacity.defined());
       long ofTasks = cores / divideUp(perTask, used) * perTask;
@@ -91,7 +77,11 @@ public final class WholeCores {
       return Long.MAX_VALUE;
     }
     int threads = NodeCapacity.cpusOfCore(capacity.defined());
-    long ofCore = NodeCapacity.memoryFor(request, capacity.defined(), threads, BitString.full(1));
+    // slurmctld counts all threads for tasks of one CPU, even those that will get no memory
+    long ofCore =
+        NodeCapacity.cpusPerTask(request) == 1
+            ? request.memoryMiB() * threads
+            : NodeCapacity.memoryFor(request, capacity.defined(), threads, BitString.full(1));
     return capacity.free().memoryMiB() / ofCore;
   }
 
@@ -105,19 +95,6 @@ public final class WholeCores {
     int ofSocket = request.tasksPerSocket() * NodeCapacity.cpusPerTask(request);
     int whole = cpus / ofSocket * divideUp(ofSocket, used) * used;
     return Math.max(cpus, Math.min(whole, capacity.freeCpus(request)));
-  }
-
-  /** True if a node offers the job no cores beyond those that its tasks fill. */
-  public static boolean areForTasksAlone(ClusterConfig config, JobRequest request) {
-    // where devices are wanted, they choose the cores
-    return Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(config))
-        && GresRequest.of(request).isNone();
-  }
-
-  /** Rounds a node's CPUs down to whole tasks, unless the job needs more than that of each node. */
-  public static int ofWholeTasks(JobRequest request, int cpus) {
-    int filled = cpus - cpus % NodeCapacity.cpusPerTask(request);
-    return filled < request.minCpusPerNode() ? cpus : filled;
   }
 
   private static int divideUp(int count, int each) {

@@ -15,7 +15,6 @@ import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * CPUs and memory that come with GPUs where a job does not say: DefCpuPerGPU and DefMemPerGPU of
@@ -68,18 +67,16 @@ public final class GpuDefaults {
 
   /**
    * CPUs that come with GPUs can be all threads of a core, in spite of CR_ONE_TASK_PER_CORE: the
-   * request for that; empty for any other job.
+   * request for that. Any other request is unchanged.
    *
    * @param request with the defaults of its partition
    */
-  public static Optional<JobRequest> onAllThreads(ClusterConfig config, JobRequest request) {
+  public static JobRequest onAllThreads(ClusterConfig config, JobRequest request) {
     boolean may =
         SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(config.selectTypeParameters())
             && request.tasksPerCore() == 1
             && request.cpusPerTres() != null;
-    return may
-        ? Optional.of(request.toBuilder().tasksPerCore(NoVal.INFINITE16).build())
-        : Optional.empty();
+    return may ? request.toBuilder().tasksPerCore(NoVal.INFINITE16).build() : request;
   }
 
   /** Memory that a job asks for by its GPUs; {@code otherwise} if it does not. */

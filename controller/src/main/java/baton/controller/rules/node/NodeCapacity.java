@@ -70,7 +70,7 @@ public record NodeCapacity(
    * So many CPUs on these cores, less the threads that came with their core and were not asked for.
    * Where CPUs are given one by one (CR_CPU) there are none such.
    */
-  static int usable(JobRequest request, int cpus, BitString cores) {
+  public static int usable(JobRequest request, int cpus, BitString cores) {
     int asked = request.threadsPerCore();
     long most = asked == NoVal.NO_VAL16 ? 0 : (long) asked * cores.cardinality();
     return most == 0 ? cpus : (int) Math.min(cpus, most);
@@ -99,37 +99,65 @@ public record NodeCapacity(
     return Math.max(request.minCpus(), ofTasks);
   }
 
-  /** The same without the cores that whole tasks would not fill: of those left, the first. */
-  public NodeCapacity forTasks(JobRequest request) {
+  /** Whether a number of tasks per socket or core is set. */
+  public static boolean isLimit(int tasks) {
+    return tasks > 0 && tasks < NoVal.NO_VAL16;
+  }
+
+  /** The CPUs that whole tasks fill. --ntasks-per-node does not limit those of a whole node. */
+  public long cpusOfTasks(JobRequest request, boolean wholeNode) {
     int used = usedOfCore(request, defined);
     int perTask = cpusPerTask(request);
-    boolean socketLimit =
-        request.tasksPerSocket() != NoVal.INFINITE16 && request.tasksPerSocket() != 0;
-    int least = request.coresPerSocket() == NoVal.NO_VAL16 ? 1 : request.coresPerSocket();
-    long ofSocket =
-        socketLimit ? (long) request.tasksPerSocket() * perTask : (long) defined.cpus() * used;
     long cpus = 0;
     long tasks = 0;
+    for (int socket = 0; socket < defined.sockets(); socket++) {
+      long here = (long) usableCores(request, socket) * used;
+      cpus += here;
+      tasks += isLimit(request.tasksPerSocket()) ? Math.min(here, request.tasksPerSocket()) : here;
+    }
+    if (request.tasksPerCore() == 1 && perTask > used) {
+      tasks = Math.min(tasks, cpus / used / coresFor(request, defined, perTask));
+    } else if (request.tasksPerNode() > 0 && !wholeNode) {
+      tasks = Math.min(tasks, request.tasksPerNode());
+    }
+    long filled = Math.min(tasks, cpus / perTask) * perTask;
+    return request.addedCpus() > 0 ? Math.max(filled, request.minCpusPerNode()) : filled;
+  }
+
+  /** The cores that so many CPUs take. With one task on a core, no two tasks share one. */
+  public static int coresFor(JobRequest request, NodeDefinition node, int cpus) {
+    int used = usedOfCore(request, node);
+    int unit = request.tasksPerCore() == 1 ? cpusPerTask(request) : used;
+    return cpus / unit * ((unit + used - 1) / used) + (cpus % unit + used - 1) / used;
+  }
+
+  /** A socket with fewer free cores than --cores-per-socket has none for the job. */
+  private int usableCores(JobRequest request, int socket) {
+    int cores = freeOf(socket);
+    return request.coresPerSocket() != NoVal.NO_VAL16 && cores < request.coresPerSocket()
+        ? 0
+        : cores;
+  }
+
+  /** The same without the cores that --cores-per-socket and --ntasks-per-socket rule out. */
+  public NodeCapacity forSockets(JobRequest request) {
+    boolean limited = isLimit(request.tasksPerSocket());
+    if (!limited && request.coresPerSocket() == NoVal.NO_VAL16) {
+      return this;
+    }
+    long cpus = limited ? (long) request.tasksPerSocket() * cpusPerTask(request) : defined.cpus();
+    int most = coresFor(request, defined, (int) Math.min(cpus, defined.cpus()));
     BitSet usable = new BitSet();
     for (int socket = 0; socket < defined.sockets(); socket++) {
-      int cores = freeOf(socket);
-      if (cores >= Math.max(1, least)) {
-        long here = (long) cores * used;
-        cpus += here;
-        tasks += socketLimit ? Math.min(here, request.tasksPerSocket()) : here;
-        first(usable, socket, (ofSocket + used - 1) / used);
-      }
+      first(usable, socket, Math.min(most, usableCores(request, socket)));
     }
-    tasks = request.tasksPerNode() > 0 ? Math.min(tasks, request.tasksPerNode()) : tasks;
-    long cores;
-    if (request.tasksPerCore() == 1 && perTask > used) {
-      int ofTask = (perTask + used - 1) / used;
-      cores = Math.min(tasks, cpus / used / ofTask) * ofTask;
-    } else {
-      long filled = perTask < 2 ? tasks : Math.min(tasks, cpus / perTask) * perTask;
-      long asked = request.addedCpus() > 0 ? request.minCpusPerNode() : 0;
-      cores = (Math.max(filled, asked) + used - 1) / used;
-    }
+    return withCores(BitString.of(free.cores().size(), usable));
+  }
+
+  /** The same without the cores that whole tasks would not fill: of those left, the first. */
+  public NodeCapacity forTasks(JobRequest request) {
+    int cores = coresFor(request, defined, (int) cpusOfTasks(request, false));
+    BitSet usable = forSockets(request).free.cores().toBitSet();
     while (usable.cardinality() > cores) {
       usable.clear(usable.length() - 1);
     }
@@ -236,6 +264,13 @@ public record NodeCapacity(
   private int freeOf(int socket) {
     int first = socket * defined.coresPerSocket();
     return free.cores().cardinality(first, first + defined.coresPerSocket());
+  }
+
+  /** The nodes that the tasks fill under --ntasks-per-node; 0 for no say. */
+  public static long nodesForTasks(JobRequest request) {
+    return request.tasksPerNode() > 0 && request.taskCount() != NoVal.NO_VAL
+        ? (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode()
+        : 0;
   }
 
   /** Tasks that must find room on each node. */

@@ -44,6 +44,11 @@ public final class ArbitraryLayout {
     return Math.max(running * NodeCapacity.cpusPerTask(request), request.minCpusPerNode());
   }
 
+  /** Whether a node's usable CPUs hold the tasks that the list gives it, if it gives it any. */
+  public static boolean fits(JobRequest request, Integer tasks, int usableCpus) {
+    return tasks == null || cpus(request, tasks) <= usableCpus;
+  }
+
   /** Why a submission is refused; null if it is not. All nodes that it names must exist. */
   public static SlurmError refusal(JobRequest asked, ClusterState state) {
     if (!isAskedBy(asked) || asked.requiredNodes() == null) {

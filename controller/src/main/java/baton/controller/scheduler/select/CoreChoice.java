@@ -4,7 +4,6 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.TaskDistribution;
-import baton.controller.rules.fit.WholeCores;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
@@ -32,7 +31,7 @@ final class CoreChoice {
     this.size = capacity.free().cores().size();
     this.free = capacity.free().cores().toBitSet();
     this.perCore = NodeCapacity.usedOfCore(request, defined);
-    this.missing = WholeCores.forCpus(request, defined, cpus) * perCore;
+    this.missing = NodeCapacity.coresFor(request, defined, cpus) * perCore;
   }
 
   /** The cores for {@code cpus} CPUs. */

@@ -13,11 +13,13 @@ import baton.controller.rules.gres.fit.DeviceChoice;
 import baton.controller.rules.gres.fit.GresRules;
 import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.BitString;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** The generic resources that a job gets with its cores. */
 final class GivenGres {
@@ -31,8 +33,13 @@ final class GivenGres {
     this.exclusive = exclusive;
   }
 
-  /** What it gets on each node; null if that is not enough. */
-  List<Gres> on(List<NodeOffer> nodes, List<BitString> cores, int[] tasks) {
+  /**
+   * What it gets on each node; null if that is not enough.
+   *
+   * @param selected the nodes' places in the cluster, in the order of their selection
+   */
+  List<Gres> on(
+      List<NodeOffer> nodes, List<BitString> cores, int[] tasks, Collection<Integer> selected) {
     GresRequest asked = GresRequest.of(request);
     if (exclusive) {
       return nodes.stream().map(offer -> whole(offer, asked)).toList();
@@ -40,12 +47,24 @@ final class GivenGres {
     if (asked.isNone()) {
       return Collections.nCopies(nodes.size(), Gres.NONE);
     }
-    List<DeviceChoice.NodeShare> places = new ArrayList<>();
+    Map<Integer, DeviceChoice.NodeShare> places = new LinkedHashMap<>();
     for (int n = 0; n < nodes.size(); n++) {
       NodeOffer offer = nodes.get(n);
-      places.add(new DeviceChoice.NodeShare(offer.gres(), offer.share(), cores.get(n), tasks[n]));
+      places.put(
+          offer.index(),
+          new DeviceChoice.NodeShare(offer.gres(), offer.share(), cores.get(n), tasks[n]));
     }
-    return DeviceChoice.of(request, GresRules.of(config, request), places);
+    GresRules rules = GresRules.of(config, request);
+    // the node that comes first gets the most of --gpus
+    List<Integer> order = List.copyOf(rules.followCores() ? selected : places.keySet());
+    List<Gres> given = DeviceChoice.of(request, rules, order.stream().map(places::get).toList());
+    return given == null
+        ? null
+        : IntStream.range(0, order.size())
+            .boxed()
+            .sorted(Comparator.comparing(order::get))
+            .map(given::get)
+            .toList();
   }
 
   /** A whole node comes with all that it has, but for parts of GPUs and what must be asked for. */

@@ -10,7 +10,6 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
 import baton.controller.rules.fit.Feasibility;
-import baton.controller.rules.fit.WholeCores;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.RestrictedCores;
@@ -94,7 +93,7 @@ final class NodeOffers {
       free = free.withCores(wholeSockets(free.cores(), defined));
     }
     // a socket is whole without the cores that are kept for the system
-    free = free.withCores(free.cores().andNot(rules.system().keptFrom(request, defined)));
+    free = free.withCores(free.cores().andNot(rules.cpus().system().keptFrom(request, defined)));
     long limit =
         partition.maxCpusPerNode() == NoVal.INFINITE ? Long.MAX_VALUE : partition.maxCpusPerNode();
     NodeCapacity capacity =
@@ -148,16 +147,12 @@ final class NodeOffers {
       capacity = capacity.withCores(BitString.of(free.cores().size(), cores));
     }
     int parameters = pool.selectParameters(partition);
-    int offered = WholeCores.offered(capacity, request, partition, parameters);
-    int cpus = rules.system().left(request, node.definition(), offered);
-    if (!exclusive) {
-      cpus = WholeCores.usable(capacity, request, parameters, cpus);
-    }
-    // where devices are wanted, they choose the cores
-    if (cpus > 0 && rules.wholeTasks() && !exclusive && asked.isNone()) {
-      capacity = capacity.forTasks(request);
-      cpus = WholeCores.ofWholeTasks(request, Math.min(cpus, capacity.freeCpus(request)));
-      cpus = cpus < request.minCpusPerNode() ? 0 : cpus;
+    int cpus = rules.cpus().cpus(capacity, request, asked, partition, parameters, exclusive);
+    if (cpus > 0 && !exclusive && asked.isNone()) {
+      capacity =
+          rules.cpus().followsTasks(asked)
+              ? capacity.forTasks(request)
+              : capacity.forSockets(request);
     }
     boolean enough =
         cpus > 0

@@ -113,7 +113,8 @@ public final class NodeSelector {
       NodePool pool, JobRequest asked, Partition partition, ReservedNodes reserved) {
     this.reserved = reserved;
     this.pool = pool;
-    this.request = GpuDefaults.in(pool.nodes().snapshot().config(), partition, asked);
+    ClusterConfig config = pool.nodes().snapshot().config();
+    this.request = GpuDefaults.onAllThreads(config, GpuDefaults.in(config, partition, asked));
     this.partition = partition;
     this.named = RequiredNodes.of(request);
     this.required = named.all();
@@ -123,7 +124,7 @@ public final class NodeSelector {
     this.strategy = SelectionStrategies.of(pool, request, partition);
     this.barred = pool.nodes().claims.closed(pool, request, partition, reserved);
 
-    this.linear = LinearFit.applies(pool.nodes().snapshot().config(), gresAsked);
+    this.linear = LinearFit.applies(config, gresAsked);
     this.wantsDevices = !linear && !gresAsked.isNone();
   }
 
@@ -294,7 +295,14 @@ public final class NodeSelector {
 
   /** What a job can have of a partition in the pool's span of time; null for nothing. */
   public static Allocation find(NodePool pool, Job job, Partition partition) {
-    NodeSelector selector = of(pool, job, partition);
+    return find(pool, job, partition, pool.reserved(job, partition));
+  }
+
+  /** The same within what reservations leave at another time. */
+  public static Allocation find(
+      NodePool pool, Job job, Partition partition, ReservedNodes reserved) {
+    NodeSelector selector =
+        new NodeSelector(pool, asked(pool, job, partition), partition, reserved);
     boolean never =
         selector.mostNodes() < selector.leastNodes() || selector.reserved.hindrance() != null;
     return never ? null : selector.allocateFor(job);
@@ -378,22 +386,7 @@ public final class NodeSelector {
     return own == null || (isRange && own.nodes().size() < any.nodes().size()) ? any : own;
   }
 
-  /** A core for each CPU that comes with a GPU, unless threads do it with fewer nodes, or alone. */
   private Allocation allocateAnywhere() {
-    ClusterConfig config = pool.nodes().snapshot().config();
-    JobRequest packed = GpuDefaults.onAllThreads(config, request).orElse(null);
-    if (packed == null) {
-      return allocateAsAsked();
-    }
-    Allocation threads = new NodeSelector(pool, packed, partition, reserved).allocateAsAsked();
-    if (threads == null || !Behaviour.GRES_FOLLOW_CORES.in(EmulatedRelease.of(config))) {
-      return threads;
-    }
-    Allocation cores = allocateAsAsked();
-    return cores != null && cores.nodes().size() <= threads.nodes().size() ? cores : threads;
-  }
-
-  private Allocation allocateAsAsked() {
     NodeCounts listed = NodeCounts.of(request).orElse(null);
     if (listed != null) {
       return allocate(listed);
@@ -537,7 +530,7 @@ public final class NodeSelector {
             .choose(runs);
     return taken == null
         ? null
-        : allocation(request, taken.keySet().stream().map(runs::at).toList(), taken);
+        : allocation(request, taken.keySet().stream().sorted().map(runs::at).toList(), taken);
   }
 
   /** Each named node with the CPUs for its tasks, and no other; null if one lacks them. */
@@ -592,8 +585,10 @@ public final class NodeSelector {
       }
     }
     Numbers numbers = count == ANY_COUNT ? numbers(least) : new Numbers(count, count, count);
+    // counted features make slurmctld take the fewest nodes of a range
+    int wanted = counted.isEmpty() ? numbers.wanted() : numbers.least();
     Map<Integer, Integer> taken =
-        features.choose(sized, places, numbers.least(), numbers.most(), numbers.wanted());
+        features.choose(sized, places, numbers.least(), numbers.most(), wanted);
     return taken == null ? null : allocation(sized, at(offers, taken.keySet()), taken);
   }
 
@@ -633,7 +628,7 @@ public final class NodeSelector {
     for (int n = 0; n < chosen.size(); n++) {
       cores.add(coresOf(chosen.get(n), layout.cpus[n]));
     }
-    List<Gres> devices = gres.on(chosen, cores, layout.tasks);
+    List<Gres> devices = gres.on(chosen, cores, layout.tasks, taken.keySet());
     if (devices == null) {
       return null;
     }

@@ -15,9 +15,9 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.resource.Resources;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.CpuFit;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gang.Gang;
@@ -26,7 +26,6 @@ import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.NodeLifecycle;
-import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.SchedulerParameters;
@@ -35,7 +34,6 @@ import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.ResourceProfile.Region;
 import baton.controller.scheduler.profile.Slots;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import java.time.Duration;
@@ -143,10 +141,8 @@ final class PlannedNodes {
    * How the cluster's configuration, and the release that Baton stands in for, have nodes given.
    *
    * @param wholeNodes whether all jobs get whole nodes
-   * @param wholeTasks whether a node offers no cores beyond those that whole tasks fill
-   * @param system which cores are kept for the system
    */
-  record Rules(boolean wholeNodes, boolean wholeTasks, SystemCores system) {}
+  record Rules(boolean wholeNodes, CpuFit cpus) {}
 
   PlannedNodes(ClusterState snapshot, Instant now, boolean exhaustive) {
     this.exhaustive = exhaustive;
@@ -158,11 +154,7 @@ final class PlannedNodes {
     this.occupations = new ArrayList<>(nodes.length);
     this.exclusivity = new NodeExclusivity(snapshot);
     this.offers = new OfferCache(nodes.length, exclusivity);
-    this.rules =
-        new Rules(
-            SelectPlugin.isLinear(snapshot.config()),
-            Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(snapshot.config())),
-            SystemCores.of(snapshot.config()));
+    this.rules = new Rules(SelectPlugin.isLinear(snapshot.config()), CpuFit.of(snapshot.config()));
     this.separation = new SharingSeparation(snapshot);
     this.kinds = new int[nodes.length];
     Map<Kind, Integer> known = new HashMap<>();

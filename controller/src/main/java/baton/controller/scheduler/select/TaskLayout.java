@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.JobRequest;
+import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.fit.GresOffer;
@@ -102,16 +103,39 @@ final class TaskLayout {
     while (placed < most && progress) {
       progress = false;
       for (int n = 0; n < available.length && placed < most; n++) {
-        int together = Math.max(1, perCore[n] / cpusPerTask);
-        int begun = cpus[n] % perCore[n];
-        if (begun != 0) {
-          together = Math.max(1, (perCore[n] - begun) / cpusPerTask);
-        }
+        int together = tasksInTurn(n);
         for (int t = 0; t < together && placed < most && hasRoom(n); t++) {
           place(n);
           placed++;
           progress = true;
         }
+      }
+    }
+    if (!request.overcommit()) {
+      addSpareCpus(most - placed);
+    }
+  }
+
+  /** A node takes tasks until they fill a core, or a plane. */
+  private int tasksInTurn(int n) {
+    if (TaskDistribution.base(request.taskDistribution()) == TaskDistribution.PLANE
+        && NodeCapacity.isLimit(request.planeSize())) {
+      return request.planeSize() - tasks[n] % request.planeSize();
+    }
+    return Math.max(1, (perCore[n] - cpus[n] % perCore[n]) / cpusPerTask);
+  }
+
+  /** Tasks that fit on no node get the CPUs that the others leave, and share the rest. */
+  private void addSpareCpus(long homeless) {
+    long left = homeless;
+    boolean progress = true;
+    while (left > 0 && progress) {
+      progress = false;
+      for (int n = 0; n < cpus.length && left > 0; n++) {
+        int here = (int) Math.min(left, Math.max(1, perCore[n] / cpusPerTask));
+        progress |= cpus[n] < available[n];
+        cpus[n] = Math.min(available[n], cpus[n] + here * cpusPerTask);
+        left -= here;
       }
     }
   }

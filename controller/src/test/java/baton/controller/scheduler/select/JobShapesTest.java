@@ -302,4 +302,53 @@ class JobShapesTest {
     }
     return shapes;
   }
+
+  private String nodesOf(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return cluster.job(id).allocation().get(0).nodes().stream()
+        .map(share -> share.node().value())
+        .collect(Collectors.joining(" "));
+  }
+
+  private void occupy(String node, int cpus) {
+    given(nodes(1, 1).requiredNodes(node).taskCount(cpus).minCpus(cpus));
+  }
+
+  @Test
+  void aNodeMustHoldTheTasksOfOneSocket() {
+    occupy("n1", 28);
+    assertEquals("n2", nodesOf(nodes(1, 0).tasksPerSocket(2).cpusPerTask(4).minCpus(4)));
+  }
+
+  @Test
+  void aSpareThreadDoesNotMeetMinCpus() {
+    assertInstanceOf(
+        Reply.JobFailed.class,
+        cluster.submit(nodes(1, 0).tasksPerNode(1).minCpusPerNode(2).build()));
+  }
+
+  @Test
+  void tasksPerNodeNeedMemoryForAllTheirCpus() {
+    JobRequest.Builder job =
+        nodes(1, 0).tasksPerNode(4).cpusPerTask(2).memoryPerCpu(true).memoryMiB(2500);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.build()));
+  }
+
+  @Test
+  void wholeNodesAlsoHoldOnlyWholeTasks() {
+    JobRequest.Builder job = nodes(1, 0).shareMode(0).cpusPerTask(17).taskCount(4).minCpus(68);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.build()));
+  }
+
+  @Test
+  void aTaskThatFitsNoNodeGetsTheSpareCpusInTheOldestRelease() {
+    cluster.configure(config -> config.release("22.05"));
+    assertEquals("32/0 12/0", given(nodes(1, 0).cpusPerTask(12).taskCount(4).minCpus(48)));
+  }
+
+  @Test
+  void theNodeThatIsSelectedFirstGetsMostGpus() {
+    assertEquals("2/1 2/4", given(nodes(2, 2).requiredNodes("n3").tresPerJob("gres/gpu:5")));
+  }
 }

@@ -494,6 +494,12 @@ public enum Behaviour {
   FAILED_PROLOGS_HAVE_EXIT_CODES(V23_11),
   /** A step's CPUs on a node are rounded up to cores together, not task by task (stepmgr.c). */
   TASKS_SHARE_CORES(V24_11),
+  /** srun states a step's CPUs per task, so they need not fit every node (stepmgr.c). */
+  STEPS_STATE_CPUS_PER_TASK(V24_05),
+  /** Under CR_CPU, a step is not charged for the threads that it leaves out (step_mgr.c). */
+  STEPS_TAKE_SINGLE_THREADS(V23_11),
+  /** A step's own --ntasks-per-core spreads its tasks over cores (step_mgr.c). */
+  STEPS_HAVE_TASKS_PER_CORE(V23_02),
   /** Steps go round a job's nodes (step_mgr.c). */
   STEPS_GO_ROUND_NODES(V24_11),
   /**
@@ -511,6 +517,8 @@ public enum Behaviour {
   EXCLUSIVE_IS_NOT_SHARING(V26_05),
   /** A batch script's environment has its name, dependency and the like (job_scheduler.c). */
   BATCH_KNOWS_ITS_OPTIONS(V24_05),
+  /** Those include SLURM_NETWORK, which was for Cray systems alone (job_scheduler.c). */
+  SCRIPTS_KNOW_THEIR_NETWORK(V25_05),
   /** select/linear, too, tells a job only of the threads that it asked for (job_resources.c). */
   LINEAR_LEAVES_THREADS_OUT(V23_02),
   /** SLURM_TASKS_PER_NODE comes from the controller. */
@@ -648,6 +656,8 @@ public enum Behaviour {
   UNTYPED_GRES_ARE_NULL(V22_05, V25_11),
   /** Devices go to sockets by the cores that a job has there; before, one to each first. */
   GRES_FOLLOW_CORES(V24_05),
+  /** A node offers the cores and devices of no more tasks than the job has (eval_nodes.c). */
+  TASKS_LIMIT_GRES_OFFERS(V25_11),
   /** A prolog is told of the devices by the types that a job got, not that it asked for. */
   PROLOGS_KNOW_GRES_TYPES(V24_05),
   /** CPUs that come with GPUs raise the number asked for at once. */

@@ -7,6 +7,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.node.NodeCapacity;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -115,8 +116,8 @@ final class CoreBinding {
     long count = request.taskCount() == NoVal.NO_VAL ? 0 : request.taskCount();
     boolean perSocket =
         request.tasksPerSocket() != NoVal.INFINITE16 && request.tasksPerSocket() != 0;
-    boolean perCoreGiven =
-        request.tasksPerCore() != NoVal.INFINITE16 && request.tasksPerCore() != 0;
+    int tasksPerCore = rules.tasksPerCore(request);
+    boolean perCoreGiven = tasksPerCore != NoVal.INFINITE16 && tasksPerCore != 0;
     leastTasks = 1;
     mostTasks = ANY_TASKS;
     if (request.tasksPerNode() > 0) {
@@ -126,10 +127,12 @@ final class CoreBinding {
       leastTasks = request.tasksPerSocket();
       mostTasks = leastTasks * node.sockets();
     } else if (perCoreGiven) {
-      leastTasks = request.tasksPerCore();
+      leastTasks = tasksPerCore;
       mostTasks = leastTasks * node.sockets() * node.coresPerSocket();
     } else if (request.tasksPerGpu() != NoVal.NO_VAL16 && request.tasksPerGpu() != 0) {
-      boolean even = !rules.unevenTasks() || request.minNodes() == request.maxNodes();
+      boolean even =
+          !rules.follow(Behaviour.TASKS_PER_GPU_MAY_BE_UNEVEN)
+              || request.minNodes() == request.maxNodes();
       long each = Math.max(1, count / Math.max(1, request.minNodes()));
       leastTasks = even ? each : request.tasksPerGpu();
       mostTasks = even ? each : Math.max(leastTasks, count);
@@ -138,6 +141,9 @@ final class CoreBinding {
       mostTasks = count == 0 ? ANY_TASKS : count;
     } else if (count == 1 || (count == request.minNodes() && count == request.maxNodes())) {
       mostTasks = 1;
+    }
+    if (count > 0 && rules.follow(Behaviour.TASKS_LIMIT_GRES_OFFERS)) {
+      mostTasks = Math.min(mostTasks, (count + leastTasks - 1) / leastTasks * leastTasks);
     }
     if (!request.overcommit()) {
       long fit = cpus / cpusPerTask;
@@ -160,7 +166,7 @@ final class CoreBinding {
 
   private boolean bind(SocketGres gres) {
     GresNeed need = gres.need;
-    long most = gres.most;
+    long most = mostHere(gres);
     int socketsAsked =
         request.socketsPerNode() == NoVal.NO_VAL16 ? 1 : Math.max(1, request.socketsPerNode());
     if (most > 0 && (need.perNode() > most || need.perSocket() * socketsAsked > most)) {
@@ -208,6 +214,16 @@ final class CoreBinding {
     }
     gres.total = cpusEach > 0 ? Math.min(cpus / cpusEach, gres.total) : gres.total;
     return true;
+  }
+
+  /** The most that the job can have here, with one left for each other node; 0 for no limit. */
+  private long mostHere(SocketGres gres) {
+    long spare =
+        gres.need.perJob()
+            - (Math.max(request.minNodes(), NodeCapacity.nodesForTasks(request)) - 1);
+    return spare > 0 && rules.follow(Behaviour.GRES_FOLLOW_CORES)
+        ? Math.min(gres.most, spare)
+        : gres.most;
   }
 
   /** From 24.05 on, where tasks and devices divide evenly, so do CPUs: it is tried at first. */
@@ -296,7 +312,7 @@ final class CoreBinding {
     GresNeed need = gres.need;
     int there = cores.cardinality();
     int ofTask = cpusPerTask;
-    if (request.tasksPerCore() == 1) {
+    if (rules.tasksPerCore(request) == 1) {
       ofTask = (ofTask + threads - 1) / threads * threads;
     }
     long needed = (mostTasks * ofTask + threads - 1) / threads;

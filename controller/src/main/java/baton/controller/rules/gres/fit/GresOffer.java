@@ -142,6 +142,11 @@ public final class GresOffer {
     return rules.bound() && !leavesAll && (rules.followCores() || known);
   }
 
+  /** From 24.05, a node's CPUs per device are settled before the job's other nodes are known. */
+  public boolean bringsCpus() {
+    return rules.followCores() && parts.stream().anyMatch(part -> part.need.cpusEach() > 0);
+  }
+
   /** GPUs beside free cores: nodes with more of them come first. */
   public int nearGpus() {
     return nearGpus;

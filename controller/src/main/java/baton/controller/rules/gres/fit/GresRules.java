@@ -7,50 +7,62 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 
 /**
  * How one job is to be given generic resources.
  *
  * @param bound whether only devices near its cores will do
- * @param followCores whether devices go to sockets by the cores that the job has there
  * @param severalShared whether it may have parts of several devices of a node
- * @param leastLoaded whether parts are taken of the device that has most of its own left
- * @param unevenTasks whether nodes may have different numbers of tasks under --ntasks-per-gpu
+ * @param release the emulated one
  * @param selectParameters SelectTypeParameters, as bits
  * @param format whose rules count: they decide which jobs are accepted
  */
 public record GresRules(
-    boolean bound,
-    boolean followCores,
-    boolean severalShared,
-    boolean leastLoaded,
-    boolean unevenTasks,
-    int selectParameters,
-    Format format) {
+    boolean bound, boolean severalShared, Release release, int selectParameters, Format format) {
 
   public static GresRules of(ClusterConfig config, JobRequest request) {
     int parameters = config.selectTypeParameters();
-    boolean followCores = Behaviour.GRES_FOLLOW_CORES.in(EmulatedRelease.of(config));
     return new GresRules(
         RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags()),
-        followCores,
         SelectTypeParameter.MULTIPLE_SHARING_GRES_PJ.isIn(parameters),
-        SelectTypeParameter.LL_SHARED_GRES.isIn(parameters),
-        Behaviour.TASKS_PER_GPU_MAY_BE_UNEVEN.in(EmulatedRelease.of(config)),
+        EmulatedRelease.of(config),
         parameters,
         Format.newest());
   }
 
   /** The same where a job may have parts of several devices. */
   public GresRules withSeveralShared() {
-    return new GresRules(
-        bound, followCores, true, leastLoaded, unevenTasks, selectParameters, format);
+    return new GresRules(bound, true, release, selectParameters, format);
   }
 
   /** The same for a cluster whose log has this format. */
   public GresRules in(Format other) {
-    boolean uneven = unevenTasks && other.atLeast(Format.V5);
-    return new GresRules(
-        bound, followCores, severalShared, leastLoaded, uneven, selectParameters, other);
+    return new GresRules(bound, severalShared, release, selectParameters, other);
+  }
+
+  /** Whether devices go to sockets by the cores that the job has there. */
+  public boolean followCores() {
+    return Behaviour.GRES_FOLLOW_CORES.in(release);
+  }
+
+  /** Whether parts are taken of the device that has most of its own left. */
+  boolean leastLoaded() {
+    return SelectTypeParameter.LL_SHARED_GRES.isIn(selectParameters);
+  }
+
+  /** Whether a behaviour applies that formats before 5 did not know. */
+  boolean follow(Behaviour behaviour) {
+    return format.atLeast(Format.V5) && behaviour.in(release);
+  }
+
+  /** CR_ONE_TASK_PER_CORE still limits the tasks of a job whose devices may use all threads. */
+  int tasksPerCore(JobRequest request) {
+    boolean byDefault =
+        format.atLeast(Format.V5)
+            && request.tasksPerCore() == NoVal.INFINITE16
+            && SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(selectParameters);
+    return byDefault ? 1 : request.tasksPerCore();
   }
 }

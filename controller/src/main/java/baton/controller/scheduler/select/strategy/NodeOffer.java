@@ -77,6 +77,13 @@ public record NodeOffer(
     return gres != null && gres.bringsCores(request);
   }
 
+  /**
+   * True if the job gets the CPUs of all devices that it could have here, even if it needs fewer.
+   */
+  boolean bringsCpus() {
+    return gres != null && gres.bringsCpus();
+  }
+
   /** True if the job is to have only cores near its devices, though it need not. */
   boolean isNear() {
     return share != null && share.near();

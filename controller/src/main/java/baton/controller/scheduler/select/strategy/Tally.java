@@ -4,10 +4,10 @@ import baton.controller.model.JobRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.Demand;
 import baton.protocol.type.NoVal;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -21,8 +21,8 @@ public final class Tally implements Demand<NodeOffer> {
   private final int wantedNodes;
   private final GresQuota gres;
 
-  /** CPUs taken, by the node's place in the cluster. */
-  private final Map<Integer, Integer> taken = new TreeMap<>();
+  /** CPUs taken, by the node's place in the cluster, in the order of taking. */
+  private final Map<Integer, Integer> taken = new LinkedHashMap<>();
 
   private long missingCpus;
   private long mostCpus;
@@ -200,13 +200,19 @@ public final class Tally implements Demand<NodeOffer> {
         cpus = (int) Math.max(left, Math.max(1, request.minCpusPerNode()));
         cpus = Math.max(cpus, (int) Math.min(offered, gres.cpusOfNode()));
         cpus = Math.max(cpus, Math.min(offered, hasSecondThread(offer) ? 2 : 1));
-        if (offer.bringsCores(request) && gres.needsAllOf(offer, minMissingNodes - 1)) {
+        if (offer.bringsCpus()
+            || (offer.bringsCores(request) && gres.needsAllOf(offer, minMissingNodes - 1))) {
           cpus = Math.max(cpus, Math.min(offered, offer.leastCpus()));
         }
       }
     }
     int ofDevices = gres.isNone() ? cpus : gres.take(offer, cpus);
-    cpus = Math.max(ofDevices, (int) Math.min(cpus, forTasks()));
+    boolean keepsCores =
+        offer.bringsCpus() && ofDevices <= mostCpus - Math.max(0, minMissingNodes - 1);
+    cpus =
+        Math.max(
+            ofDevices,
+            (int) Math.min(cpus, Math.max(forTasks(), keepsCores ? offer.leastCpus() : 0)));
     taken.put(offer.index(), cpus);
     missingCpus -= Math.min(cpus, offer.cpusOfServedTasks(request));
     // what tasks need beyond that must not be missed by the devices of later nodes

@@ -63,6 +63,7 @@ public final class TopologyStrategy implements SelectionStrategy {
         dropped++) {
       Optional<NodeOffer> smallest =
           tally.taken().keySet().stream()
+              .sorted()
               .map(supply::at)
               .filter(offer -> !tally.isRequired(offer))
               .min(Comparator.comparingInt(NodeOffer::cpus));

@@ -1,0 +1,97 @@
+package baton.controller.rules.fit;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.SystemCores;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
+
+/**
+ * The CPUs that a job can use of one node under select/cons_tres, before its devices count. The
+ * scheduler and the check of submissions share this, so an accepted job can start.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/plugins/select/cons_tres.
+ *
+ * @param wholeTasks whether a node offers no CPUs beyond those that whole tasks fill
+ */
+public record CpuFit(SystemCores system, boolean wholeTasks) {
+
+  public static CpuFit of(ClusterConfig config) {
+    return new CpuFit(
+        SystemCores.of(config), Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(config)));
+  }
+
+  /**
+   * Returns 0 if the node is of no use to the job.
+   *
+   * @param selectParameters of the partition
+   * @param wholeNode whether the job gets all of the node
+   */
+  public int cpus(
+      NodeCapacity capacity,
+      JobRequest request,
+      GresRequest gres,
+      Partition partition,
+      int selectParameters,
+      boolean wholeNode) {
+    int offered = WholeCores.offered(capacity, request, partition, selectParameters);
+    if (offered > 0
+        && !wholeTasks
+        && gres.isNone()
+        && NodeCapacity.isLimit(request.tasksPerSocket())) {
+      // the limit takes cores away, but no threads of the remaining ones
+      JobRequest unlimited =
+          request.toBuilder()
+              .tasksPerSocket(NoVal.INFINITE16)
+              .coresPerSocket(NoVal.NO_VAL16)
+              .build();
+      offered =
+          WholeCores.offered(capacity.forSockets(request), unlimited, partition, selectParameters);
+    }
+    int cpus = system.left(request, capacity.defined(), offered);
+    if (!wholeNode) {
+      cpus = WholeCores.usable(capacity, request, selectParameters, cpus);
+    }
+    if (cpus > 0 && followsTasks(gres)) {
+      cpus = (int) Math.min(cpus, capacity.cpusOfTasks(request, wholeNode));
+      int filled = cpus - cpus % NodeCapacity.cpusPerTask(request);
+      if (cpus < request.minCpusPerNode()) {
+        return 0;
+      }
+      cpus = filled < request.minCpusPerNode() ? cpus : filled;
+    }
+    boolean hasRoom = cpus >= fewestTasks(request) * NodeCapacity.cpusPerTask(request);
+    return hasRoom && hasMemoryForMinCpus(capacity, request) ? cpus : 0;
+  }
+
+  /** Whether tasks limit a node's CPUs and cores. A job's devices do so instead. */
+  public boolean followsTasks(GresRequest gres) {
+    return wholeTasks && gres.isNone();
+  }
+
+  /** slurmctld takes a limit of tasks per socket or core for a minimum per node, too. */
+  private static long fewestTasks(JobRequest request) {
+    if (request.overcommit()) {
+      return 1;
+    }
+    if (request.tasksPerNode() > 0) {
+      return request.tasksPerNode();
+    }
+    int limit =
+        NodeCapacity.isLimit(request.tasksPerSocket())
+            ? request.tasksPerSocket()
+            : request.tasksPerCore();
+    return NodeCapacity.isLimit(limit) ? limit : 1;
+  }
+
+  private static boolean hasMemoryForMinCpus(NodeCapacity capacity, JobRequest request) {
+    return !capacity.memoryCounts()
+        || !request.memoryPerCpu()
+        || request.memoryMiB() * request.minCpusPerNode()
+            <= Math.max(0, capacity.free().memoryMiB());
+  }
+}
