@@ -192,7 +192,9 @@ public final class StepAnswers {
     boolean waits = step.state() == JobState.PENDING;
     // the script and the extern step have all of the job, and have asked for nothing
     boolean follows = step.stepId() == BATCH || step.stepId() == EXTERN;
-    StepRequest tres = follows ? asked : StepTres.inForce(job.request(), asked);
+    // a numbered step has inherited at its creation, unless it asked for --gres=none
+    boolean settled = follows || step.stepId() < NoVal.NO_VAL - 4;
+    StepRequest tres = settled ? asked : StepTres.inForce(job.request(), asked);
     List<NodeName> nodes =
         waits
             ? job.allocation().stream()

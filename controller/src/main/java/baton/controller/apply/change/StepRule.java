@@ -19,8 +19,8 @@ public enum StepRule implements FormatRule {
   /** A step with CPUs per task and no number of tasks has as many as fit; it was refused. */
   OPEN_TASK_COUNTS_ARE_FILLED(Format.V5),
 
-  /** Tasks of a step may share a core where the release lets them; each had whole cores. */
-  TASKS_OF_A_STEP_SHARE_CORES(Format.V5),
+  /** A step's CPUs follow its --cpus-per-task, --ntasks-per-core and threads as in the release. */
+  STEP_CPUS_FOLLOW_THE_RELEASE(Format.V5),
 
   /** The nodes of an external launcher count as idle for other steps; they counted as busy. */
   LAUNCHERS_LEAVE_NODES_IDLE(Format.V5),

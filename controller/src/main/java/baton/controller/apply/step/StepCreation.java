@@ -28,10 +28,10 @@ import baton.controller.rules.gres.StepGresCheck;
 import baton.controller.rules.gres.StepTres;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.step.OpenTaskCount;
+import baton.controller.rules.step.StepCpuRules;
 import baton.controller.rules.step.StepPlacement;
 import baton.controller.rules.step.StepResources;
 import baton.protocol.error.SlurmError;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
@@ -85,11 +85,12 @@ public final class StepCreation {
       return new Reply.Rejected(checked.refusal(), checked.text());
     }
     StepRequest request = withoutChoiceOfNodes(change, job, checked.request());
-    boolean sharesCores =
-        change.follows(StepRule.TASKS_OF_A_STEP_SHARE_CORES)
-            && Behaviour.TASKS_SHARE_CORES.in(EmulatedRelease.of(change.config()));
+    StepCpuRules cpus =
+        change.follows(StepRule.STEP_CPUS_FOLLOW_THE_RELEASE)
+            ? StepCpuRules.of(change.config(), command.request())
+            : StepCpuRules.OLDEST;
     StepPlacement.OnNode place =
-        StepPlacement.of(room, request, checked.gres(), sharesCores, name -> isNode(change, name));
+        StepPlacement.of(room, request, checked.gres(), cpus, name -> isNode(change, name));
     if (place.refusal() != null) {
       return refused(change, job, command, place.nextNode(), place.refusal());
     }
@@ -110,7 +111,11 @@ public final class StepCreation {
     if (refusal == null && !checked.gres().isNone()) {
       refusal =
           StepPlacement.of(
-                  room, checked.request(), checked.gres(), false, name -> isNode(change, name))
+                  room,
+                  checked.request(),
+                  checked.gres(),
+                  StepCpuRules.OLDEST,
+                  name -> isNode(change, name))
               .refusal();
     }
     return refusal == SlurmError.ESLURM_INVALID_GRES;

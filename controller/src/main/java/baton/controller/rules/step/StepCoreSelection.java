@@ -50,39 +50,22 @@ final class StepCoreSelection {
    * Takes cores for the tasks on one node.
    *
    * @param among cores of the job, the best ones first
-   * @param tasks tasks there, at least 1
-   * @param cpusPerTask CPUs of a task; 0 if not known
-   * @param cpusGiven CPUs there that are counted together, as those that come with devices; 0 to
-   *     count task by task
-   * @param cpusPerCore CPUs of a core that the tasks use
-   * @param turn where overcommitted cores begin, so that not all meet on the first
+   * @param atOnce the cores of one task
+   * @param all whether cores of other steps will do, and fewer than {@code count}
    */
   static Taken of(
       StepResources room,
       int n,
       List<BitString> among,
       StepRequest request,
-      int tasks,
-      int cpusPerTask,
-      long cpusGiven,
-      int cpusPerCore,
-      long turn) {
-    NodeDefinition defined = room.definition(n);
-    int cores = Math.max(1, defined.coresPerSocket());
-    StepCoreSelection taking =
-        new StepCoreSelection(room, n, among, request, (int) ((turn + 1) % cores));
-    boolean whole = StepFlag.WHOLE.isIn(request.flags());
-    int held = room.held(n).cpus();
-    taking.useAll = whole || tasks == cores * defined.sockets();
-    long needed =
-        cpusGiven > 0
-            ? (cpusGiven + cpusPerCore - 1) / cpusPerCore
-            : coresFor(tasks, cpusPerTask, cpusPerCore);
-    taking.missing = taking.useAll ? held : needed;
-    if (taking.missing > held) {
-      return new Taken(null, SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS);
-    }
-    long atOnce = tasks == 0 ? 1 : Math.max(1, taking.missing / tasks);
+      long count,
+      long atOnce,
+      boolean all) {
+    // overcommitting steps begin at different cores
+    long first = (room.job().nextStepId() + 1) % Math.max(1, room.definition(n).coresPerSocket());
+    StepCoreSelection taking = new StepCoreSelection(room, n, among, request, (int) first);
+    taking.useAll = all;
+    taking.missing = count;
     if (taking.take(false, atOnce) || taking.useAll) {
       return taking.done();
     }
@@ -91,16 +74,6 @@ final class StepCoreSelection {
     }
     taking.take(true, atOnce);
     return taking.done();
-  }
-
-  private static long coresFor(int tasks, int cpusPerTask, int cpusPerCore) {
-    if (cpusPerTask == 0) {
-      return tasks;
-    }
-    if (cpusPerTask > cpusPerCore) {
-      return (long) tasks * ((cpusPerTask + cpusPerCore - 1) / cpusPerCore);
-    }
-    return ((long) tasks * cpusPerTask + cpusPerCore - 1) / cpusPerCore;
   }
 
   private Taken done() {

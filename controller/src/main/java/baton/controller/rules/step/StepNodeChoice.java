@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Which nodes of its job a step gets: those asked for, then nodes without other steps, then any
@@ -28,6 +29,7 @@ final class StepNodeChoice {
 
   private final StepResources room;
   private final StepRequest request;
+  private final StepCpuRules rules;
   private final int cpusPerTask;
   private final Predicate<String> isNode;
   private final StepGresAvailability gres;
@@ -42,9 +44,11 @@ final class StepNodeChoice {
       StepResources room,
       StepRequest request,
       GresRequest gres,
+      StepCpuRules rules,
       int cpusPerTask,
       Predicate<String> isNode) {
     this.room = room;
+    this.rules = rules;
     this.request = request;
     this.cpusPerTask = cpusPerTask;
     this.isNode = isNode;
@@ -65,9 +69,10 @@ final class StepNodeChoice {
       StepResources room,
       StepRequest request,
       GresRequest gres,
+      StepCpuRules rules,
       int cpusPerTask,
       Predicate<String> isNode) {
-    StepNodeChoice choice = new StepNodeChoice(room, request, gres, cpusPerTask, isNode);
+    StepNodeChoice choice = new StepNodeChoice(room, request, gres, rules, cpusPerTask, isNode);
     SlurmError refusal = choice.choose();
     if (refusal != null) {
       return PickedNodes.refused((int) room.job().nextStepNode(), choice.orBusy(refusal));
@@ -255,7 +260,9 @@ final class StepNodeChoice {
 
   /** Where all nodes are alike, a number of CPUs is a number of nodes. */
   private SlurmError nodesForCpus() {
-    if (request.cpuCount() == 0 || !room.isUniform()) {
+    if (request.cpuCount() == 0
+        || IntStream.range(0, room.size()).map(n -> rules.cpusOf(room, n)).distinct().count()
+            != 1) {
       return null;
     }
     long cpus = request.cpuCount();
@@ -269,7 +276,7 @@ final class StepNodeChoice {
         return SlurmError.ESLURM_BAD_THREAD_PER_CORE;
       }
     }
-    int each = Math.max(1, room.held(0).cpus());
+    int each = Math.max(1, rules.cpusOf(room, 0));
     minNodes = Math.max(minNodes, (cpus + each - 1) / each);
     if ((request.taskDistribution() & TaskDistribution.PACK_NODES) != 0) {
       maxNodes = minNodes;

@@ -11,8 +11,10 @@ import baton.controller.model.flag.TaskDistribution;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.Longs;
@@ -67,22 +69,23 @@ public final class StepPlacement {
   private final GresRequest gres;
   private final long cpusAsked;
   private final int cpusPerTask;
-  private final boolean sharesCores;
+  private final StepCpuRules rules;
 
   private StepPlacement(
-      StepResources room, StepRequest asked, GresRequest gres, boolean sharesCores) {
+      StepResources room, StepRequest asked, GresRequest gres, StepCpuRules rules) {
     boolean overcommit = StepFlag.OVERCOMMIT.isIn(asked.flags());
     boolean noMemory = asked.memory() == MemoryFlag.PER_CPU || asked.memory() == NoVal.NO_VAL64;
     this.room = room;
     this.gres = gres;
-    this.sharesCores = sharesCores;
+    this.rules = rules;
     this.cpusAsked = asked.cpuCount();
     this.request =
         asked.toBuilder()
             .cpuCount(overcommit ? 0 : asked.cpuCount())
             .memory(noMemory ? 0 : asked.memory())
             .build();
-    this.cpusPerTask = evenCpusPerTask();
+    this.cpusPerTask =
+        rules.statedCpusPerTask() > 0 ? rules.statedCpusPerTask() : evenCpusPerTask();
   }
 
   /**
@@ -91,16 +94,15 @@ public final class StepPlacement {
    * @param room what the job has left
    * @param request what is asked, with its distribution decided
    * @param gres what of that are generic resources
-   * @param sharesCores whether threads of one core may be for different tasks
    * @param isNode tells names of the cluster's nodes
    */
   public static OnNode of(
       StepResources room,
       StepRequest request,
       GresRequest gres,
-      boolean sharesCores,
+      StepCpuRules rules,
       Predicate<String> isNode) {
-    return new StepPlacement(room, request, gres, sharesCores).place(isNode);
+    return new StepPlacement(room, request, gres, rules).place(isNode);
   }
 
   /** CPUs of each task, when they divide evenly and the job's nodes have room for all tasks so. */
@@ -112,7 +114,7 @@ public final class StepPlacement {
     long each = Math.max(1, request.cpuCount() / tasks);
     long fit = 0;
     for (int n = 0; n < room.size(); n++) {
-      int cpus = room.held(n).cpus();
+      int cpus = rules.cpusOf(room, n);
       if (each > cpus) {
         return 0;
       }
@@ -128,7 +130,7 @@ public final class StepPlacement {
   }
 
   private OnNode place(Predicate<String> isNode) {
-    PickedNodes picked = StepNodeChoice.of(room, request, gres, cpusPerTask, isNode);
+    PickedNodes picked = StepNodeChoice.of(room, request, gres, rules, cpusPerTask, isNode);
     if (picked.refusal() != null) {
       return OnNode.refused(picked.nextNode(), picked.refusal());
     }
@@ -218,7 +220,9 @@ public final class StepPlacement {
       return cpusPerTask;
     }
     int threads = threads(n);
-    boolean alone = room.job().request().tasksPerCore() == 1;
+    boolean alone =
+        (rules.ownTasksPerCore() ? request.tasksPerCore() : room.job().request().tasksPerCore())
+            == 1;
     return alone && cpusPerTask < threads ? threads : cpusPerTask;
   }
 
@@ -236,7 +240,11 @@ public final class StepPlacement {
 
   private OnNode shares(PickedNodes picked, List<String> names, List<Longs> map, long tasks) {
     int[] chosen = picked.nodes().stream().toArray();
-    boolean allCores = !has(StepFlag.OVERCOMMIT) && cpusAsked == room.totalCpus();
+    boolean allCores =
+        !has(StepFlag.OVERCOMMIT)
+            && cpusAsked == room.totalCpus()
+            && (!limitsTasksPerCore()
+                || request.tasksPerCore() == room.job().request().threadsPerCore());
     boolean allMemory = request.memory() == 0;
     StepGresSelection taking = new StepGresSelection(room, request, gres);
     List<StepShare> shares = new ArrayList<>();
@@ -248,21 +256,12 @@ public final class StepPlacement {
       if (!devices.isEnough()) {
         return OnNode.refused(picked.nextNode(), SlurmError.ESLURM_INSUFFICIENT_GRES);
       }
-      long given = devices.cpus() == 0 ? 0 : Math.max(here, devices.cpus());
-      long cpus = cpusTaken(n, here, given);
+      long ofTasks = cpusOfTasks(n, here, devices.cpus());
+      long cpus = cpusTaken(n, ofTasks);
       StepCoreSelection.Taken cores =
           allCores
               ? new StepCoreSelection.Taken(room.held(n).cores(), null)
-              : StepCoreSelection.of(
-                  room,
-                  n,
-                  taking.cores(n, devices.gres(), isBound()),
-                  request,
-                  here,
-                  cpusPerTask,
-                  given == 0 && sharesCores ? (long) here * cpusPerTask : given,
-                  cpusOfCore(n),
-                  room.job().nextStepId());
+              : cores(n, taking.cores(n, devices.gres(), isBound()), here, devices.cpus());
       if (cores.refusal() != null) {
         return OnNode.refused(picked.nextNode(), cores.refusal());
       }
@@ -271,7 +270,7 @@ public final class StepPlacement {
       long memoryMiB =
           request.memory() == 0 && devices.memoryMiB() > 0 && room.memoryCounts()
               ? devices.memoryMiB()
-              : memory(n, here);
+              : memory(n, rules.ownTasksPerCore() ? ofTasks : (long) here * cpusPerTask);
       Resources held =
           new Resources(cores.cores(), Math.toIntExact(cpus), memoryMiB, devices.gres());
       shares.add(NodeResources.stepShare(room.node(n).name(), held).taskIds(map.get(i)).build());
@@ -293,25 +292,63 @@ public final class StepPlacement {
     return RequestFlag.GRES_ENFORCE_BINDING.isIn(room.job().request().bitFlags());
   }
 
+  private boolean limitsTasksPerCore() {
+    return rules.ownTasksPerCore() && NodeCapacity.isLimit(request.tasksPerCore());
+  }
+
   /**
-   * CPUs of the job that the tasks of one node take; whole cores where threads are left out.
+   * The CPUs of a node's tasks. Under --ntasks-per-core, each task fills its part of a core.
    *
-   * @param given CPUs that come with devices; 0 for none
+   * @param ofDevices CPUs that come with devices; 0 for none
    */
-  private long cpusTaken(int n, int tasks, long given) {
+  private long cpusOfTasks(int n, int tasks, long ofDevices) {
+    long cpus = ofDevices > 0 ? Math.max(tasks, ofDevices) : (long) tasks * cpusPerTask;
+    int unit = limitsTasksPerCore() ? Math.max(1, cpusOfCore(n) / request.tasksPerCore()) : 1;
+    long each = cpus / Math.max(1, tasks);
+    return each % unit == 0 ? cpus : (each / unit + 1) * unit * tasks;
+  }
+
+  private StepCoreSelection.Taken cores(int n, List<BitString> among, int tasks, long ofDevices) {
+    long cpus = cpusOfTasks(n, tasks, ofDevices);
+    int perCore = cpusOfCore(n);
+    boolean together = ofDevices > 0 || rules.sharesCores() || cpusPerTask <= perCore;
+    long needed =
+        cpus == 0
+            ? tasks
+            : together
+                ? (cpus + perCore - 1) / perCore
+                : (long) tasks * ((cpusPerTask + perCore - 1) / perCore);
+    int ofNode = Math.max(1, room.definition(n).coresPerSocket()) * room.definition(n).sockets();
+    boolean all = has(StepFlag.WHOLE) || tasks == ofNode;
+    long most = room.held(n).cpus();
+    if (rules.sharesCores()) {
+      long fit = (long) ofNode * (limitsTasksPerCore() ? request.tasksPerCore() : perCore);
+      all &= tasks <= fit || has(StepFlag.OVERCOMMIT);
+      most = has(StepFlag.OVERCOMMIT) ? needed : (most + perCore - 1) / perCore;
+    }
+    if (!all && needed > most) {
+      return new StepCoreSelection.Taken(null, SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS);
+    }
+    long count = all ? room.held(n).cpus() : needed;
+    long ofTask = tasks == 0 ? 1 : (count + (rules.sharesCores() ? tasks - 1 : 0)) / tasks;
+    return StepCoreSelection.of(room, n, among, request, count, Math.max(1, ofTask), all);
+  }
+
+  /** CPUs of the job that the tasks of one node take; whole cores where threads are left out. */
+  private long cpusTaken(int n, long ofTasks) {
     if (has(StepFlag.WHOLE)) {
       return room.held(n).cpus();
     }
-    long cpus = given > 0 ? given : (long) tasks * cpusPerTask;
+    long cpus = ofTasks;
     int asked = room.threadsAsked(request.threadsPerCore());
     int used = room.threadsUsed(n);
-    if (asked != NoVal.NO_VAL16 && asked < used) {
+    if (asked != NoVal.NO_VAL16 && asked < used && !rules.singleThreads()) {
       cpus = (cpus + asked - 1) / asked * used;
     }
     return cpus;
   }
 
-  private long memory(int n, int tasks) {
+  private long memory(int n, long ofTasks) {
     if (!room.memoryCounts()) {
       return 0;
     }
@@ -321,7 +358,7 @@ public final class StepPlacement {
     if ((request.memory() & MemoryFlag.PER_CPU) == 0) {
       return request.memory();
     }
-    long cpus = (long) tasks * cpusPerTask;
+    long cpus = ofTasks;
     if (has(StepFlag.WHOLE)) {
       cpus = room.held(n).cpus();
       int asked = room.threadsAsked(request.threadsPerCore());

@@ -151,11 +151,6 @@ public final class StepResources {
     return nodes.stream().anyMatch(node -> (node.flags() & UNREACHABLE) != 0);
   }
 
-  /** True if every node of the job has the same number of CPUs for it. */
-  boolean isUniform() {
-    return held.stream().mapToInt(Resources::cpus).distinct().count() == 1;
-  }
-
   boolean memoryCounts() {
     return SelectTypeParameter.CR_MEMORY.isIn(config.selectTypeParameters());
   }

@@ -1,0 +1,93 @@
+package baton.controller.rules.step;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.CreateStep;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.StepRequest;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.StepFlag;
+import baton.controller.model.flag.TaskDistribution;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The CPUs that slurmctld gives a step on a node with two threads per core. */
+final class StepCpuRulesTest {
+
+  private final Fixture cluster = Fixture.withNodes(1);
+
+  private JobId start(String release, SelectTypeParameter unit, JobRequest.Builder job) {
+    NodeDefinition node =
+        cluster.state().config().nodes().get(0).toBuilder().cpus(8).threadsPerCore(2).build();
+    cluster.configure(
+        config -> config.release(release).nodes(List.of(node)).selectTypeParameters(unit.bit()));
+    cluster.register(node.name(), told -> told.cpus(8).threadsPerCore(2));
+    JobId id = cluster.accepted(job);
+    cluster.schedule();
+    return id;
+  }
+
+  private static StepRequest.Builder tasks(int count) {
+    return StepRequest.builder()
+        .userId(Fixture.ALICE.uid())
+        .minNodes(1)
+        .maxNodes(1)
+        .taskCount(count)
+        .cpuCount(count)
+        .taskDistribution(TaskDistribution.BLOCK);
+  }
+
+  private Reply create(JobId job, StepRequest.Builder step) {
+    return cluster
+        .apply(
+            CreateStep.builder()
+                .time(cluster.now())
+                .caller(Fixture.ALICE)
+                .jobId(job)
+                .request(step.build())
+                .build())
+        .reply();
+  }
+
+  private long cpus(JobId job, StepRequest.Builder step) {
+    return assertInstanceOf(Reply.StepCreated.class, create(job, step)).step().cpuCount();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 1", "24.11, 2"})
+  void oneTaskPerCoreTakesTheCore(String release, int cpus) {
+    JobId job = start(release, SelectTypeParameter.CR_CORE, Fixture.batch().minCpus(4));
+    assertEquals(cpus, cpus(job, tasks(1).tasksPerCore(1)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 2", "24.11, 1"})
+  void unusedThreadsAreFreeUnderCrCpu(String release, int cpus) {
+    JobId job =
+        start(release, SelectTypeParameter.CR_CPU, Fixture.batch().minCpus(2).threadsPerCore(1));
+    assertEquals(cpus, cpus(job, tasks(1)));
+  }
+
+  @Test
+  void anOvercommittedStepKeepsItsCpusPerTask() {
+    JobId job = start("24.11", SelectTypeParameter.CR_CORE, Fixture.batch());
+    assertEquals(
+        8, cpus(job, tasks(2).tresPerTask("cpu=4,cpu:4").flags(StepFlag.OVERCOMMIT.bit())));
+  }
+
+  @Test
+  void threadsThatTheJobLeftOutRunNoTasks() {
+    JobId job = start("22.05", SelectTypeParameter.CR_CORE, Fixture.batch().threadsPerCore(1));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS),
+        create(job, tasks(2).flags(StepFlag.WHOLE.bit())));
+  }
+}
