@@ -39,7 +39,9 @@ final class BatchEnvironment {
       set(variables, "SLURM_OPEN_MODE", request.openMode() == OPEN_MODE_APPEND ? "a" : "t");
     }
     set(variables, "SLURM_JOB_DEPENDENCY", request.dependency());
-    set(variables, "SLURM_NETWORK", request.network());
+    if (Behaviour.SCRIPTS_KNOW_THEIR_NETWORK.in(release)) {
+      set(variables, "SLURM_NETWORK", request.network());
+    }
     set(variables, "SLURM_PROFILE", OptionWords.profile(request));
     set(variables, "SLURM_ACCTG_FREQ", request.samplingIntervals());
     set(variables, "SLURM_CPU_FREQ_REQ", OptionWords.cpuFrequency(request));

@@ -113,4 +113,10 @@ class BatchEnvironmentTest {
         BatchEnvironment.of(cluster.state(), job, List.of("SLURM_STEPMGR=n9"), Release.V24_11);
     assertEquals(List.of(), told.stream().filter(one -> one.contains("STEPMGR")).toList());
   }
+
+  @ParameterizedTest
+  @CsvSource({"V24_11,", "V25_05,one"})
+  void laterReleasesPassOnTheNetwork(Release release, String word) {
+    assertEquals(word, told("SLURM_NETWORK", Fixture.batch().network("one"), release));
+  }
 }
