@@ -1,10 +1,7 @@
 package baton.controller.query;
 
-import baton.controller.command.JobStart;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
-import baton.controller.model.NodeAllocation;
-import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.scheduler.WillRun;
@@ -21,17 +18,13 @@ public final class WillRunAnswers {
   /** The answer to a client of {@code release}. */
   public static JobWillRunResponse of(
       ClusterState state, WillRun.Expectation expected, Release release) {
-    JobStart start = expected.start();
-    long cpus = NodeResources.heldBy(start.allocation()).cpus();
+
     JobWillRunResponse.Builder response =
         JobWillRunResponse.builder()
-            .jobId(start.jobId())
-            .nodeList(
-                NodeLists.text(
-                    state.order(),
-                    start.allocation().nodes().stream().map(NodeAllocation::node).toList()))
-            .partition(start.partition().value())
-            .cpuCount(cpus)
+            .jobId(expected.job())
+            .nodeList(NodeLists.text(state.order(), expected.nodes()))
+            .partition(expected.partition().value())
+            .cpuCount(expected.cpus())
             .preempteeJobIds(
                 expected.victims().isEmpty()
                     ? null

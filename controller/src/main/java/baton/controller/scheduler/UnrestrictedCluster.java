@@ -52,7 +52,6 @@ public final class UnrestrictedCluster {
         .allowQos(null)
         .denyQos(null)
         .allocNodes(null)
-        .maxTimeMinutes(NoVal.INFINITE)
         .maxMemoryMiB(0)
         .build();
   }
@@ -62,6 +61,7 @@ public final class UnrestrictedCluster {
     return request.toBuilder()
         .priorityAsked(NoVal.NO_VAL)
         .dependency(null)
+        .prefer(null)
         .deadline(null)
         .licenses(null)
         .build();

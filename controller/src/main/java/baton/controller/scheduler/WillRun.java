@@ -1,144 +1,279 @@
 package baton.controller.scheduler;
 
-import baton.controller.command.JobStart;
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
-import baton.controller.model.JobState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
-import baton.controller.model.Reservation;
+import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.PartitionStateFlag;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.FeatureRequest;
+import baton.controller.rules.fit.ImplicitNodes;
+import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.placement.SwitchWait;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.preemption.PreemptionPolicy;
-import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
-import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.IntFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * When and where a job would start if no other job waited: the running jobs end one after the other
- * at their limits until it does. A pure function; any thread may call it.
+ * at their limits until it fits.
+ *
+ * <p>Like slurmctld's, the estimate is simpler than a real selection. It uses only the nodes of
+ * {@code --nodelist}, takes the most nodes of a range, ignores preferred and counted features, and
+ * looks at reservations only once.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c.
  */
 public final class WillRun {
+
   /** Of more moments than this, so many are tried at even distances, and then bisected. */
   private static final int MOST_TRIED = 64;
 
-  private WillRun() {}
+  private final ClusterState state;
+  private final Partition partition;
+  private final Instant now;
+  private final Job job;
+  private final BitSet unsuitable;
 
-  /** A start that would be made at a time, and the preemptable jobs on its nodes. */
-  public record Expectation(JobStart start, Instant time, List<JobId> victims) {}
+  /** A predicted start, and the preemptable jobs on its nodes. */
+  public record Expectation(
+      JobId job,
+      PartitionName partition,
+      List<NodeName> nodes,
+      long cpus,
+      Instant time,
+      List<JobId> victims) {}
+
+  /** The first time that reservations allow, and what they leave then. */
+  private record Opening(Instant time, ReservedNodes reserved) {}
+
+  private WillRun(ClusterState state, Job wanted, Partition partition, Instant now) {
+    this.state = state;
+    this.partition = partition;
+    this.now = now;
+    this.job = wanted.toBuilder().request(simplified(wanted.request())).build();
+    this.unsuitable = unsuitable(wanted.request());
+  }
 
   /**
    * Looks for the first start of a job; of several partitions in the first by PriorityTier that
-   * will have room, be it earlier in another.
+   * will have room, be it earlier in another. A pure function; any thread may call it.
    *
    * @param snapshot the cluster; the job need not stand in it
    * @param now the earliest time, unless the job asks for a later one
    * @return empty if none of the times that are tried suits
    */
   public static Optional<Expectation> of(ClusterState snapshot, Job wanted, Instant now) {
-    for (Partition partition : JobQueue.byTier(snapshot, wanted)) {
-      JobRequest there = within(wanted.request(), partition);
-      Optional<Expectation> found = at(snapshot, wanted.toBuilder().request(there).build(), now);
-      if (found.isPresent()) {
-        return found;
-      }
-    }
-    return Optional.empty();
+    return JobQueue.byTier(snapshot, wanted).stream()
+        .filter(partition -> PartitionStateFlag.SUBMIT.isIn(partition.stateUp()))
+        .map(partition -> new WillRun(snapshot, wanted, partition, now))
+        .flatMap(estimate -> estimate.opening().flatMap(estimate::predict).stream())
+        .findFirst();
   }
 
-  /** It asks for as many nodes as one job may have there. */
-  private static JobRequest within(JobRequest request, Partition partition) {
+  private JobRequest simplified(JobRequest request) {
+    Constraints features = Constraints.of(request.features());
+    boolean isPlain = features.counts().isEmpty() && features.alternatives() == 0;
+    boolean tasksEndRange =
+        ImplicitNodes.areMeant(request)
+            && Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(state.config()));
     long nodes = Math.max(request.minNodes(), partition.minNodes());
+    long fewest = RequestFlag.USE_MIN_NODES.bit() | RequestFlag.IMPLICIT_MAX_NODES.bit();
     return request.toBuilder()
-        .partitions(List.of(partition.name()))
-        .extra(null) // as with slurmctld, an estimate ignores extra_constraints
+        .features(isPlain ? request.features() : null)
+        .bitFlags(request.bitFlags() & ~fewest)
         .minNodes(nodes)
-        .maxNodes(Math.min(request.maxNodes(), partition.maxNodes()))
+        .maxNodes(
+            tasksEndRange
+                ? Math.max(request.minNodes(), ImplicitNodes.most(request))
+                : request.maxNodes())
         .minCpus(Math.max(request.minCpus(), nodes))
         .build();
   }
 
-  private static Optional<Expectation> at(ClusterState snapshot, Job wanted, Instant now) {
-    TreeMap<JobId, Job> holding = new TreeMap<>();
-    for (Job job : snapshot.jobs().values()) {
-      if (job.state() != JobState.PENDING) {
-        holding.put(job.id(), job);
-      }
-    }
-    Instant asked = wanted.request().beginTime();
-    Instant begin = asked != null && asked.isAfter(now) ? asked : now;
-    List<PreemptableJobs.Candidate> preemptable = preemptable(snapshot, wanted, now);
-    Optional<Expectation> peaceful =
-        preemptable.isEmpty() ? Optional.empty() : start(snapshot, holding, wanted, begin);
-    if (peaceful.isPresent()) {
-      return peaceful;
-    }
-    preemptable.forEach(one -> one.components.forEach(job -> holding.remove(job.id())));
-    List<Instant> times = times(snapshot, holding.values(), begin);
-    return first(times.size(), index -> start(snapshot, holding, wanted, times.get(index)))
-        .map(found -> withVictims(snapshot, found, preemptable));
+  /** Memory counts here even where it is not allocated. */
+  private BitSet unsuitable(JobRequest request) {
+    Set<String> named = new HashSet<>(RequiredNodes.of(request).all().hosts());
+    FeatureRequest features = FeatureRequest.of(state.config(), request);
+    long cpus = request.memoryPerCpu() ? Math.max(1, request.minCpusPerNode()) : 1;
+    return places(
+        node ->
+            (!named.isEmpty() && !named.contains(node.name().value()))
+                || !features.accepts(node)
+                || node.definition().realMemoryMiB() / cpus < request.memoryMiB());
   }
 
-  private static List<PreemptableJobs.Candidate> preemptable(
-      ClusterState snapshot, Job wanted, Instant now) {
-    PreemptionPolicy policy = PreemptionPolicy.of(snapshot);
-    Partition partition = snapshot.partitions().require(wanted.request().partitions().get(0));
-    return policy.isPreemptor(wanted, partition)
-        ? new PreemptableJobs(snapshot, now)
+  private BitSet places(Predicate<Node> test) {
+    BitSet places = new BitSet();
+    for (NodeName name : partition.members()) {
+      if (state.nodes().get(name).filter(test).isPresent()) {
+        places.set(state.order().indexOf(name));
+      }
+    }
+    return places;
+  }
+
+  private Optional<Opening> opening() {
+    Instant asked = job.request().beginTime();
+    Instant begin = asked != null && asked.isAfter(now) ? asked : now;
+    Stream<Instant> changes =
+        state.reservations().values().stream()
+            .map(one -> Reservations.span(one, begin))
+            .flatMap(span -> Stream.of(span.start(), span.end()));
+    return first(begin, changes, this::openingAt);
+  }
+
+  /** A job waits for a reservation only if that takes the partition, or a whole node it names. */
+  private Optional<Opening> openingAt(Instant time) {
+    long minutes =
+        job.timeLimitMinutes() == NoVal.NO_VAL
+            ? partition.maxTimeMinutes()
+            : job.timeLimitMinutes();
+    ReservedNodes reserved =
+        ReservedNodes.of(state, job, partition, now, time, time.plus(Duration.ofMinutes(minutes)));
+    boolean awaitsNode =
+        job.request().shareMode() == 0
+            && job.request().reservation() == null
+            && RequiredNodes.of(job.request()).all().hosts().stream()
+                .map(NodeName::of)
+                .anyMatch(node -> !reserved.isOpen(node) || !reserved.closedPart(node).isNothing());
+    return reserved.hindrance() != null || awaitsNode
+        ? Optional.empty()
+        : Optional.of(new Opening(time, reserved));
+  }
+
+  private Optional<Expectation> predict(Opening opening) {
+    TreeMap<JobId, Job> holding = new TreeMap<>();
+    for (Job other : state.jobs().values()) {
+      if (JobLifecycle.isActive(other)) {
+        holding.put(other.id(), other);
+      }
+    }
+    List<PreemptableJobs.Candidate> preemptable = preemptable();
+    if (!preemptable.isEmpty()) {
+      Optional<Allocation> peaceful = select(holding, opening, now);
+      if (peaceful.isPresent()) {
+        return Optional.of(expectation(peaceful.get(), opening.time(), List.of()));
+      }
+    }
+    preemptable.forEach(one -> one.components.forEach(victim -> holding.remove(victim.id())));
+    return first(
+        now,
+        holding.values().stream().map(Job::endTime).filter(Objects::nonNull),
+        time -> {
+          Instant start = time.isAfter(opening.time()) ? time : opening.time();
+          return select(holding, opening, time)
+              .map(found -> expectation(found, start, preemptable));
+        });
+  }
+
+  private List<PreemptableJobs.Candidate> preemptable() {
+    PreemptionPolicy policy = PreemptionPolicy.of(state);
+    return policy.isPreemptor(job, partition)
+        ? new PreemptableJobs(state, now)
             .remaining()
-            .filter(one -> policy.prevails(wanted, partition, one.job))
+            .filter(one -> policy.prevails(job, partition, one.job))
             .toList()
         : List.of();
   }
 
+  /** In an exclusive partition, slurmctld selects among idle nodes as if the job shared them. */
+  private Optional<Allocation> select(Map<JobId, Job> holding, Opening opening, Instant time) {
+    Map<JobId, Job> jobs = new TreeMap<>(holding);
+    jobs.values().removeIf(other -> other.endTime() != null && !other.endTime().isAfter(time));
+    ClusterState then =
+        state.toBuilder().jobs(SortedTable.copyOf(jobs)).effects(SortedTable.empty()).build();
+    boolean exclusive = partition.maxShare() == 0;
+    BitSet closed =
+        places(
+            node ->
+                exclusive && !then.holdingsOn(node.name()).stream().allMatch(Holding::suspended));
+    closed.or(unsuitable);
+    return Optional.ofNullable(
+        NodeSelector.find(
+            new NodePool(then, now).during(now, now).without(closed),
+            job,
+            exclusive ? partition.toBuilder().maxShare(1).build() : partition,
+            opening.reserved()));
+  }
+
   /** Like slurmctld, names all preemptable jobs on the nodes, even if fewer would have to go. */
-  private static Expectation withVictims(
-      ClusterState snapshot, Expectation found, List<PreemptableJobs.Candidate> preemptable) {
-    BitSet nodes = new BitSet();
-    found
-        .start()
-        .allocation()
-        .nodes()
-        .forEach(share -> nodes.set(snapshot.order().indexOf(share.node())));
-    return new Expectation(
-        found.start(),
-        found.time(),
+  private Expectation expectation(
+      Allocation found, Instant time, List<PreemptableJobs.Candidate> preemptable) {
+    List<NodeName> nodes = found.nodes().stream().map(NodeAllocation::node).toList();
+    BitSet places = new BitSet();
+    nodes.forEach(node -> places.set(state.order().indexOf(node)));
+    long cpus =
+        partition.maxShare() == 0
+            ? nodes.stream().mapToLong(this::allCpus).sum()
+            : NodeResources.heldBy(found).cpus();
+    List<JobId> victims =
         preemptable.stream()
-            .filter(one -> one.countIn(nodes) > 0)
+            .filter(one -> one.countIn(places) > 0)
             .map(one -> one.job.id())
-            .toList());
+            .toList();
+    return new Expectation(job.id(), partition.name(), nodes, cpus, time, victims);
+  }
+
+  private long allCpus(NodeName name) {
+    NodeDefinition node = state.nodes().require(name).definition();
+    long kept = SystemCores.of(state.config()).keptFrom(job.request(), node).cardinality();
+    return node.cpus() - kept * NodeCapacity.cpusOfCore(node);
   }
 
   /**
-   * The first moment that suits. Room mostly grows with time, but a reservation can take it away
-   * again: so no single bisection.
+   * The result at the first moment that has one: {@code begin}, or a later change. A reservation
+   * can take room away again, so a single bisection will not do.
    */
-  private static Optional<Expectation> first(
-      int moments, IntFunction<Optional<Expectation>> attempt) {
-    int stride = (moments + MOST_TRIED - 1) / MOST_TRIED;
+  private static <T> Optional<T> first(
+      Instant begin, Stream<Instant> changes, Function<Instant, Optional<T>> attempt) {
+    List<Instant> times =
+        Stream.concat(Stream.of(begin), changes.filter(begin::isBefore).sorted().distinct())
+            .toList();
+    int stride = (times.size() + MOST_TRIED - 1) / MOST_TRIED;
     int tooEarly = -1;
     int suits = 0;
-    Optional<Expectation> found = attempt.apply(suits);
-    while (found.isEmpty() && suits < moments - 1) {
+    Optional<T> found = attempt.apply(begin);
+    while (found.isEmpty() && suits < times.size() - 1) {
       tooEarly = suits;
-      suits = Math.min(suits + stride, moments - 1);
-      found = attempt.apply(suits);
+      suits = Math.min(suits + stride, times.size() - 1);
+      found = attempt.apply(times.get(suits));
     }
     while (found.isPresent() && suits - tooEarly > 1) {
       int middle = (tooEarly + suits) / 2;
-      Optional<Expectation> sooner = attempt.apply(middle);
+      Optional<T> sooner = attempt.apply(times.get(middle));
       if (sooner.isPresent()) {
         found = sooner;
         suits = middle;
@@ -147,41 +282,5 @@ public final class WillRun {
       }
     }
     return found;
-  }
-
-  /** The beginning, and the later moments at which a job or a reservation leaves or gives room. */
-  private static List<Instant> times(ClusterState state, Collection<Job> holding, Instant begin) {
-    TreeSet<Instant> times = new TreeSet<>(List.of(begin));
-    holding.stream().map(Job::endTime).filter(Objects::nonNull).forEach(times::add);
-    for (Reservation reservation : state.reservations().values()) {
-      Reservations.Span span = Reservations.span(reservation, begin);
-      times.add(span.start());
-      times.add(span.end());
-    }
-    return List.copyOf(times.tailSet(begin, true));
-  }
-
-  private static boolean holdsAt(Job job, Instant time) {
-    boolean holds = JobLifecycle.isActive(job);
-    return holds && (job.endTime() == null || job.endTime().isAfter(time));
-  }
-
-  private static Optional<Expectation> start(
-      ClusterState state, Map<JobId, Job> holding, Job wanted, Instant time) {
-    Map<JobId, Job> jobs = new TreeMap<>(holding);
-    jobs.values().removeIf(job -> !holdsAt(job, time));
-    // slurmctld does not foresee the end of a wait for --switches
-    boolean holdsOut = !SwitchWait.isOver(wanted, state.facts().now());
-    jobs.put(wanted.id(), holdsOut ? wanted.toBuilder().switchWaitStart(time).build() : wanted);
-    // slurmctld does not look for it in reservations that it has not named
-    ClusterState then =
-        MagneticReservations.without(state).toBuilder()
-            .jobs(SortedTable.copyOf(jobs))
-            .effects(SortedTable.empty())
-            .build();
-    return Scheduler.plan(then, time, Budget.unlimited()).starts().stream()
-        .filter(start -> start.jobId().equals(wanted.id()))
-        .findFirst()
-        .map(start -> new Expectation(start, time, List.of()));
   }
 }

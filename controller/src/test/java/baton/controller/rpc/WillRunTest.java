@@ -9,6 +9,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.RequestFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobWillRunResponse;
@@ -64,8 +65,7 @@ final class WillRunTest {
     starts(ask(job().priority(0)));
   }
 
-  @Test
-  void aFutureReservationNeedsABeginTimeWithinIt() {
+  private Instant reserveTomorrow() {
     // The handler reads the system's clock.
     Instant start = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 86_400);
     controller.apply(
@@ -82,6 +82,12 @@ final class WillRunTest {
                     .durationMinutes(60)
                     .build())
             .build());
+    return start;
+  }
+
+  @Test
+  void aFutureReservationNeedsABeginTimeWithinIt() {
+    Instant start = reserveTomorrow();
     JobDescription.Builder job = job().reservation("later").timeLimit(10);
     assertEquals(Message.returnCode(SlurmError.ESLURM_INVALID_TIME_VALUE), ask(job));
     starts(ask(job.beginTime(start.getEpochSecond())));
@@ -122,5 +128,29 @@ final class WillRunTest {
                     .build())
             .build());
     starts(ask(job()));
+  }
+
+  @Test
+  void aNamedNodeThatIsReservedHasAStartOnlyForAnExclusiveJob() {
+    reserveTomorrow();
+    JobDescription.Builder job = job().requiredNodes("n1").timeLimit(2000);
+    assertEquals(Message.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE), ask(job));
+    starts(ask(job.shared(0)));
+  }
+
+  @Test
+  void aJobWithoutALimitEndsAtMaxTimeBeforeAReservation() {
+    reserveTomorrow();
+    starts(ask(job()));
+  }
+
+  @Test
+  void aRangeHasItsMostNodesOrOnlyTheNamedOnes() {
+    controller.apply(
+        Configure.builder().time(controller.now()).config(RpcFixture.config()).build());
+    JobDescription.Builder job =
+        job().minNodes(1).maxNodes(2).bitFlags(RequestFlag.USE_MIN_NODES.bit());
+    assertEquals("n[1-2]", ((JobWillRunResponse) ask(job).body()).nodeList());
+    starts(ask(job.bitFlags(0).requiredNodes("n1")));
   }
 }

@@ -23,6 +23,7 @@ import baton.protocol.message.JobDescription;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.List;
@@ -87,16 +88,24 @@ public final class WillRunHandlers {
               open, JobQos.each(open, outcome.next().jobs().require(failed.jobId())));
       return Answer.returnCode(bar == null ? SlurmError.ESLURM_RESERVATION_INVALID : bar);
     }
-    Optional<WillRun.Expectation> expected =
-        outcome.reply() instanceof Reply.JobAccepted accepted
-            ? WillRun.of(open, outcome.next().jobs().require(accepted.jobId()), free.time())
-            : Optional.empty();
-    return expected
+    return recorded(outcome.reply())
+        .flatMap(outcome.next().jobs()::get)
+        .flatMap(job -> WillRun.of(open, job, free.time()))
         .map(
             start ->
                 Answer.of(
                     MessageType.RESPONSE_JOB_WILL_RUN, WillRunAnswers.of(state, start, release)))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
+  }
+
+  /** A job that fits no nodes may still fit the simpler rules of an estimate. */
+  private static Optional<JobId> recorded(Reply reply) {
+    if (reply instanceof Reply.JobFailed failed) {
+      return Optional.of(failed.jobId());
+    }
+    return reply instanceof Reply.JobAccepted accepted
+        ? Optional.of(accepted.jobId())
+        : Optional.empty();
   }
 
   /** slurmctld predicts a start in a future reservation only if {@code --begin} reaches it. */

@@ -3,9 +3,9 @@ package baton.controller.scheduler.select;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.fit.Constraints;
-import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.placement.SegmentPlacement;
 import baton.controller.scheduler.profile.GroupSearch;
@@ -39,7 +39,8 @@ final class GroupSearches {
     }
     int count =
         (int)
-            Math.min(Integer.MAX_VALUE, Math.max(need.nodes(), Feasibility.nodesForTasks(request)));
+            Math.min(
+                Integer.MAX_VALUE, Math.max(need.nodes(), NodeCapacity.nodesForTasks(request)));
     int size = SegmentPlacement.segmentSize(request, count);
     boolean countsCpus =
         size == count && !request.overcommit() && GresRequest.asksForNothing(request);
