@@ -97,8 +97,7 @@ public final class PartitionAnswers {
             .tres(TresText.of(tres, others, billing))
             .billingWeights(partition.billingWeights())
             .flags(
-                partition.flags() <= MAX_FLAGS_16
-                        || Behaviour.PARTITION_FLAGS_HAVE_32_BITS.in(requester.release())
+                Behaviour.PARTITION_FLAGS_HAVE_32_BITS.in(requester.release())
                     ? partition.flags()
                     : partition.flags() & MAX_FLAGS_16)
             .stateUp(partition.stateUp())

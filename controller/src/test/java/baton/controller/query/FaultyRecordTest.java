@@ -13,10 +13,12 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeGroups;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
+import baton.controller.model.StateIndex;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.ReservationInfo;
@@ -69,6 +71,10 @@ final class FaultyRecordTest {
             .partition(PartitionName.of("main"))
             .allocation(List.of(held))
             .build();
+    return withDerived(state, state.groups(), state.with(job).index());
+  }
+
+  private static ClusterState withDerived(ClusterState state, NodeGroups groups, StateIndex index) {
     return new ClusterState(
         state.config(),
         state.facts(),
@@ -85,17 +91,17 @@ final class FaultyRecordTest {
         state.usages(),
         state.machines(),
         state.order(),
-        state.groups(),
-        state.with(job).index());
+        groups,
+        index);
   }
 
   @Test
   void aPartition() {
-    Partition odd = Partition.builder().name(PartitionName.of("odd")).nodeSets("ALL").build();
-    // without a release nobody can say how ALL is shown
-    Requester requester = new Requester(Uid.ROOT, Gid.of(0), true, null, 0, NOW);
+    Partition odd = Partition.builder().name(PartitionName.of("odd")).build();
+    // the node groups lack it
+    ClusterState faulty = withDerived(state.with(odd), state.groups(), state.index());
     List<String> shown =
-        PartitionAnswers.all(state.with(odd), requester, failures).partitions().stream()
+        PartitionAnswers.all(faulty, ROOT, failures).partitions().stream()
             .map(PartitionInfo::name)
             .toList();
     assertEquals(List.of("main", "odd"), shown);

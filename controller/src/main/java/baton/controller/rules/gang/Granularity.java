@@ -6,6 +6,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import java.util.BitSet;
@@ -20,8 +21,10 @@ public enum Granularity {
 
   /** The granularity of a partition's jobs; that of the cluster for a null partition. */
   public static Granularity of(ClusterConfig config, Partition partition) {
-    boolean hasOwn = partition != null && SelectTypeParameter.allocatesCores(partition.crType());
-    int parameters = hasOwn ? partition.crType() : config.selectTypeParameters();
+    int parameters =
+        partition == null
+            ? config.selectTypeParameters()
+            : SelectPlugin.parameters(config, partition);
     if (SelectTypeParameter.CR_CORE.isIn(parameters)) {
       return CORE;
     }

@@ -5,24 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.Holding;
-import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
-import baton.controller.model.Partition;
-import baton.controller.model.PartitionName;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.SelectTypeParameter;
-import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which settings keep a second job off the first one's node. */
-final class ExclusivityTest {
-  private final Fixture cluster = Fixture.withNodes(2);
+final class ExclusivityTest extends SelectionScene {
+  ExclusivityTest() {
+    super(2);
+  }
 
   /** Share mode 3 is --exclusive=mcs, and 1 is --oversubscribe. */
   @ParameterizedTest
@@ -83,24 +80,5 @@ final class ExclusivityTest {
     assertEquals("n1", nodesOf(in("main").memoryMiB(900)));
     assertEquals("n1", nodesOf(in("cores").memoryMiB(900)));
     assertEquals("n2", nodesOf(in("main").memoryMiB(900)));
-  }
-
-  private String nodesOf(JobRequest.Builder request) {
-    JobId id = cluster.accepted(request);
-    cluster.schedule();
-    return cluster.job(id).allocation().stream()
-        .flatMap(held -> held.nodes().stream())
-        .map(share -> share.node().value())
-        .collect(Collectors.joining(","));
-  }
-
-  private static JobRequest.Builder in(String partition) {
-    return Fixture.batch().partitions(List.of(PartitionName.of(partition)));
-  }
-
-  private Partition.Builder partition(String name) {
-    return cluster.state().config().partitions().get(0).toBuilder()
-        .name(PartitionName.of(name))
-        .flags(0);
   }
 }

@@ -10,22 +10,20 @@ import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
-import baton.controller.model.Partition;
-import baton.controller.model.PartitionName;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.error.SlurmError;
-import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** select/linear with CR_Memory, on four nodes of 4 CPUs and 1000 MiB. */
-final class LinearTest {
-  private Fixture cluster = Fixture.withNodes(4);
+final class LinearTest extends SelectionScene {
+  LinearTest() {
+    super(4);
+  }
 
   @BeforeEach
   void configure() {
@@ -134,24 +132,5 @@ final class LinearTest {
 
   private static JobRequest.Builder onTwoNodes(int tasks) {
     return in("main").minNodes(2).maxNodes(2).taskCount(tasks).minCpus(tasks);
-  }
-
-  private String nodesOf(JobRequest.Builder request) {
-    JobId id = cluster.accepted(request);
-    cluster.schedule();
-    return cluster.job(id).allocation().stream()
-        .flatMap(held -> held.nodes().stream())
-        .map(share -> share.node().value())
-        .collect(Collectors.joining(","));
-  }
-
-  private static JobRequest.Builder in(String partition) {
-    return Fixture.batch().partitions(List.of(PartitionName.of(partition)));
-  }
-
-  private Partition.Builder partition(String name) {
-    return cluster.state().config().partitions().get(0).toBuilder()
-        .name(PartitionName.of(name))
-        .flags(0);
   }
 }
