@@ -32,6 +32,13 @@ final class HandbackCommand implements Callable<Integer> {
               + " their usage.")
   private boolean withoutSlurmdbd;
 
+  @Option(
+      names = "--force",
+      description =
+          "Proceed even if preempted jobs lose the rest of their grace time, or suspended jobs on"
+              + " unresponsive nodes may stay stopped.")
+  private boolean force;
+
   @Option(names = "--in-rehearsal", hidden = true, description = "Do not wait for nodes.")
   private boolean inRehearsal;
 
@@ -39,7 +46,7 @@ final class HandbackCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     return cluster.handBack(
         (move, dryRun) -> {
-          Handback handback = new Handback(move, withoutSlurmdbd);
+          Handback handback = new Handback(move, withoutSlurmdbd).forced(force);
           (inRehearsal ? handback.withoutNodes() : handback).run(dryRun);
         });
   }

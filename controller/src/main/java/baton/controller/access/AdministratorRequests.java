@@ -4,7 +4,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Command;
 import baton.controller.command.ImportState;
-import baton.controller.dispatch.node.MarkedLaunches;
+import baton.controller.dispatch.node.OrdersInTransit;
 import baton.controller.journal.CommandCodec;
 import baton.controller.journal.ReplicatorLog;
 import baton.controller.journal.StateCodec;
@@ -95,7 +95,7 @@ public final class AdministratorRequests implements AutoCloseable {
     if (command instanceof ChangeOwnership change
         && change.ownership() == Ownership.HANDED_BACK
         && log.state().facts().ownership() == Ownership.CLOSING) {
-      MarkedLaunches.await(log::state, System::nanoTime);
+      OrdersInTransit.await(log::state, System::nanoTime);
     }
     return log.propose(ClusterAccess.at(log.now(), command), PATIENCE)
         .thenApply(AdministratorRequests::outcome);

@@ -165,7 +165,7 @@ public final class Deadlines {
 
   /** True if something about this job is due at {@code now}; the leader asks before it speaks. */
   public static boolean isDue(ClusterState state, Job job, Instant now) {
-    if (PreemptionPolicy.isInGraceTime(job)) {
+    if (PreemptionPolicy.isInGraceTime(state, job)) {
       return Preempting.isGraceOver(state, job, now) || SuspendRepeats.isDue(job, now);
     }
     ClusterConfig config = state.config();
@@ -176,6 +176,7 @@ public final class Deadlines {
         || ClientNotices.isWarningDue(job, now)
         || SuspendRepeats.isDue(job, now)
         || Mail.isDue(job, now)
+        || Preempting.isGraceOver(state, job, now)
         || missesDeadline(state, job, now)
         || OldRecords.isForgettable(config, state.arrays(), job, now);
   }
@@ -246,7 +247,7 @@ public final class Deadlines {
   }
 
   private static void fallDue(Change change, Job due) {
-    if (PreemptionPolicy.isInGraceTime(due)) {
+    if (PreemptionPolicy.isInGraceTime(change.state(), due)) {
       Job victim = change.job(due.id());
       if (Preempting.isGraceOver(change.state(), victim, change.now())) {
         Preempting.endGrace(change, victim);
@@ -254,6 +255,10 @@ public final class Deadlines {
         SuspendRepeats.repeatIfDue(change, victim);
       }
       return;
+    }
+    if (due.preemptTime() != null) {
+      // The timers below count from its end time, which may be too early.
+      Preempting.spare(change, due);
     }
     Mail.timePassed(change, due);
     SuspendRepeats.repeatIfDue(change, change.job(due.id()));

@@ -3,6 +3,7 @@ package baton.controller.apply;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.job.Preempting;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.machine.MachineRules;
 import baton.controller.command.AdoptFormat;
@@ -61,6 +62,9 @@ final class OwnershipChanges {
     if (next == Ownership.HANDED_BACK
         && change.follows(ClusterRule.HELD_SCRIPTS_ARE_QUEUED_AGAIN)) {
       requeueHeldScripts(change);
+    }
+    if (next == Ownership.HANDED_BACK && now.runs()) {
+      Preempting.beforeHandback(change);
     }
     if (next == Ownership.STANDBY) {
       change.clear();

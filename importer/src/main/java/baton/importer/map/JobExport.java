@@ -398,12 +398,17 @@ final class JobExport {
     }
   }
 
-  /** The flag makes slurmctld record an exit in the grace time as a preemption. */
+  /**
+   * The flag makes slurmctld treat an exit as a preemption. One that it has left over from an
+   * earlier run would repeat this run.
+   */
   private void graceTime(Job now, SavedJob was, SavedJob.Builder saved) {
-    if (Conversion.TIME.write(now.preemptTime()) != was.preemptTime()
+    boolean isChanged = Conversion.TIME.write(now.preemptTime()) != was.preemptTime();
+    if ((isChanged || PreemptionPolicy.of(state).requeues(now))
         && Behaviour.EXITS_IN_GRACE_TIME_ARE_PREEMPTIONS.in(release)) {
       long flag = RequestFlag.GRACE_PREEMPT.bit();
-      saved.bitFlags((saved.bitFlags() & ~flag) | (PreemptionPolicy.isInGraceTime(now) ? flag : 0));
+      saved.bitFlags(
+          (saved.bitFlags() & ~flag) | (PreemptionPolicy.isInGraceTime(state, now) ? flag : 0));
     }
   }
 

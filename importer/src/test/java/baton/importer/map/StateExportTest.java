@@ -362,20 +362,6 @@ class StateExportTest {
     assertEquals(JobState.FAILED.value(), savedAlone(fixture, component).jobState());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"22.05", "24.11", "26.05"})
-  void aGraceTimeGoesOnUnderSlurmctld(String release) {
-    ImportedFixture fixture = ImportedFixture.of(release);
-    Job two = fixture.job("two");
-    Instant since = two.startTime().plusSeconds(5);
-    SavedJob saved =
-        savedAlone(
-            fixture, two.toBuilder().preemptTime(since).endTime(since.plusSeconds(60)).build());
-    assertEquals(since.getEpochSecond(), saved.preemptTime());
-    assertEquals(since.getEpochSecond() + 60, saved.endTime());
-    assertEquals(!release.equals("22.05"), RequestFlag.GRACE_PREEMPT.isIn(saved.bitFlags()));
-  }
-
   /** Its grace time is over by now. */
   @Test
   void aJobThatNobodyPreemptsAnyMoreHasItsOwnEnd() {

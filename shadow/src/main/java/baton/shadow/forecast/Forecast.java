@@ -27,7 +27,6 @@ import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -265,7 +264,7 @@ public final class Forecast {
 
   private void endJobs() {
     for (Job job : world.jobs().values()) {
-      boolean runs = JobLifecycle.isRunning(job) && !PreemptionPolicy.isInGraceTime(job);
+      boolean runs = JobLifecycle.isRunning(job) && job.preemptTime() == null;
       if (runs && job.endTime() != null && !job.endTime().isAfter(now)) {
         end(job);
       }

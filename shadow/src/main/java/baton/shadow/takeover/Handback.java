@@ -17,6 +17,7 @@ import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DisplacedScripts;
 import baton.shadow.takeover.danger.NewerAccounts;
 import baton.shadow.takeover.danger.RebootingAllocations;
+import baton.shadow.takeover.danger.VictimsInGraceTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ public final class Handback {
   private final boolean withoutSlurmdbd;
   private final WrittenScripts written = new WrittenScripts();
   private boolean hasNodes = true;
+  private boolean isForced;
 
   public Handback(Migration move) {
     this(move, false);
@@ -58,6 +60,12 @@ public final class Handback {
   /** For a rehearsal: no node can be reached there, so no launch is waited for or doubted. */
   public Handback withoutNodes() {
     hasNodes = false;
+    return this;
+  }
+
+  /** Whether to go on if that ends grace times early, or may leave suspended jobs stopped. */
+  public Handback forced(boolean force) {
+    isForced = force;
     return this;
   }
 
@@ -104,6 +112,8 @@ public final class Handback {
     requireKnown(before);
     if (owner == Ownership.ACTIVE) {
       requireFreeablePort();
+      refuseUnlessForced(VictimsInGraceTime.of(before), "requeues it now");
+      requireResumable(PendingSuspensions.onSilentNodes(before));
     }
     checkUsage(before);
     move.say("the controllers have %d jobs", before.jobs().size());
@@ -124,7 +134,7 @@ public final class Handback {
         ClusterState settled = hasNodes ? settled(before) : before;
         Set<Fault> told = tellAhead(export(settled, blobs, ahead));
         move.say("the jobs can be handed back to slurmctld");
-        last = Optional.of(give(blobs, told));
+        last = Optional.of(give(blobs, told, owner.runs()));
       } finally {
         abandon(ahead);
       }
@@ -143,8 +153,29 @@ public final class Handback {
   }
 
   /** Waits for messages to nodes that slurmctld would not send again. */
-  private ClusterState settled(ClusterState state) throws IOException, InterruptedException {
-    return new UncertainLaunches(move).settled(new PendingSuspensions(move).settled(state));
+  private ClusterState settled(ClusterState state)
+      throws IOException, MigrationRefused, InterruptedException {
+    PendingSuspensions.Settled orders = new PendingSuspensions(move).settled(state);
+    if (state.facts().ownership() == Ownership.ACTIVE) {
+      requireResumable(orders.stopped());
+    }
+    return new UncertainLaunches(move).settled(orders.state());
+  }
+
+  private void requireResumable(Optional<Danger> stopped) throws MigrationRefused {
+    refuseUnlessForced(stopped, "accepts the risk");
+  }
+
+  private void refuseUnlessForced(Optional<Danger> found, String ifForced) throws MigrationRefused {
+    if (found.isEmpty() || !hasNodes) {
+      return;
+    }
+    Danger danger = found.get();
+    String text = HandMadePartitions.list("job", danger.jobs()) + ": " + danger.reason();
+    if (!isForced) {
+      throw new MigrationRefused("%s; %s (--force %s)".formatted(text, danger.remedy(), ifForced));
+    }
+    move.say("%s; --force %s", text, ifForced);
   }
 
   private void tellLeft(ClusterState given) {
@@ -307,8 +338,12 @@ public final class Handback {
     return Set.copyOf(behind);
   }
 
-  /** Returns the state that slurmctld was given. */
-  private ClusterState give(FetchedBlobs blobs, Set<Fault> told)
+  /**
+   * Returns the state that slurmctld was given.
+   *
+   * @param wasServing false if an interrupted handback may have started slurmctld already
+   */
+  private ClusterState give(FetchedBlobs blobs, Set<Fault> told, boolean wasServing)
       throws IOException, InterruptedException {
     StateSwap swap = move.site().swap();
     long began = System.nanoTime();
@@ -326,6 +361,9 @@ public final class Handback {
     move.say("the controllers stopped serving: %d ms", Migration.millisSince(began));
     try {
       ClusterState last = move.controllers().state();
+      if (wasServing && !isForced) {
+        requireResumable(PendingSuspensions.lostWith(last));
+      }
       List<Fault> behind = export(last, blobs, swap);
       move.requireAlone();
       move.interruption().check();

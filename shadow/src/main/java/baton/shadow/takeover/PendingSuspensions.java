@@ -3,19 +3,28 @@ package baton.shadow.takeover;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
+import baton.controller.model.GangRole;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
+import baton.shadow.takeover.danger.Danger;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Orders to suspend or resume a job that some node has not confirmed. slurmctld's state has no
  * place for them, so a handback could leave a RUNNING job stopped until its time limit.
  */
 final class PendingSuspensions {
-  /** Enough for a restart of slurmd. A dead node must not prevent a handback. */
+  /** Enough for a restart of slurmd. */
   private static final Duration WITHIN = Duration.ofSeconds(30);
 
   private static final long LOOK_MILLIS = 500;
@@ -26,8 +35,11 @@ final class PendingSuspensions {
     this.move = move;
   }
 
-  /** Waits for the jobs that have such an order now, and returns the state after that. */
-  ClusterState settled(ClusterState state) throws IOException, InterruptedException {
+  /** The state after a wait, and the jobs whose nodes confirmed nothing in that time. */
+  record Settled(ClusterState state, Optional<Danger> stopped) {}
+
+  /** Waits for the jobs that have such an order now. */
+  Settled settled(ClusterState state) throws IOException, InterruptedException {
     Set<JobId> open = all(state);
     say("waiting for nodes to suspend or resume %s", open);
     ClusterState last = state;
@@ -37,7 +49,41 @@ final class PendingSuspensions {
       last = move.controllers().state();
       open.retainAll(all(last));
     }
-    return last;
+    return new Settled(last, danger(needingResume(last).filter(job -> open.contains(job.id()))));
+  }
+
+  /** The jobs that need a resume, now or in their next turn, from a node that does not respond. */
+  static Optional<Danger> onSilentNodes(ClusterState state) {
+    return danger(needingResume(state).filter(job -> hasSilentNode(state, job)));
+  }
+
+  /** The jobs whose resume is lost if slurmctld gets this state. */
+  static Optional<Danger> lostWith(ClusterState last) {
+    return danger(resuming(last).stream().map(last.jobs()::require));
+  }
+
+  private static Stream<Job> needingResume(ClusterState state) {
+    Set<JobId> resuming = resuming(state);
+    return state.jobs().values().stream()
+        .filter(job -> GangRole.isWaiting(job) || resuming.contains(job.id()));
+  }
+
+  private static boolean hasSilentNode(ClusterState state, Job job) {
+    return Holding.heldBy(job).stream()
+        .flatMap(held -> state.nodes().get(held.node()).stream())
+        .anyMatch(node -> NodeLifecycle.has(node, NodeFlag.NO_RESPOND));
+  }
+
+  private static Optional<Danger> danger(Stream<Job> jobs) {
+    List<String> ids = jobs.map(job -> job.id().toString()).toList();
+    return ids.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Danger(
+                ids,
+                "a node has not responded, and slurmctld does not resend a resume, so the job could"
+                    + " stay stopped",
+                "try again when the job's nodes respond or are DOWN"));
   }
 
   void tellAhead(ClusterState state) {

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.Allocation;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.FeatureHelpers;
+import baton.controller.model.GangRole;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -27,6 +29,7 @@ import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.snapshot.BlobStore;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.BitString;
@@ -360,9 +363,65 @@ final class HandbackTest {
     new Takeover(site.move()).run(false);
     site.view =
         state -> site.said().contains("can be handed back") ? withOrder(state, kind) : state;
-    handBack();
+    new Handback(site.move()).forced(kind == EffectKind.RESUME_JOB).run(false);
     String doubt = kind == EffectKind.RESUME_JOB ? "stopped" : "running";
     assertTrue(site.said().contains("may still be " + doubt), site::said);
+  }
+
+  @Test
+  void controllersServeAgainIfALastResumeIsUnconfirmed() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view =
+        state -> state.facts().ownership().runs() ? state : withOrder(state, EffectKind.RESUME_JOB);
+    String failure = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(failure.contains("could stay stopped"), failure);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    assertFalse(site.isRunning());
+  }
+
+  @Test
+  void aGangSuspendedJobOnASilentNodeNeedsForce() throws Exception {
+    new Takeover(site.move()).run(false);
+    Job job = runningScript();
+    Node node = site.controllers.state().nodes().require(job.batchHost());
+    site.view =
+        state ->
+            state
+                .with(job.toBuilder().state(JobState.SUSPENDED).gangRole(GangRole.WAITING).build())
+                .with(node.toBuilder().flags(NodeFlag.NO_RESPOND.bit()).build());
+    assertNeedsForce("job " + job.id() + ": a node has not responded");
+  }
+
+  @Test
+  void aGraceTimeBeforeARequeueNeedsForce() throws Exception {
+    new Takeover(site.move()).run(false);
+    Job job = runningScript();
+    Parameter type = Parameter.builder().name("PreemptType").value("preempt/qos").build();
+    ClusterConfig requeueing =
+        site.controllers.state().config().toBuilder()
+            .preemptMode(PreemptMode.REQUEUE.bit())
+            .parameters(List.of(type))
+            .build();
+    Job victim = job.toBuilder().preemptTime(job.startTime()).build();
+    site.view = state -> state.with(victim).toBuilder().config(requeueing).build();
+    assertNeedsForce("job " + job.id() + ": if slurmctld requeues a preempted job");
+  }
+
+  private Job runningScript() throws IOException {
+    return site.controllers.state().jobs().values().stream()
+        .filter(
+            job -> JobLifecycle.isRunning(job) && job.request().batch() && job.request().requeue())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void assertNeedsForce(String danger) throws Exception {
+    String refusal = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    assertTrue(refusal.startsWith(danger), refusal);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    new Handback(site.move()).forced(true).run(false);
+    assertTrue(site.said().contains(danger), site::said);
+    assertTrue(site.isRunning());
   }
 
   private static ClusterState withOrder(ClusterState state, EffectKind kind) {

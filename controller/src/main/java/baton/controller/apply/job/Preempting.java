@@ -17,7 +17,6 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.setting.PreemptSettings;
 import baton.protocol.type.Behaviour;
@@ -68,19 +67,33 @@ public final class Preempting {
 
   /** True if a preempted job has used up its grace time, and so have its other components. */
   public static boolean isGraceOver(ClusterState state, Job job, Instant now) {
-    return PreemptionPolicy.isInGraceTime(job)
+    return job.preemptTime() != null
+        && JobLifecycle.isActive(job)
         && activeComponents(state, job).stream().noneMatch(one -> one.endTime().isAfter(now));
   }
 
-  /** Stops a job after its grace time. It is spared if its PreemptMode no longer ends jobs. */
+  /** Stops a job that is in its grace time. */
   public static void endGrace(Change change, Job job) {
-    boolean isSpared = !PreemptionPolicy.of(change.state()).modeOf(job).endsRun();
     for (Job component : activeComponents(change.state(), job)) {
-      change.put(isSpared ? spared(component) : component.toBuilder().preemptTime(change.now()));
+      change.put(component.toBuilder().preemptTime(change.now()));
     }
-    if (!isSpared) {
-      stop(change, change.job(job.id()));
-    }
+    stop(change, change.job(job.id()));
+  }
+
+  /** Restores the time limit of a job that has a PreemptTime, but whose mode does not end jobs. */
+  public static void spare(Change change, Job job) {
+    activeComponents(change.state(), job).forEach(component -> change.put(spared(component)));
+  }
+
+  /** Requeues the victims whose grace time cannot continue under slurmctld. */
+  public static void beforeHandback(Change change) {
+    change.each(
+        "ending the grace time of job",
+        change.jobs().values().stream()
+            .filter(PreemptionPolicy.of(change.state())::isUnsafeToHandBack)
+            .toList(),
+        Job::id,
+        job -> endGrace(change, job));
   }
 
   private static Job.Builder spared(Job job) {
@@ -97,7 +110,7 @@ public final class Preempting {
    * and its request allow that, and ends as PREEMPTED otherwise.
    */
   public static void stop(Change change, Job victim) {
-    boolean requeue = isRequeued(change, victim);
+    boolean requeue = PreemptionPolicy.of(change.state()).requeues(victim);
     for (Job job : activeComponents(change.state(), victim)) {
       Job next = requeue ? NextRun.again(change, job).build() : job;
       JobState state = requeue ? JobState.PENDING : JobState.PREEMPTED;
@@ -119,7 +132,7 @@ public final class Preempting {
 
   /** Ends a job whose script or client has exited in the grace time. */
   static void exited(Change change, Job ended) {
-    boolean requeue = isRequeued(change, ended);
+    boolean requeue = PreemptionPolicy.of(change.state()).requeues(ended);
     List<Job> jobs =
         HetGroups.isLeader(ended) ? activeComponents(change.state(), ended) : List.of(ended);
     for (Job job : jobs) {
@@ -133,12 +146,6 @@ public final class Preempting {
       JobState state = requeue ? JobState.PENDING : JobState.PREEMPTED;
       JobEnd.end(change, next.build(), state, JobState.PREEMPTED, EffectKind.TERMINATE_JOB);
     }
-  }
-
-  private static boolean isRequeued(Change change, Job victim) {
-    return PreemptionPolicy.of(change.state()).modeOf(victim) == PreemptMode.REQUEUE
-        && HetGroups.withOthers(change.state(), victim).stream()
-            .allMatch(job -> job.request().batch() && job.request().requeue());
   }
 
   private static List<Job> activeComponents(ClusterState state, Job job) {

@@ -11,6 +11,7 @@ import baton.controller.model.Qos;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.PreemptFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.PreemptType;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
@@ -19,6 +20,7 @@ import baton.controller.rules.limit.QosOrder;
 import baton.controller.rules.reservation.Borrowing;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.PreemptSettings;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -63,17 +65,36 @@ public final class PreemptionPolicy {
     return type != PreemptType.NONE;
   }
 
-  /** True for a job that has been preempted, and keeps its allocation until its end time. */
-  public static boolean isInGraceTime(Job job) {
-    return job.preemptTime() != null && JobLifecycle.isActive(job);
+  /**
+   * True for a job that has been preempted, and keeps its allocation until its end time. A
+   * PreemptTime does not prove that: slurmctld also gives one to the jobs that it suspends.
+   */
+  public static boolean isInGraceTime(ClusterState state, Job job) {
+    return job.preemptTime() != null
+        && JobLifecycle.isActive(job)
+        && of(state).modeOf(job).endsRun();
+  }
+
+  /** True if a job will free its allocation without another preemption. */
+  public boolean isLeaving(Job job) {
+    return JobLifecycle.isCompleting(job) || isInGraceTime(state, job);
+  }
+
+  /** True if preemption requeues a job, instead of ending or suspending it. */
+  public boolean requeues(Job victim) {
+    return modeOf(victim) == PreemptMode.REQUEUE
+        && HetGroups.withOthers(state, victim).stream()
+            .allMatch(job -> job.request().batch() && job.request().requeue());
   }
 
   /**
-   * True if a job will free its allocation without another preemption. A PreemptTime does not prove
-   * that: slurmctld also gives one to the jobs that it suspends.
+   * True for a victim that slurmctld could run once too often. It needs a flag to requeue a job
+   * that exits in its grace time. If the job is killed instead, the flag stays for the next run.
    */
-  public boolean isLeaving(Job job) {
-    return JobLifecycle.isCompleting(job) || (isInGraceTime(job) && modeOf(job).endsRun());
+  public boolean isUnsafeToHandBack(Job job) {
+    return isInGraceTime(state, job)
+        && requeues(job)
+        && Behaviour.EXITS_IN_GRACE_TIME_ARE_PREEMPTIONS.in(EmulatedRelease.of(state.config()));
   }
 
   /**
@@ -81,6 +102,11 @@ public final class PreemptionPolicy {
    */
   public static boolean awaitsRoom(Job job) {
     return job.preemptorTime() != null || !job.clearedRooms().isEmpty();
+  }
+
+  /** True for such a job if it also needs licenses, which jobs on any node could take. */
+  public static boolean awaitsRoomWithLicenses(Job job) {
+    return awaitsRoom(job) && job.request().licenses() != null;
   }
 
   /** When preemptors stop waiting for a job that is leaving. */

@@ -3,7 +3,9 @@ package baton.controller.dispatch.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.command.Configure;
+import baton.controller.command.SuspendJob;
 import baton.controller.dispatch.DispatcherScene;
 import baton.controller.dispatch.OneNode;
 import baton.controller.dispatch.RecordedChannel;
@@ -18,12 +20,12 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-final class MarkedLaunchesTest extends DispatcherScene {
+final class OrdersInTransitTest extends DispatcherScene {
   private int looks;
 
   /** Each look at the state takes a second. */
   private void await(IntConsumer atLook) throws IOException {
-    MarkedLaunches.await(
+    OrdersInTransit.await(
         () -> {
           time.pass(Duration.ofSeconds(1));
           atLook.accept(++looks);
@@ -64,6 +66,22 @@ final class MarkedLaunchesTest extends DispatcherScene {
       }
     }
     assertEquals(1000, answered);
+  }
+
+  @Test
+  void aSuspensionIsWaitedForUntilItsNodeIsSilent() throws IOException {
+    JobId id = startJob();
+    work();
+    launches().get(0).answer(0);
+    work();
+    log.apply(SuspendJob.builder().time(time.now()).caller(Fixture.ROOT).jobId(id).build());
+    await(
+        look -> {
+          if (look == 3) {
+            setNode(NodeFlag.NO_RESPOND.bit());
+          }
+        });
+    assertEquals(3, looks);
   }
 
   @Test

@@ -2,8 +2,9 @@ package baton.controller.dispatch.node;
 
 import baton.controller.clock.Pause;
 import baton.controller.model.ClusterState;
-import baton.controller.model.EffectKind;
+import baton.controller.model.Effect;
 import baton.controller.model.Job;
+import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.node.NodeLifecycle;
@@ -13,10 +14,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Launches that are marked in the log and not answered. slurmctld would take their jobs for running
- * ones, so a handback lets the leader send them first. Any member can tell them from its state.
+ * Orders that slurmctld would not send again: marked launches, suspensions and resumes. A handback
+ * lets the leader deliver them first. Any member can tell them from its state.
  */
-public final class MarkedLaunches {
+public final class OrdersInTransit {
   /** Those that are left then are for nodes whose silence is not known yet. */
   private static final Duration WITHOUT_PROGRESS = Duration.ofSeconds(6);
 
@@ -25,7 +26,7 @@ public final class MarkedLaunches {
 
   private static final long LOOK_MILLIS = 20;
 
-  private MarkedLaunches() {}
+  private OrdersInTransit() {}
 
   /** Blocks until none is left, or none has been answered for a while. */
   public static void await(Supplier<ClusterState> state, LongSupplier nanoTime)
@@ -47,16 +48,26 @@ public final class MarkedLaunches {
   }
 
   private static long count(ClusterState state) {
-    return state.effects().values().stream()
-        .filter(effect -> effect.kind() == EffectKind.LAUNCH_BATCH)
-        .flatMap(effect -> state.jobs().get(effect.jobId()).stream())
-        .filter(job -> job.launchState() == LaunchState.SENDING && !isInDoubt(state, job))
-        .count();
+    return state.effects().values().stream().filter(effect -> isAwaited(state, effect)).count();
+  }
+
+  private static boolean isAwaited(ClusterState state, Effect effect) {
+    return switch (effect.kind()) {
+      case LAUNCH_BATCH ->
+          state.jobs().get(effect.jobId()).stream()
+              .anyMatch(job -> job.launchState() == LaunchState.SENDING && !isInDoubt(state, job));
+      case SUSPEND_JOB, RESUME_JOB ->
+          effect.nodes().stream().anyMatch(node -> !isSilent(state, node));
+      default -> false;
+    };
   }
 
   private static boolean isInDoubt(ClusterState state, Job job) {
-    return job.launchDoubtTime() != null
-        || state.nodes().get(job.batchHost()).stream()
-            .anyMatch(node -> NodeLifecycle.has(node, NodeFlag.NO_RESPOND));
+    return job.launchDoubtTime() != null || isSilent(state, job.batchHost());
+  }
+
+  private static boolean isSilent(ClusterState state, NodeName name) {
+    return state.nodes().get(name).stream()
+        .anyMatch(node -> NodeLifecycle.has(node, NodeFlag.NO_RESPOND));
   }
 }
