@@ -11,9 +11,9 @@ home=$dir/home/alice
 version=$(chroot "$(root_of "$release")" slurmctld -V)
 version=${version##* }
 
-# create_moving_cluster OPTION...: options of `cluster create`.
+# create_moving_cluster OPTION...: options of `cluster create`. It has node_count nodes, or four.
 create_moving_cluster() {
-  cluster create "$name" --nodes 4 --controllers "$controllers" --owner $$ "$@"
+  cluster create "$name" --nodes "${node_count:=4}" --controllers "$controllers" --owner $$ "$@"
   mkfifo "$dir/service" "$dir/serviced"
   serve_requests &
   service=$!
@@ -51,9 +51,9 @@ start_standby() { # start_standby INDEX
 
 # start_moving_cluster: slurmctld, its nodes, and controllers that stand by.
 start_moving_cluster() {
-  local i node
+  local i
   cluster start "$name" controller "$release"
-  for node in n1 n2 n3 n4; do cluster start "$name" "$node" "$release"; done
+  for ((i = 1; i <= node_count; i++)); do cluster start "$name" "n$i" "$release"; done
   for ((i = 1; i <= controllers; i++)); do start_standby "$i"; done
   cluster await "$name" 60
   for ((i = 1; i <= controllers; i++)); do
@@ -61,10 +61,10 @@ start_moving_cluster() {
   done
 }
 
-# move takeover|handback: any controller can be asked; prints what the command says.
+# move takeover|handback [CONTROLLER [OPTION...]]: any controller can be asked; prints what the command says.
 move() {
   local addresses=()
   [ -z "${2:-}" ] || addresses=("$2")
-  cluster exec "$name" "$top/bin/baton" "$1" --slurm-conf "$conf" --slurm-release "$release" \
+  cluster exec "$name" "$top/bin/baton" "$1" "${@:3}" --slurm-conf "$conf" --slurm-release "$release" \
     --controller "${addresses[0]:-ctl:6900}" --stop "$(ask_service stop)" --start "$(ask_service start "\$SLURMCTLD_OPTIONS")" 2>&1
 }

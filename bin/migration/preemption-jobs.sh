@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced by `preemption`: jobs that log when their processes run, and checks of those logs. Each node has one core.
-# A run is named JOB.RESTARTS. The functions use the caller's home, and moving-jobs.sh.
+# A run is named JOB.RESTARTS, with a + on its second node. The functions use the caller's home, and moving-jobs.sh.
 # shellcheck disable=SC2154
 
 declare -A ids
@@ -11,6 +11,7 @@ prepare_beats() {
 #!/bin/bash
 # Logs the time and its node until it is told to end. It survives SIGTERM, and so uses all of a grace time.
 run=$SLURM_JOB_NAME.${SLURM_RESTART_COUNT:-0}
+[ "$SLURM_PROCID" = 0 ] || run+=+
 trap 'echo "$run" >>warned' TERM
 echo "$run" >>started
 exec 9<> <(:) # sleeps without a fork
@@ -27,10 +28,11 @@ X
 submit() {
   local work='srun ./beat'
   [ "$2" != slices ] || work=./beat # in a job that starts suspended, srun would retry only after a minute
-  ids[$1]=$(batch -J "$1" -p "$2" -w "$3" -t 120 "${@:4}" --wrap "$work")
+  [[ " $* " != *' : '* ]] || work='srun ./beat : ./beat'
+  ids[$1]=$(batch -J "$1" -p "$2" -w "$3" -t 120 --wrap "$work" "${@:4}")
 }
 finish() { touch "$home/go.$1"; }
-field() { client root env SLURM_TIME_FORMAT=%s squeue -h -t all -j "${ids[$1]}" -O "$2" | tr -d ' '; }
+field() { client root env SLURM_TIME_FORMAT=%s squeue -h -t all -j "${ids[$1]}" -O "$2" | awk 'NR == 1 { print $1 }'; }
 last_beat() { tail -n 1 "$home/beats/$1" | cut -d ' ' -f 1; }
 words() { sort "$@" | paste -sd ' '; }
 
