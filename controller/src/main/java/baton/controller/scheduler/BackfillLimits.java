@@ -72,14 +72,15 @@ final class BackfillLimits {
    *
    * @param later whether places will do that begin later than now
    */
-  BackfillSchedule.Together together(HetPlacement run, List<Job> components, boolean later) {
+  BackfillSchedule.Together together(
+      HetPlacement run, List<Job> components, boolean later, BackfillSchedule view) {
     Job leader = components.get(0);
     Partition partition = run.partitionsOf(leader).get(0);
     if (!allows(leader, partition)) {
       return null;
     }
     boolean keepsLater = later && hasSlotLeft(partition);
-    BackfillSchedule.Together found = schedule.together(run, components, keepsLater);
+    BackfillSchedule.Together found = view.together(run, components, keepsLater);
     if (keepsLater || found != null) {
       count(leader, partition);
     }

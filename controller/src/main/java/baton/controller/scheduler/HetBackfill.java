@@ -7,6 +7,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.PendingReport;
 import baton.controller.scheduler.queue.RequestShape;
@@ -92,11 +93,25 @@ final class HetBackfill {
    * @return true if the job is due a turn in backfill
    */
   boolean first(
-      Job component, BlockedPartitions blocked, PendingReasons reasons, boolean backfill) {
+      Job component,
+      BlockedPartitions blocked,
+      PendingReasons reasons,
+      PlannedPreemptions preemptions,
+      boolean backfill) {
     if (!hadTurn.add(component.hetJobId())) {
       return false;
     }
     HetPlacement.Attempt examined = run.examine(component);
+    if (backfill && mustReclaimLicenses(examined, preemptions)) {
+      boolean isInFront =
+          blocked.named().isEmpty() && examined.open().stream().noneMatch(blocked::overlaps);
+      if (isInFront && preemptions.claimTogether(run, examined.components())) {
+        tell(examined);
+        return false;
+      }
+      leaveToBackfill(examined.because(JobReason.LICENSES), blocked);
+      return true;
+    }
     if (examined.open().isEmpty() || hasHeldComponent(examined)) {
       reasons.mayBeExcluded(examined);
       tellObstacles(examined);
@@ -125,15 +140,36 @@ final class HetBackfill {
       }
     } else {
       heldTogether.put(demands(answer), limit);
-      answer =
-          new HetPlacement.Attempt(List.of(), answer.components(), limit.limit(), answer.open());
+      answer = answer.because(limit.limit());
     }
     if (backfill) {
-      open.put(component.hetJobId(), answer);
+      leaveToBackfill(answer, blocked);
       return true;
     }
     tell(answer);
     return false;
+  }
+
+  private void leaveToBackfill(HetPlacement.Attempt answer, BlockedPartitions blocked) {
+    open.put(answer.components().get(0).hetJobId(), answer);
+    if (answer.components().stream().anyMatch(PreemptionPolicy::awaitsRoomWithLicenses)) {
+      // It renews its claim in backfill. Before that, any partition could take its licenses.
+      blocked.blockEverything();
+    }
+  }
+
+  /** True if the components together lack licenses, and may preempt for them. */
+  private boolean mustReclaimLicenses(HetPlacement.Attempt answer, PlannedPreemptions preemptions) {
+    List<Job> components = answer.components();
+    return preemptions.mayLift(JobReason.LICENSES)
+        && !answer.open().isEmpty()
+        && components.stream().anyMatch(job -> job.request().licenses() != null)
+        && preemptions.considers(run, components)
+        && components.stream()
+            .map(this::limitOf)
+            .filter(Objects::nonNull)
+            .allMatch(preemptions::mayLift)
+        && limits.refusalTogether(asStarts(onIdleNodes(components))) == JobReason.LICENSES;
   }
 
   private boolean hasHeldComponent(HetPlacement.Attempt answer) {
@@ -200,25 +236,43 @@ final class HetBackfill {
   /** Starts all components in a gap of the timetable, or keeps the earliest places for them. */
   void again(Job component, PlannedPreemptions preemptions) {
     HetPlacement.Attempt answer = open.remove(component.hetJobId());
+    boolean isAllowed = places.allows(component, run.partitionsOf(component).get(0));
+    if (isAllowed && mustReclaimLicenses(answer, preemptions)) {
+      boolean claims = preemptions.claimTogether(run, answer.components());
+      tell(answer.because(claims ? JobReason.RESOURCES : JobReason.LICENSES));
+      return;
+    }
     if (hasHeldComponent(answer)) {
       tellObstacles(answer);
       return;
     }
-    boolean isAllowed = places.allows(component, run.partitionsOf(component).get(0));
+    List<Job> components = answer.components();
+    boolean preempts = isAllowed && preemptions.considers(run, components);
+    boolean reserves = limits.mayReserve(component);
     BackfillSchedule.Together found =
-        places.together(run, answer.components(), limits.mayReserve(component));
-    boolean waits = found == null || found.start().isAfter(now);
-    if (waits && isAllowed && preemptions.claimTogether(run, answer.components())) {
-      tell(answer);
-    } else if (found == null) {
-      tell(answer);
-      if (limits.mayReserve(component)) {
-        keepPlacesInSight(answer.components());
+        places.together(run, components, reserves && !preempts, schedule);
+    if (found != null && !found.start().isAfter(now)) {
+      if (start(found.places())) {
+        places.countStart();
       }
-    } else if (found.start().isAfter(now)) {
+    } else if ((preempts && preemptions.claimTogether(run, components)) || !reserves) {
+      tell(answer);
+    } else if (preempts) {
+      // Places that depended on preemptable jobs would move into the room that others clear.
+      BackfillSchedule view = preemptions.outlook(components, run::partitionsOf).orElse(schedule);
+      reserve(answer, places.together(run, components, true, view), view);
+    } else {
+      reserve(answer, found, schedule);
+    }
+  }
+
+  private void reserve(
+      HetPlacement.Attempt answer, BackfillSchedule.Together found, BackfillSchedule view) {
+    if (found == null) {
+      tell(answer);
+      keepPlacesInSight(answer.components(), view);
+    } else {
       keep(found, answer.reason());
-    } else if (start(found.places())) {
-      places.countStart();
     }
   }
 
@@ -231,7 +285,11 @@ final class HetBackfill {
     }
     for (HetPlacement.ComponentStart place : found.places()) {
       schedule.keep(place.job(), place.partition(), place.allocation(), found.start());
-      tell(place.job(), reason, found.start(), PendingReport.nodes(place.allocation()));
+      if (found.start().isAfter(now)) {
+        tell(place.job(), reason, found.start(), PendingReport.nodes(place.allocation()));
+      } else {
+        tell(place.job(), reason, null, null); // it cannot preempt yet
+      }
     }
   }
 
@@ -240,10 +298,10 @@ final class HetBackfill {
    * by rank, up to the first that has none. Unlike with slurmctld, a job that idle nodes would not
    * start keeps nothing.
    */
-  private void keepPlacesInSight(List<Job> components) {
+  private void keepPlacesInSight(List<Job> components, BackfillSchedule view) {
     List<Job> ranked = new ArrayList<>(components);
     ranked.sort(Comparator.comparingInt(this::tier).thenComparingLong(Job::priority).reversed());
-    if (placeInSight(ranked.get(0)) == null) {
+    if (placeInSight(ranked.get(0), view) == null) {
       return;
     }
     List<HetPlacement.ComponentStart> idle = onIdleNodes(components);
@@ -251,7 +309,7 @@ final class HetBackfill {
       return;
     }
     for (Job job : ranked) {
-      BackfillSchedule.PlannedStart place = placeInSight(job);
+      BackfillSchedule.PlannedStart place = placeInSight(job, view);
       if (place == null) {
         return;
       }
@@ -263,11 +321,11 @@ final class HetBackfill {
     return run.partitionsOf(component).stream().mapToInt(Partition::priorityTier).max().orElse(0);
   }
 
-  private BackfillSchedule.PlannedStart placeInSight(Job component) {
+  private BackfillSchedule.PlannedStart placeInSight(Job component, BackfillSchedule view) {
     for (Partition partition : run.partitionsOf(component)) {
       if (places.keepsLater(component, partition)) {
         RequestShape shape = RequestShape.of(component, partition);
-        BackfillSchedule.PlannedStart place = schedule.place(component, partition, shape, true);
+        BackfillSchedule.PlannedStart place = view.place(component, partition, shape, true);
         if (place != null) {
           return place;
         }

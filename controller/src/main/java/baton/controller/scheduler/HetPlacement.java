@@ -45,7 +45,11 @@ final class HetPlacement {
    * @param open partitions whose nodes they wait for; none if nodes would not help
    */
   record Attempt(
-      List<ComponentStart> places, List<Job> components, JobReason reason, List<Partition> open) {}
+      List<ComponentStart> places, List<Job> components, JobReason reason, List<Partition> open) {
+    Attempt because(JobReason obstacle) {
+      return new Attempt(List.of(), components, obstacle, open);
+    }
+  }
 
   /** What a job can have of a partition at some moment. */
   interface Chooser {

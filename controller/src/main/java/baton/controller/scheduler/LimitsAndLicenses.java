@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * What keeps jobs from starting whatever nodes are free: limits, and licences that others hold.
@@ -141,30 +142,41 @@ final class LimitsAndLicenses {
 
   /** Why jobs may not start together; null if they may. Counts none as started. */
   JobReason refusalTogether(List<StartLimits.Start> starts) {
-    List<Licenses> taken = takeLicenses(starts);
-    taken.forEach(licenses::giveBack);
-    return taken.size() < starts.size() ? JobReason.LICENSES : limits.ifTogether(starts);
+    return grants(starts).size() < starts.size() ? JobReason.LICENSES : limits.ifTogether(starts);
   }
 
   /** Why jobs may not start together; null if they may, and then they have. */
   JobReason startedTogether(List<StartLimits.Start> starts) {
+    return claimedTogether(starts, grants(starts));
+  }
+
+  /** As {@link #startedTogether}, with licenses that leaving jobs may still hold. */
+  JobReason claimedTogether(List<StartLimits.Start> starts, List<Licenses> granted) {
     List<Allocation> allocations = starts.stream().map(StartLimits.Start::allocation).toList();
     if (!powered.admits(allocations)) {
       return JobReason.MAX_POWERED_NODES;
     }
-    List<Licenses> taken = takeLicenses(starts);
     JobReason refusal =
-        taken.size() < starts.size() ? JobReason.LICENSES : limits.ofTogether(starts);
-    if (refusal != null) {
-      taken.forEach(licenses::giveBack);
-    } else {
+        granted.size() < starts.size() ? JobReason.LICENSES : limits.ofTogether(starts);
+    if (refusal == null) {
+      granted.forEach(licenses::take);
       allocations.forEach(powered::add);
     }
     return refusal;
   }
 
-  /** Takes each job's licenses, up to the first job that finds too few. */
-  private List<Licenses> takeLicenses(List<StartLimits.Start> starts) {
+  /** Runs a search while these licenses count as used. */
+  <T> T whileTaken(List<Licenses> taken, Supplier<T> search) {
+    taken.forEach(licenses::take);
+    try {
+      return search.get();
+    } finally {
+      taken.forEach(licenses::giveBack);
+    }
+  }
+
+  /** Each job's licenses, up to the first job that finds too few. Takes none. */
+  private List<Licenses> grants(List<StartLimits.Start> starts) {
     List<Licenses> taken = new ArrayList<>();
     for (StartLimits.Start one : starts) {
       Licenses granted = grant(one.job(), one.partition());
@@ -174,6 +186,7 @@ final class LimitsAndLicenses {
       licenses.take(granted);
       taken.add(granted);
     }
+    taken.forEach(licenses::giveBack);
     return taken;
   }
 }

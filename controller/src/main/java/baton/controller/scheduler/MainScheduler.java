@@ -127,7 +127,7 @@ final class MainScheduler {
 
   /** False if the turn could only yield a reason. */
   boolean affectsStarts(JobQueue.Entry entry) {
-    return !isBehindOthers(entry) || isPreemptorWithLicenses(entry.job());
+    return !isBehindOthers(entry) || PreemptionPolicy.awaitsRoomWithLicenses(entry.job());
   }
 
   /** Starts the job, or notes why it waits. Turns must come in the order of the queue. */
@@ -135,7 +135,7 @@ final class MainScheduler {
     Job job = entry.job();
     if (HetGroups.isComponent(job)) {
       // slurmctld starts these only in backfill, which CompleteWait pauses everywhere
-      if (paused.isEmpty() && hetTurns.first(job, blocked, reasons, backfill)) {
+      if (paused.isEmpty() && hetTurns.first(job, blocked, reasons, preemptions, backfill)) {
         inFront.add(job.id());
         open.add(entry);
       }
@@ -158,7 +158,7 @@ final class MainScheduler {
     PendingJob known = waiting.find(job);
     if (backfill && known != null && known.isOpenAt(entry)) {
       open.add(entry);
-      if (isPreemptorWithLicenses(job) && !preemptions.hasAllClaims(job)) {
+      if (PreemptionPolicy.awaitsRoomWithLicenses(job) && !preemptions.hasAllClaims(job)) {
         // It renews its claim in backfill. Before that, any partition could take its licenses.
         blocked.blockEverything();
       }
@@ -170,10 +170,6 @@ final class MainScheduler {
         && blocked.has(entry.partition())
         && entry.job().request().reservation() == null
         && !HetGroups.isComponent(entry.job());
-  }
-
-  private static boolean isPreemptorWithLicenses(Job job) {
-    return PreemptionPolicy.awaitsRoom(job) && job.request().licenses() != null;
   }
 
   private boolean isBeforeItsReservation(Job job) {

@@ -15,6 +15,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.resource.Licenses;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.job.JobLifecycle;
@@ -44,6 +45,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -74,7 +77,7 @@ final class PlannedPreemptions {
   private final Map<JobId, Integer> claims = new HashMap<>();
   private final Set<Demand> failed = new HashSet<>();
   private final Map<RequestShape, BitSet> promising = new HashMap<>();
-  private final Map<Rank, BackfillSchedule> outlooks = new HashMap<>();
+  private final Map<Set<Rank>, BackfillSchedule> outlooks = new HashMap<>();
   private long searchesLeft;
   private boolean hasVictims;
 
@@ -105,6 +108,16 @@ final class PlannedPreemptions {
   /** True if the job can preempt at all, and this plan may still search for victims. */
   boolean considers(JobQueue.Entry entry) {
     return searchesLeft > 0 && policy.isPreemptor(entry.job(), entry.partition());
+  }
+
+  /** The same for a heterogeneous job. */
+  boolean considers(HetPlacement placement, List<Job> components) {
+    return searchesLeft > 0
+        && components.stream()
+            .anyMatch(
+                job ->
+                    placement.partitionsOf(job).stream()
+                        .anyMatch(partition -> policy.isPreemptor(job, partition)));
   }
 
   /** True if preemption may remove this obstacle. */
@@ -172,12 +185,7 @@ final class PlannedPreemptions {
 
   /** Claims room for all components of a heterogeneous job, or for none. */
   boolean claimTogether(HetPlacement placement, List<Job> components) {
-    if (searchesLeft <= 0
-        || components.stream()
-            .noneMatch(
-                job ->
-                    placement.partitionsOf(job).stream()
-                        .anyMatch(partition -> policy.isPreemptor(job, partition)))) {
+    if (!considers(placement, components)) {
       return false;
     }
     Map<JobId, Room> rooms = new LinkedHashMap<>();
@@ -189,7 +197,14 @@ final class PlannedPreemptions {
     if (places.isEmpty()) {
       places = placeTogether(placement, components, rooms, true);
     }
-    if (places.isEmpty() || limits.startedTogether(HetBackfill.asStarts(places)) != null) {
+    if (places.isEmpty()) {
+      return false;
+    }
+    JobReason refusal =
+        mayLift(JobReason.LICENSES)
+            ? limits.claimedTogether(HetBackfill.asStarts(places), licensesOf(rooms))
+            : limits.startedTogether(HetBackfill.asStarts(places));
+    if (refusal != null) {
       return false;
     }
     List<JobStart> starts = new ArrayList<>();
@@ -198,8 +213,15 @@ final class PlannedPreemptions {
     propose(
         starts,
         rooms.values().stream().flatMap(room -> room.victims().stream()).distinct().toList(),
-        List.of());
+        rooms.values().stream()
+            .flatMap(room -> room.licenseHolders().stream())
+            .distinct()
+            .toList());
     return true;
+  }
+
+  private static List<Licenses> licensesOf(Map<JobId, Room> rooms) {
+    return rooms.values().stream().map(Room::licenses).toList();
   }
 
   /** A component first tries the victims of the others, which must go anyway. */
@@ -215,7 +237,11 @@ final class PlannedPreemptions {
               () ->
                   victimsFor(job, partition)
                       .sorted(Comparator.comparing(one -> !chosen.contains(one)));
-          Room room = room(job, partition, new BitSet(), withVictims ? candidates : Stream::empty);
+          Room room =
+              limits.whileTaken(
+                  licensesOf(rooms),
+                  () ->
+                      room(job, partition, new BitSet(), withVictims ? candidates : Stream::empty));
           if (room == null) {
             return null;
           }
@@ -415,16 +441,30 @@ final class PlannedPreemptions {
    * The backfill schedule without the jobs that this one may preempt; empty if there are too many.
    */
   Optional<BackfillSchedule> outlook(JobQueue.Entry entry) {
-    Rank rank = policy.rankOf(entry.job(), entry.partition());
-    if (!outlooks.containsKey(rank) && outlooks.size() < MAX_OUTLOOKS) {
+    return outlook(List.of(entry.job()), job -> List.of(entry.partition()));
+  }
+
+  /** The same without the jobs that each of these may preempt in each of its partitions. */
+  Optional<BackfillSchedule> outlook(List<Job> jobs, Function<Job, List<Partition>> partitions) {
+    Map<Rank, Predicate<Job>> prevails = new HashMap<>();
+    for (Job job : jobs) {
+      for (Partition partition : partitions.apply(job)) {
+        prevails.put(
+            policy.rankOf(job, partition), victim -> policy.prevails(job, partition, victim));
+      }
+    }
+    Set<Rank> ranks = prevails.keySet();
+    if (!outlooks.containsKey(ranks) && outlooks.size() < MAX_OUTLOOKS) {
       Set<JobId> below =
-          rankedBelow(entry.job(), entry.partition())
+          running()
+              .remaining()
+              .filter(one -> prevails.values().stream().allMatch(rank -> rank.test(one.job)))
               .flatMap(one -> one.components.stream())
               .map(Job::id)
               .collect(Collectors.toSet());
-      outlooks.put(rank, schedule.withoutJobs(id -> below.contains(id) || running.isLeaving(id)));
+      outlooks.put(ranks, schedule.withoutJobs(id -> below.contains(id) || running.isLeaving(id)));
     }
-    return Optional.ofNullable(outlooks.get(rank));
+    return Optional.ofNullable(outlooks.get(ranks));
   }
 
   private PreemptableJobs running() {

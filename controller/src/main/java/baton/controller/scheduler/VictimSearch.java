@@ -8,6 +8,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Licenses;
 import baton.controller.model.topology.UnitIndex;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.setting.PreemptSettings;
@@ -19,8 +20,10 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -32,7 +35,8 @@ import java.util.stream.Stream;
  * needed, so the next pass tries that one first, and may spare others. The victims are the jobs of
  * the last prefix that hold a chosen node, an exclusive block or a lacking license.
  *
- * <p>Source of the behaviour: 22.05 select/cons_common, 24.11-26.05 select/cons_tres, job_test.c.
+ * <p>Source of the behaviour: 22.05 select/cons_common, 24.11-26.05 select/cons_tres, job_test.c;
+ * 22.05-26.05 select/linear.
  */
 final class VictimSearch {
   private static final int MAX_REORDER_COUNT = 16;
@@ -45,6 +49,9 @@ final class VictimSearch {
   private final Partition partition;
   private final Set<String> lacking;
   private final BitSet promising;
+
+  /** How many nodes of each candidate the job could use after that candidate's last removal. */
+  private final Map<Candidate, Integer> usableNodes = new HashMap<>();
 
   /**
    * What the job gets once the victims, and the jobs that are leaving anyway, have gone.
@@ -86,8 +93,9 @@ final class VictimSearch {
     if (room == null) {
       return null;
     }
-    // slurmctld reorders once more than it is told to
-    for (int pass = 0; pass <= reorderCount() && room.victims().size() > 1; pass++) {
+    // cons_tres reorders once more than it is told to
+    int passes = SelectPlugin.isLinear(snapshot.config()) ? 1 : reorderCount() + 1;
+    for (int pass = 0; pass < passes && room.victims().size() > 1; pass++) {
       room = Objects.requireNonNullElse(shortestPrefix(reordered(room).iterator()), room);
     }
     BitSet chosen = placesOf(room.allocation());
@@ -162,7 +170,7 @@ final class VictimSearch {
     while (removed.size() < before + count && order.hasNext()) {
       Candidate next = order.next();
       if (clearance.wantsAny(next.places) || holdsLacking(next)) {
-        clearance.remove(next.components, next.places);
+        usableNodes.put(next, clearance.remove(next.components, next.places));
         removed.add(next);
       }
     }
@@ -197,9 +205,13 @@ final class VictimSearch {
     List<Candidate> order = new ArrayList<>(room.victims());
     Collections.rotate(order, 1);
     ClusterConfig config = snapshot.config();
-    if (!PreemptSettings.STRICT_ORDER.in(config) && !PreemptSettings.OLD_STRICT_ORDER.in(config)) {
+    List<Candidate> rest = order.subList(1, order.size());
+    if (SelectPlugin.isLinear(config)) {
+      rest.sort(Comparator.comparingInt(one -> -usableNodes.get(one)));
+    } else if (!PreemptSettings.STRICT_ORDER.in(config)
+        && !PreemptSettings.OLD_STRICT_ORDER.in(config)) {
       BitSet chosen = placesOf(room.allocation());
-      order.subList(1, order.size()).sort(Comparator.comparingInt(one -> -one.countIn(chosen)));
+      rest.sort(Comparator.comparingInt(one -> -one.countIn(chosen)));
     }
     return order;
   }

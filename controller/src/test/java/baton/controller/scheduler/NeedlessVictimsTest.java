@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Beside other features, preemption must end exactly the jobs that let the preemptor start. */
@@ -61,6 +62,25 @@ class NeedlessVictimsTest {
     FeatureHelpers helpers = FeatureHelpers.builder().changeable(List.of("a", "b")).build();
     cluster.configure(config -> config.featureHelpers(helpers));
     cluster.register(NodeName.of("n1"), said -> said.featuresAvailable("a,b").featuresActive("a"));
+  }
+
+  /** Each holder has one of three licenses, on the node that the components leave out. */
+  @ParameterizedTest
+  @CsvSource({"reclaim_licenses, 3, 2", "reclaim_licenses, 2, 1", "strict_order, 2, 0"})
+  void componentsReclaimTheSumOfTheirLicenses(String parameters, int holders, int victims) {
+    TieredCluster tiers = new TieredCluster(3, "Licenses=a:3", "PreemptParameters=" + parameters);
+    for (int i = 0; i < holders; i++) {
+      tiers.planned(TieredCluster.job("low", 1).licenses("a").requiredNodes("n1"));
+    }
+    JobRequest.Builder component = TieredCluster.job("high", 4).licenses("a");
+    tiers.submitTogether(component, component);
+    tiers.planned(TieredCluster.job("low", 1).licenses("a").timeLimitMinutes(5));
+    tiers.passMinute();
+    tiers.passMinute();
+    assertEquals(victims, tiers.victims().size());
+    assertEquals(
+        victims > 0 ? JobState.RUNNING : JobState.PENDING,
+        tiers.cluster.job(JobId.of(holders + 1)).state());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -225,6 +226,18 @@ class PreemptionTest {
     assertEquals(victims, preempted().size());
   }
 
+  /** The victims have 1, 2 and 3 nodes. Strict order would take all of them. */
+  @Test
+  void linearAlwaysRetriesWithTheJobsThatFreeMostNodes() {
+    cluster = Fixture.withNodes(6);
+    cancelling("PreemptParameters=strict_order,reorder_count=0");
+    cluster.configure(config -> config.selectType("select/linear").selectTypeParameters(0));
+    planned(job("low", 4));
+    List<JobId> larger = List.of(planned(job("low", 8)), planned(job("low", 12)));
+    planned(job("high", 20));
+    assertEquals(larger, preempted());
+  }
+
   @ParameterizedTest
   @CsvSource({"send_user_signal, 100, 10", "send_user_signal, 0, 10", "strict_order, 100, 15"})
   void aVictimGetsOneWarning(String parameters, int graceSeconds, int signal) {
@@ -313,6 +326,25 @@ class PreemptionTest {
     pass(100);
     assertEquals(JobState.RUNNING, stateOf(low));
     assertEquals(end, cluster.job(low).endTime());
+  }
+
+  /** slurmctld gave it a PreemptTime, and did not add ten suspended minutes to its end time. */
+  @Test
+  void aJobThatSlurmctldSuspendedIsWarnedOfItsTimeLimit() {
+    configure(PreemptMode.SUSPEND.bit() | PreemptFlag.GANG.bit(), 0);
+    int mail = 0x80; // TIME_LIMIT_50
+    JobId low = planned(job("low", 8).warnSignal(10).warnTimeSeconds(1800).mailType(mail));
+    Job.Builder resumed = cluster.job(low).toBuilder().preemptTime(cluster.now());
+    pass(600);
+    cluster.show(state -> state.with(resumed.suspendTime(cluster.now()).build()));
+    pass(1799);
+    assertFalse(cluster.job(low).warnSent());
+    assertEquals(mail, cluster.job(low).request().mailType());
+    pass(1);
+    assertTrue(cluster.job(low).warnSent());
+    assertEquals(0, cluster.job(low).request().mailType());
+    pass(1800);
+    assertEquals(JobState.TIMEOUT, stateOf(low));
   }
 
   @Test

@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -65,8 +67,18 @@ class RandomPreemptionTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void oneWaveOfVictimsStartsAPreemptor(int preemptors) {
+    assertNoFault(
+        preemptors, IntStream.range(0, Integer.getInteger("preemption.seeds", 300)).toArray());
+  }
+
+  @Test
+  void aWaitingHeterogeneousJobReservesNoRoomThatOthersClear() {
+    assertNoFault(3, 540);
+  }
+
+  private void assertNoFault(int preemptors, int... seeds) {
     List<String> faults = new ArrayList<>();
-    for (int seed = 0; seed < Integer.getInteger("preemption.seeds", 300); seed++) {
+    for (int seed : seeds) {
       random = new Random(new SplittableRandom(seed).nextLong());
       features.clear();
       Arrays.stream(Feature.values()).filter(any -> random.nextInt(5) == 0).forEach(features::add);
@@ -91,9 +103,6 @@ class RandomPreemptionTest {
     cluster = site.cluster;
     if (features.contains(Feature.LINEAR)) {
       features.removeAll(List.of(Feature.TREE, Feature.BLOCKS));
-    }
-    if (features.contains(Feature.HETEROGENEOUS)) {
-      features.remove(Feature.LICENSES); // such jobs reclaim none
     }
     features.forEach(this::enable);
     registerNodes();

@@ -69,13 +69,20 @@ public final class Clearance {
     return false;
   }
 
-  /** Removes one job, or all components of a heterogeneous one, from the nodes at these places. */
-  public void remove(List<Job> components, int[] places) {
+  /**
+   * Removes one job, or all components of a heterogeneous one, from the nodes at these places.
+   *
+   * @return how many of those nodes offer something now
+   */
+  public int remove(List<Job> components, int[] places) {
     components.forEach(component -> turnOfJob.put(component.id(), removals));
     removals++;
+    int offering = 0;
     for (int place : places) {
       examine(place);
+      offering += useful.get(place) ? 1 : 0;
     }
+    return offering;
   }
 
   private void examine(int place) {
