@@ -10,6 +10,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.OtherTres;
 import baton.protocol.type.Behaviour;
@@ -46,11 +47,16 @@ final class NewTres {
     boolean newNodes = hasNodes || sized.minNodes() != before.minNodes();
     long nodes = hasNodes ? wanted.minNodes() : sized.minNodes();
     long cpus = newTasks || namesCpus(before, wanted, sized) ? sized.minCpus() : old.tres().cpus();
+    boolean nodesAddCpus =
+        newNodes
+            && JobLifecycle.isPending(job)
+            && cpusOfNodes(sized) > JobFields.or(wanted.minCpus(), old.tres().cpus());
+    cpus = nodesAddCpus ? cpusOfNodes(sized) : cpus;
     Partition partition = change.partition(next.partition());
     long memoryMiB = 0;
     if (wanted.memoryMiB() != NoVal.NO_VAL64) {
       memoryMiB = total(state, partition, wanted.memoryMiB(), wanted.memoryPerCpu(), cpus, nodes);
-    } else if (newNodes && cpus > old.tres().cpus()) {
+    } else if (nodesAddCpus) {
       memoryMiB = total(state, partition, sized.memoryMiB(), sized.memoryPerCpu(), cpus, nodes);
     }
     Tres tres =
@@ -70,11 +76,17 @@ final class NewTres {
     }
   }
 
+  /** The fewest CPUs with which each node has a task and its minimum. */
+  private static long cpusOfNodes(JobRequest sized) {
+    long tasks = Math.max(JobFields.or(sized.taskCount(), 0), sized.minNodes());
+    return Math.max(
+        tasks * NodeCapacity.cpusPerTask(sized), sized.minNodes() * sized.minCpusPerNode());
+  }
+
   private static boolean namesCpus(JobRequest before, JobChanges wanted, JobRequest sized) {
     return wanted.minCpus() != NoVal.NO_VAL
         || (wanted.minCpusPerNode() != NoVal.NO_VAL16 && wanted.minCpusPerNode() != 0)
-        || (sized.minCpus() != before.minCpus()
-            && (wanted.cpusPerTask() == NoVal.NO_VAL16 || wanted.minNodes() != NoVal.NO_VAL));
+        || (sized.minCpus() != before.minCpus() && wanted.cpusPerTask() == NoVal.NO_VAL16);
   }
 
   private static boolean namesOthers(JobChanges wanted) {

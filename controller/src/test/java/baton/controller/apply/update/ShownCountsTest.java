@@ -150,6 +150,15 @@ final class ShownCountsTest {
     assertNull(shown(job).tresAllocated());
   }
 
+  @Test
+  void largerTasksAreCountedWithTheNextNodeCount() {
+    JobId job = cluster.accepted(small().taskCount(2).minCpus(2));
+    cluster.update(job, JobChanges.builder().cpusPerTask(2));
+    assertEquals("cpu=2,mem=200M,node=1,billing=2", shown(job).tresRequested());
+    cluster.update(job, JobChanges.builder().minNodes(1));
+    assertEquals("cpu=4,mem=400M,node=1,billing=4", shown(job).tresRequested());
+  }
+
   private long nodesOf(JobRequest.Builder request) {
     return shown(cluster.accepted(request)).numNodes();
   }
