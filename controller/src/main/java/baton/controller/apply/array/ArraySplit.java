@@ -3,9 +3,12 @@ package baton.controller.apply.array;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
+import baton.controller.apply.change.JobRule;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobArrays;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -102,7 +105,10 @@ public final class ArraySplit {
       return;
     }
     Job.Builder rest = head.toBuilder();
-    if (left == 1) {
+    boolean lastStays =
+        change.follows(JobRule.LAST_TASKS_STAY_IN_ARRAYS)
+            && Behaviour.LAST_TASKS_STAY_IN_ARRAYS.in(EmulatedRelease.of(change.config()));
+    if (left == 1 && !lastStays) {
       change.put(rest.arrayTaskId(pending.nextSetBit(0)).arrayPendingTasks(null));
     } else {
       change.put(rest.arrayPendingTasks(BitString.of(size, pending)));

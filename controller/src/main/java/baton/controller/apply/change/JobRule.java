@@ -178,6 +178,8 @@ public enum JobRule implements FormatRule {
 
   /** Imported tasks whose likes (aftercorr) have ended are judged one by one, not as an array. */
   IMPORTED_TASKS_FOLLOW_THEIR_LIKES(Format.V5),
+  /** From 25.11, an array's record becomes its last task only when that task is taken. */
+  LAST_TASKS_STAY_IN_ARRAYS(Format.V5),
 
   /** Signals, requeues and cancellations of a heterogeneous job reach components in any state. */
   COMPONENTS_FOLLOW_IN_ANY_STATE(Format.V5),

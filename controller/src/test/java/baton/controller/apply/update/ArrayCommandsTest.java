@@ -23,6 +23,8 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands about arrays and their tasks, as slurmctld 22.05 answers them. Nodes have 4 cores. */
 final class ArrayCommandsTest {
@@ -201,5 +203,20 @@ final class ArrayCommandsTest {
 
   private void pass() {
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.05, false", "25.11, true"})
+  void theLastPendingTaskMayStayInTheArraysRecord(String release, boolean stays) {
+    Fixture small = Fixture.withNodes(1);
+    small.configure(config -> config.release(release));
+    JobId array = small.accepted(Fixture.batch().arrayIndexes("1-2%1"));
+    small.schedule();
+    assertEquals(stays, JobArrays.isUnsplit(small.job(array)));
+
+    small.end(small.state().arrays().task(array, 1).orElseThrow(), 0);
+    small.schedule();
+    assertEquals(JobState.RUNNING, small.job(array).state());
+    assertEquals(2, small.job(array).arrayTaskId());
   }
 }

@@ -324,6 +324,8 @@ public enum Behaviour {
   NEW_SIZE_MAY_BE_NAMED_TWICE(V23_02),
   /** ArrayTaskThrottle is refused for tasks and for jobs that are not arrays (job_mgr.c). */
   ONLY_ARRAYS_ARE_THROTTLED(V23_11),
+  /** An array's record stays one until its last task starts (slurmctld/job_mgr.c). */
+  LAST_TASKS_STAY_IN_ARRAYS(V25_11),
   /** What is told of the tasks of an array stands in brackets. */
   ARRAY_OUTCOMES_HAVE_BRACKETS(V26_05),
 
