@@ -8,6 +8,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.protocol.error.SlurmError;
 import java.util.List;
@@ -37,6 +38,11 @@ final class TrialSelection implements FirstAttempt.Selection {
     FirstAttempt.Result result =
         new FirstAttempt(change.state(), change.now(), trial).of(job.build(), false);
     job.partition(result.partition());
+    if (!result.isBarred()) {
+      job.request(
+          PartitionMemory.withDefault(
+              change.state(), change.partition(result.partition()), job.request()));
+    }
     if (result.isFatal(change.config())) {
       return new Verdict(result.error(), trial.text, null);
     }

@@ -12,6 +12,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -100,13 +101,17 @@ final class PartitionOrderTest {
   void aDeferredJobStaysInThePartitionThatWasVisitedLast(
       String release, int enforced, boolean held, String current, String namedFirst) {
     List<Partition> partitions =
-        List.of(partition(MAIN, "n1").build(), partition(OPEN, "n2").priorityTier(2).build());
+        List.of(
+            partition(MAIN, "n1").build(),
+            partition(OPEN, "n2").priorityTier(2).defaultMemoryMiB(50).build());
     cluster.configure(
         config -> config.release(release).partitions(partitions).enforcePartLimits(enforced));
-    JobRequest.Builder request = Fixture.batch().partitions(List.of(MAIN, OPEN));
+    JobRequest.Builder request =
+        Fixture.batch().partitions(List.of(MAIN, OPEN)).memoryMiB(NoVal.NO_VAL64);
     JobId id =
         cluster.accepted(
             held ? request.priorityAsked(0) : request.beginTime(cluster.now().plusSeconds(60)));
+    assertEquals(enforced == 0 ? 50 : 100, cluster.job(id).request().memoryMiB());
     assertEquals(current, cluster.job(id).partition().value());
     assertEquals(namedFirst, cluster.job(id).request().partitions().get(0).value());
   }
