@@ -207,7 +207,7 @@ final class BackfillSchedule {
     PlannedStart place = search(job, partition, from, last);
     if (!licenses.concerns(job)) {
       Instant beyond = later ? last.plus(window) : now.plusNanos(1);
-      notBefore.put(shape, place == null ? beyond : place.start());
+      notBefore.put(shape, place == null ? Collections.max(List.of(from, beyond)) : place.start());
     }
     return place;
   }

@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
@@ -13,12 +14,15 @@ import baton.controller.scheduler.CycleContext.Held;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.queue.RequestShape;
+import baton.controller.scheduler.select.ExpectedTimes;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -83,13 +87,17 @@ final class BackfillScheduler {
         && !preemptions.hasClaim(job)
         && !arrays.isFull(job)
         && limits.refusal(entry) == null) {
-      BackfillSchedule.PlannedStart place = place(entry, reserves && !preempts);
+      OptionalLong gap = gap(entry);
+      BackfillSchedule.PlannedStart place =
+          gap.isPresent()
+              ? place(entry.shortened(gap.getAsLong()), false)
+              : place(entry, reserves && !preempts);
       if (place == null) {
         break;
       }
       if (place.start().equals(now)) {
         places.countStart();
-        starts.add(job, place.partition(), place.allocation(), entry.prefers());
+        starts.add(job, place.partition(), place.allocation(), entry.prefers(), gap.orElse(0));
         limits.started(job, place.partition(), place.allocation());
         more = arrays.hasNext(job);
       } else {
@@ -110,6 +118,42 @@ final class BackfillScheduler {
         && SlotPolicy.plansHeldJobs(config)) {
       keepSlotIfHeld(entry, behind);
     }
+  }
+
+  /** The most minutes for which a job can start now, if that is between --time-min and --time. */
+  private OptionalLong gap(JobQueue.Entry entry) {
+    if (!mayShorten(entry) || !hasPlaceNow(shortest(entry)) || hasPlaceNow(entry)) {
+      return OptionalLong.empty();
+    }
+    long fits = entry.job().request().timeMinMinutes();
+    long tooLong = RequestShape.time(entry.asked(), entry.partition()).toMinutes();
+    while (tooLong - fits > 1) {
+      long minutes = (fits + tooLong) / 2;
+      if (hasPlaceNow(entry.shortened(minutes))) {
+        fits = minutes;
+      } else {
+        tooLong = minutes;
+      }
+    }
+    return OptionalLong.of(fits);
+  }
+
+  /** A job with --deadline has a --time-min of one minute that it did not ask for. */
+  private boolean mayShorten(JobQueue.Entry entry) {
+    JobRequest request = entry.job().request();
+    return request.timeMinMinutes() != 0
+        && request.timeMinMinutes()
+            < RequestShape.time(entry.asked(), entry.partition()).toMinutes()
+        && request.deadline() == null
+        && !ExpectedTimes.hasSoftLimit(config, entry.job());
+  }
+
+  private JobQueue.Entry shortest(JobQueue.Entry entry) {
+    return mayShorten(entry) ? entry.shortened(entry.job().request().timeMinMinutes()) : entry;
+  }
+
+  private boolean hasPlaceNow(JobQueue.Entry entry) {
+    return places.placeNow(entry.asked(), entry.partition()) != null;
   }
 
   /** Gives a later place to a job that a limit or license holds. It never starts the job. */
@@ -167,7 +211,7 @@ final class BackfillScheduler {
   boolean mayStartNow(JobQueue.Entry entry) {
     try {
       return HetGroups.isComponent(entry.job())
-          || schedule.mayHaveRoomNow(entry.asked(), entry.partition());
+          || schedule.mayHaveRoomNow(shortest(entry).asked(), entry.partition());
     } catch (RuntimeException | StackOverflowError cause) {
       return true; // its turn deals with the failure
     }

@@ -36,6 +36,11 @@ final class PlannedStarts {
 
   /** Adds a job that the pool has given its place. */
   void add(Job job, Partition partition, Allocation allocation, boolean preferred) {
+    add(job, partition, allocation, preferred, 0);
+  }
+
+  /** The same with a lower time limit; 0 for the job's own. */
+  void add(Job job, Partition partition, Allocation allocation, boolean preferred, long minutes) {
     untold.add(
         JobStart.builder()
             .jobId(job.id())
@@ -44,6 +49,7 @@ final class PlannedStarts {
             .allocation(allocation)
             .arrayTaskId(arrays.start(job))
             .preferred(preferred)
+            .shortenedMinutes(minutes)
             .knownRivalStarts(startedAtOnce)
             .qos(JobQos.chosen(job))
             .reservation(MagneticReservations.of(job.request()))

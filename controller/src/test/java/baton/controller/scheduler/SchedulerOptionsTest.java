@@ -134,14 +134,14 @@ final class SchedulerOptionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', 100, false", "time_min_as_soft_limit, 30, true"})
-  void theMinimumTimeMayBeASoftLimit(String options, long minutes, boolean fillsGap) {
+  @CsvSource({"'', 100, 100", "time_min_as_soft_limit, 30, 200"})
+  void theMinimumTimeMayBeASoftLimit(String options, long minutes, long fillersLimit) {
     configure(options);
     scheduled(nodes(1, 100).timeMinMinutes(30));
     assertEquals(minutes, minutesUntil(scheduled(nodes(2, 30))));
     JobId filler = scheduled(nodes(1, 200).timeMinMinutes(20));
-    assertEquals(fillsGap, runs(filler));
-    assertEquals(200, cluster.job(filler).timeLimitMinutes());
+    assertTrue(runs(filler));
+    assertEquals(fillersLimit, cluster.job(filler).timeLimitMinutes());
   }
 
   @ParameterizedTest

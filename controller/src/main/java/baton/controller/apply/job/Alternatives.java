@@ -21,6 +21,14 @@ import java.util.List;
 final class Alternatives {
   private Alternatives() {}
 
+  /** The job with the reservation, QOS and time limit that a plan has chosen. */
+  static Job asPlanned(Change change, Job waiting, JobStart start) {
+    Job job = withQos(change, inReservation(waiting, start.reservation()), start);
+    return start.shortenedMinutes() == 0
+        ? job
+        : job.toBuilder().timeLimitMinutes(start.shortenedMinutes()).build();
+  }
+
   /** Of several QOS the one that it starts with gives its priority. */
   static Job withQos(Change change, Job waiting, JobStart start) {
     QosId qos = start.qos();

@@ -176,9 +176,7 @@ public final class JobStarts {
   }
 
   static boolean fits(Change change, Job waiting, JobStart start) {
-    Job job =
-        Alternatives.withQos(
-            change, Alternatives.inReservation(waiting, start.reservation()), start);
+    Job job = Alternatives.asPlanned(change, waiting, start);
     Partition partition = change.partition(start.partition());
     if (partition == null || start.allocation().nodes().isEmpty()) {
       return false;
@@ -224,8 +222,7 @@ public final class JobStarts {
   }
 
   private static void start(Change change, Job waiting, JobStart start) {
-    Job drawn = Alternatives.inReservation(waiting, start.reservation());
-    Job job = Alternatives.withQos(change, drawn, start);
+    Job job = Alternatives.asPlanned(change, waiting, start);
     Instant now = change.now();
     Allocation allocation = start.allocation();
     Partition partition = change.partition(start.partition());

@@ -75,6 +75,18 @@ public final class JobQueue {
           partition == null ? 0 : partition.priorityTier());
     }
 
+    /** The same turn with a lower time limit for its selection. */
+    public Entry shortened(long minutes) {
+      return new Entry(
+          job,
+          asked.toBuilder().timeLimitMinutes(minutes).build(),
+          prefers,
+          name,
+          partition,
+          priority,
+          tier);
+    }
+
     /** False for a turn in a reservation, which comes before all others. */
     private boolean isForAll() {
       return job.request().reservation() == null;
@@ -162,7 +174,9 @@ public final class JobQueue {
             add(waiting, drawn, drawn, name, partition, priority);
           }
         }
-        add(waiting, one, withSoftLimit(snapshot, one, partition, now), name, partition, priority);
+        Job asked =
+            withSoftLimit(snapshot, untilDeadline(snapshot, one, partition, now), partition, now);
+        add(waiting, one, asked, name, partition, priority);
       }
     }
   }
@@ -204,10 +218,31 @@ public final class JobQueue {
     boolean keepsFullTime =
         !soft.isBefore(hard)
             || job.request().reservation() != null
-            || snapshot.reservations().values().stream()
-                .map(one -> Reservations.span(one, now))
-                .anyMatch(span -> span.overlaps(now, hard) && !span.overlaps(now, soft));
+            || hasReservationBetween(snapshot, now, soft, hard);
     return keepsFullTime ? job : job.toBuilder().timeLimitMinutes(minutes).build();
+  }
+
+  /** A job ends at its deadline, so a reservation that begins later must not keep it waiting. */
+  private static Job untilDeadline(
+      ClusterState snapshot, Job job, Partition partition, Instant now) {
+    Instant deadline = job.request().deadline();
+    boolean matters =
+        deadline != null
+            && partition != null
+            && hasReservationBetween(
+                snapshot, now, deadline, now.plus(RequestShape.time(job, partition)));
+    return matters
+        ? job.toBuilder()
+            .timeLimitMinutes(Math.max(1, Duration.between(now, deadline).toMinutes()))
+            .build()
+        : job;
+  }
+
+  private static boolean hasReservationBetween(
+      ClusterState snapshot, Instant now, Instant from, Instant until) {
+    return snapshot.reservations().values().stream()
+        .map(one -> Reservations.span(one, now))
+        .anyMatch(span -> span.overlaps(now, until) && !span.overlaps(now, from));
   }
 
   /** What is preferred is tried right before what is required. */

@@ -1,0 +1,79 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Jobs with --time-min or --deadline that fit a gap only with less than their time limit. */
+final class ShortenedJobsTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  @ParameterizedTest
+  @CsvSource({"10, 90, RUNNING, 29", "10, 20, RUNNING, 20", "30, 90, PENDING, 90"})
+  void aJobEndsBeforeThePlannedStartOfAnother(int least, int most, JobState state, int minutes) {
+    cluster.accepted(Fixture.batch().shareMode(0).timeLimitMinutes(30));
+    cluster.schedule();
+    cluster.pass(10);
+    cluster.accepted(Fixture.batch().shareMode(0).minNodes(2).timeLimitMinutes(60));
+    JobId id = cluster.accepted(Fixture.batch().timeMinMinutes(least).timeLimitMinutes(most));
+    cluster.schedule();
+    assertEquals(state, cluster.job(id).state());
+    assertEquals(minutes, cluster.job(id).timeLimitMinutes());
+  }
+
+  @Test
+  void onlyTheStartedTasksOfAnArrayEndBeforeAReservation() {
+    reserveAllIn(25 * 60 + 30);
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .shareMode(0)
+                .arrayIndexes("1-4")
+                .timeMinMinutes(10)
+                .timeLimitMinutes(90));
+    cluster.schedule();
+    assertEquals(
+        List.of(25L, 25L),
+        cluster.state().jobs().values().stream()
+            .filter(job -> job.state() == JobState.RUNNING)
+            .map(Job::timeLimitMinutes)
+            .toList());
+    assertEquals(90, cluster.job(id).timeLimitMinutes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3000, RUNNING", "1500, PENDING"})
+  void onlyAReservationBeforeTheDeadlineHoldsAJob(int seconds, JobState state) {
+    reserveAllIn(seconds);
+    JobId id = cluster.accepted(Fixture.batch().deadline(cluster.now().plusSeconds(2750)));
+    cluster.schedule();
+    assertEquals(state, cluster.job(id).state());
+  }
+
+  private void reserveAllIn(long seconds) {
+    ReservationChanges all =
+        ReservationChanges.builder()
+            .name("upkeep")
+            .users("root")
+            .nodes("ALL")
+            .start(cluster.now().plusSeconds(seconds))
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(all)
+            .build());
+  }
+}
