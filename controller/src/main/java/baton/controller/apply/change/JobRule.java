@@ -291,6 +291,9 @@ public enum JobRule implements FormatRule {
   /** A job that gets whole nodes may ask for more devices per node than its tasks use. */
   WHOLE_NODES_MAY_HAVE_SPARE_DEVICES(Format.V5),
 
+  /** With OverSubscribe=FORCE, a job with --exclusive gets all cores of a node, but shares them. */
+  FORCE_OVERRIDES_EXCLUSIVE(Format.V5),
+
   /**
    * A new job is tried in each partition, with its default time and memory ({@code FirstAttempt}).
    */

@@ -41,20 +41,20 @@ final class OversubscriptionGuard {
         CoreOverlap.of(change.state(), job, change.partition(start.partition()), change.now())
             .map(overlap -> overlap.obstacles(all, overlap.widest()))
             .orElse(all);
-    boolean alone = held.stream().allMatch(Holding::suspended);
-    if (start.allocation().wholeNode() == 1 && !alone) {
-      return false;
-    }
     Resources wanted = NodeResources.heldBy(share);
     Resources amounts = wanted.withoutCores();
     List<BitString> shared = new ArrayList<>();
     for (Holding other : held) {
-      if (other.wholeNode() == 1 && !other.suspended()) {
+      boolean isWhole = other.wholeNode() == 1 || start.allocation().wholeNode() == 1;
+      boolean bothShare = sharesCores(change, start, other);
+      if (isWhole
+          && !other.suspended()
+          && !(bothShare && change.follows(JobRule.FORCE_OVERRIDES_EXCLUSIVE))) {
         return false;
       }
       Resources taken = other.taken();
       amounts = amounts.plus(taken.withoutCores());
-      if (sharesCores(change, start, other)) {
+      if (bothShare) {
         shared.add(taken.cores());
         taken = taken.withoutCores();
       }

@@ -1,5 +1,7 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -10,6 +12,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
 import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.RestrictedCores;
@@ -66,14 +69,15 @@ final class NodeOffers {
         continue;
       }
       Holding other = occupation.holding();
-      if ((exclusive && !other.suspended()) || excludes(pool, other, request, partition)) {
+      boolean same = other.partition().equals(partition.name());
+      boolean bothShare = same && rows > 1 && occupation.shares();
+      if (keepsOut(pool, other, request, partition, bothShare)) {
         return null;
       }
       Resources taken = occupation.taken();
       untouched &= taken.memoryMiB() == 0;
-      boolean same = other.partition().equals(partition.name());
       byPartition += same ? cpusOfCores(other.held(), defined) : 0;
-      if (same && rows > 1 && occupation.shares()) {
+      if (bothShare) {
         shared.add(taken.cores());
         taken = taken.withoutCores();
       }
@@ -83,7 +87,11 @@ final class NodeOffers {
       return null;
     }
     if (!shared.isEmpty()) {
-      free = free.minus(Resources.ofCores(SharedCores.full(shared, rows)));
+      BitString full = SharedCores.full(shared, rows);
+      if (exclusive && full.cardinality() > 0) {
+        return null;
+      }
+      free = free.minus(Resources.ofCores(full));
     }
     if (!exclusive) {
       free = RestrictedCores.open(node, free, asked);
@@ -166,6 +174,23 @@ final class NodeOffers {
     return enough ? new NodeOffer(node, place, capacity, cpus, gres, null, free.cores()) : null;
   }
 
+  /** A job that takes a whole node can share its cores under FORCE, but never its devices. */
+  private static boolean keepsOut(
+      NodePool pool, Holding other, JobRequest request, Partition partition, boolean bothShare) {
+    boolean exclusive = isExclusive(pool, request, partition);
+    if (bothShare && mayShareWholeNodes(pool)) {
+      return (exclusive && !other.held().gres().isNone())
+          || pool.nodes().exclusivity.separates(other, request, partition);
+    }
+    return (exclusive && !other.suspended()) || excludes(pool, other, request, partition);
+  }
+
+  /** JobRule.FORCE_OVERRIDES_EXCLUSIVE. Under gang scheduling, {@link OverlapSearch} decides. */
+  private static boolean mayShareWholeNodes(NodePool pool) {
+    ClusterState state = pool.nodes().snapshot();
+    return state.facts().format().atLeast(Format.V5) && !Gang.isOn(state);
+  }
+
   static boolean excludes(NodePool pool, Holding other, JobRequest request, Partition partition) {
     if (other.wholeNode() == 1 && !other.suspended()) {
       return true;
@@ -190,9 +215,11 @@ final class NodeOffers {
   }
 
   /** True if the job may use cores that others of its partition use. */
-  static boolean sharesCores(JobRequest request, Partition partition) {
+  static boolean sharesCores(NodePool pool, JobRequest request, Partition partition) {
     boolean forced = OverSubscribeFlag.FORCE.isIn(partition.maxShare());
     boolean offered = OverSubscribeFlag.jobCount(partition.maxShare()) > 1;
-    return offered && request.shareMode() != 0 && (forced || request.shareMode() == 1);
+    return offered
+        && (forced || request.shareMode() == 1)
+        && (request.shareMode() != 0 || mayShareWholeNodes(pool));
   }
 }

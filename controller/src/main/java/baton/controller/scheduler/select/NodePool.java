@@ -217,7 +217,7 @@ public final class NodePool {
     boolean shares =
         nodes.rules.wholeNodes()
             ? LinearFit.jobsPerNode(request, partition) > 1
-            : NodeOffers.sharesCores(request, partition);
+            : NodeOffers.sharesCores(this, request, partition);
     return new PlannedNodes.Outlook(
         entersReservations(request), absent, shares ? Gang.rows(partition) : 1);
   }
@@ -310,7 +310,7 @@ public final class NodePool {
     Instant now = nodes.now();
     for (Occupation occupation : nodes.occupationsOf(place)) {
       if (occupation.concerns(now, now, now)
-          && (anyPart || occupation.holding().wholeNode() == 1)) {
+          && (anyPart || (occupation.holding().wholeNode() == 1 && !occupation.shares()))) {
         return true;
       }
     }

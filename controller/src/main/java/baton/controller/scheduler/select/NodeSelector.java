@@ -399,7 +399,7 @@ public final class NodeSelector {
     if (pool.followsGang()) {
       return false; // OverlapSearch decides
     }
-    return !exclusive && NodeOffers.sharesCores(request, partition);
+    return !pool.nodes().rules.wholeNodes() && NodeOffers.sharesCores(pool, request, partition);
   }
 
   /** The largest listed number of nodes that fits, even where a smaller would need no sharing. */
@@ -646,7 +646,7 @@ public final class NodeSelector {
         .nodes(shares)
         .wholeNode(exclusive ? 1 : wholeNode(mode))
         .memoryPerCpu(request.memoryPerCpu())
-        .oversubscribed(NodeOffers.sharesCores(request, partition))
+        .oversubscribed(NodeOffers.sharesCores(pool, request, partition))
         .build();
   }
 

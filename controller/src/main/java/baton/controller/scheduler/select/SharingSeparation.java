@@ -55,7 +55,8 @@ final class SharingSeparation {
         hasOtherSharingPartition |= sharing.contains(where) && !where.equals(partition.name());
       }
     }
-    if (NodeOffers.sharesCores(request, partition) || forcedToOne.contains(partition.name())) {
+    if (NodeOffers.sharesCores(pool, request, partition)
+        || forcedToOne.contains(partition.name())) {
       return hasPlainJob;
     }
     return hasOtherSharingPartition && (hasSharingJob || !needsSharingJob);

@@ -50,6 +50,27 @@ final class SharingSeparationTest {
     assertEquals(expected, scheduled(second));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "0x8002, EEE, 2",
+    "0x8002, ppEp, 4",
+    "0x8002, EpE, 2",
+    "0x8002, Eppppp, 5",
+    "0x8001, Ep, 1",
+    "2, Ep, 1"
+  })
+  void forceOverridesExclusive(int maxShare, String exclusiveOrPlain, int running) {
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(
+        config -> config.partitions(List.of(main.toBuilder().maxShare(maxShare).build())));
+    for (int i = 0; i < exclusiveOrPlain.length(); i++) {
+      JobId id =
+          cluster.accepted(Fixture.batch().shareMode(exclusiveOrPlain.charAt(i) == 'E' ? 0 : 1));
+      cluster.schedule();
+      assertEquals(i < running ? JobState.RUNNING : JobState.PENDING, cluster.job(id).state());
+    }
+  }
+
   private static Partition like(Partition main, String name, int maxShare) {
     return main.toBuilder().name(PartitionName.of(name)).flags(0).maxShare(maxShare).build();
   }
