@@ -237,8 +237,8 @@ final class MainScheduler {
       return false;
     }
     boolean apart = job.request().reservation() != null;
-    if (apart && partitionFilter.isReservationTooSmall(job, partition)) {
-      return false; // slurmctld passes it over, and says nothing
+    if (apart && exceedsReservation(entry)) {
+      return false;
     }
     if (apart ? blocked.hasReservationOf(job.request()) : blocked.has(partition)) {
       waitForNodes(entry);
@@ -287,6 +287,20 @@ final class MainScheduler {
       inFront.add(job.id());
     }
     return false;
+  }
+
+  /** If an earlier trial has counted too many nodes, slurmctld leaves the job's reason as it is. */
+  private boolean exceedsReservation(JobQueue.Entry entry) {
+    Job job = entry.job();
+    boolean tooSmall = partitionFilter.isReservationTooSmall(job, entry.partition());
+    if ((tooSmall && job.trialNodes() > 0) || blocked.hasReservationOf(job.request())) {
+      return tooSmall;
+    }
+    JobReason unfit = partitionFilter.unfitForReservation(entry);
+    if (unfit != null) {
+      waiting.of(job).refused(entry, unfit, null);
+    }
+    return tooSmall || unfit != null;
   }
 
   /** Records why the selection failed. True if the job can start once other jobs have ended. */

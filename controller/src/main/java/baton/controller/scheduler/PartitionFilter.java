@@ -3,15 +3,18 @@ package baton.controller.scheduler;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.TierOrder;
+import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
@@ -42,6 +45,7 @@ final class PartitionFilter {
   private final Feasibility feasibility;
   private final Map<RequestShape, Optional<Feasibility.Infeasible>> verdicts = new HashMap<>();
   private final Map<Reserved, Boolean> tooSmall = new HashMap<>();
+  private final Map<RequestShape, Optional<JobReason>> unfitReasons = new HashMap<>();
   private final Map<PartitionName, List<NodeName>> available = new HashMap<>();
   private final Map<RequestShape, Boolean> lacking = new HashMap<>();
 
@@ -233,6 +237,21 @@ final class PartitionFilter {
     return tooSmall.computeIfAbsent(
         new Reserved(job.request().reservation(), partition.name(), job.request().minNodes()),
         key -> Reservations.isTooSmall(snapshot.reservations(), job.request(), partition));
+  }
+
+  /** The reason of a job that does not fit the reservation that it names; null for any other. */
+  JobReason unfitForReservation(JobQueue.Entry entry) {
+    JobRequest request = entry.job().request();
+    if (request.reservation() == null || MagneticReservations.of(request) != null) {
+      return null;
+    }
+    return unfitReasons
+        .computeIfAbsent(
+            RequestShape.of(entry.job(), entry.partition()),
+            shape ->
+                Optional.ofNullable(
+                    new ReservationFit(snapshot, now).reason(request, entry.partition())))
+        .orElse(null);
   }
 
   /** A job that waits, with what is to be said of those of its partitions that do not take it. */

@@ -5,6 +5,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
@@ -17,6 +18,7 @@ import baton.controller.scheduler.select.NodeSelector;
 import baton.controller.scheduler.select.NodeSelector.Selected;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,11 +44,9 @@ final class PendingReasons {
 
   static final Shown RESOURCES = new Shown(JobReason.RESOURCES, null);
   private static final Shown PRIORITY = new Shown(JobReason.PRIORITY, null);
-  private static final Shown NODES_NOT_LEFT =
-      new Shown(
-          JobReason.RESOURCES,
-          "Nodes required for job are DOWN, DRAINED or reserved for jobs in higher priority"
-              + " partitions");
+  private static final String NODES_NOT_LEFT =
+      "Nodes required for job are DOWN, DRAINED%s or reserved for jobs in higher priority"
+          + " partitions";
 
   private final ClusterState snapshot;
   private final Instant now;
@@ -64,6 +64,7 @@ final class PendingReasons {
   private final Set<JobId> withTooFewNodes = new HashSet<>();
 
   private final Map<PartitionName, String> missingNodes = new HashMap<>();
+  private final Map<PartitionName, Shown> notLeft = new HashMap<>();
 
   /** Awaited nodes only become more, so a job that lacks nodes once lacks them for the plan. */
   private final Map<RequestShape, Shown> lackingInFront = new HashMap<>();
@@ -134,6 +135,12 @@ final class PendingReasons {
     if (early != null) {
       return early;
     }
+    if (entry.job().reason() == JobReason.NODE_NOT_AVAILABLE
+        && NodeSelector.misses(pool, entry.asked(), entry.partition())
+        && entry.job().stateDescription() != null) {
+      // slurmctld does not try the job again until its nodes are back
+      return new Shown(JobReason.NODE_NOT_AVAILABLE, entry.job().stateDescription());
+    }
     RequestShape shape = RequestShape.of(entry.asked(), entry.partition());
     Shown shown = lackingInFront.get(shape);
     shown = shown == null ? select(entry, shape, found) : shown;
@@ -170,7 +177,7 @@ final class PendingReasons {
     }
     if (!apart && job.request().minNodes() > awaited.nodesLeft(partition)) {
       awaited.block(partition);
-      return restated ? null : NODES_NOT_LEFT;
+      return restated ? null : nodesNotLeft(partition);
     }
     return exclusion.text() == null ? null : new Shown(exclusion.reason(), exclusion.text());
   }
@@ -246,7 +253,25 @@ final class PendingReasons {
     }
     awaited.block(partition);
     withTooFewNodes.add(job.id());
-    return NODES_NOT_LEFT;
+    return nodesNotLeft(partition);
+  }
+
+  private Shown nodesNotLeft(Partition partition) {
+    return notLeft.computeIfAbsent(
+        partition.name(),
+        name ->
+            new Shown(
+                JobReason.RESOURCES,
+                NODES_NOT_LEFT.formatted(awaitsReboot(name) ? ", REBOOTING" : "")));
+  }
+
+  /** Only a reboot with NextState=RESUME counts. */
+  private boolean awaitsReboot(PartitionName partition) {
+    return Behaviour.REASONS_MENTION_REBOOTS.in(EmulatedRelease.of(snapshot.config()))
+        && snapshot.timedNodes().stream()
+            .filter(
+                node -> node.nextState() != NoVal.NO_VAL && NodeFlag.RESUME.isIn(node.nextState()))
+            .anyMatch(node -> snapshot.has(partition, node.name()));
   }
 
   /** A job that is known to miss a node of its --nodelist keeps that reason. */

@@ -257,4 +257,23 @@ class RebootTest {
     assertEquals(0, node(cluster).flags());
     assertNull(node(cluster).reason());
   }
+
+  @Test
+  void pendingReasonsTellARebootingNodeFromADownOne() {
+    Fixture two = Fixture.withNodes(2);
+    two.configure(config -> config.release("24.11"));
+    two.apply(
+        RebootNodes.builder()
+            .time(two.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of("n2")))
+            .nextState(NodeFlag.RESUME.bit())
+            .build());
+    JobId named = two.accepted(Fixture.batch().requiredNodes("n2"));
+    JobId wide = two.accepted(Fixture.batch().minNodes(2).minCpus(2));
+    two.schedule();
+    assertEquals(
+        "ReqNodeNotAvail, May be reserved for other job", two.job(named).stateDescription());
+    assertTrue(two.job(wide).stateDescription().contains("DRAINED, REBOOTING or"));
+  }
 }

@@ -5,6 +5,7 @@ import baton.controller.apply.change.ReservationRule;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
@@ -23,11 +24,15 @@ public final class BadConstraintsHold {
   /** A job with another partition is never held for one of them. */
   static boolean is(Change change, Job job) {
     Partition partition = change.partition(job.partition());
-    return job.request().partitions().size() == 1
-        && partition != null
-        && (!change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)
-            || Reservations.haveBegun(change.reservations(), job.request(), change.now()))
-        && change.feasibility().check(job.request(), partition) != null;
+    if (job.request().partitions().size() != 1 || partition == null) {
+      return false;
+    }
+    if (Reservations.namesOf(job.request()).isEmpty()
+        || !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)) {
+      return change.feasibility().check(job.request(), partition) != null;
+    }
+    ReservationFit fit = new ReservationFit(change.state(), change.now());
+    return fit.holdsUnfitJobs() && fit.reason(job.request(), partition) != null;
   }
 
   /** Releases the held jobs after nodes or their features have changed. */

@@ -8,19 +8,14 @@ import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
-import baton.controller.model.NodeName;
-import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.model.Reservation;
 import baton.controller.model.accounting.QosId;
-import baton.controller.model.collection.LargeSets;
 import baton.controller.model.flag.RequestFlag;
-import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.MemoryLimits;
-import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
@@ -30,9 +25,7 @@ import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** Whether a job that comes in could ever run, and what keeps it waiting. */
@@ -55,13 +48,13 @@ final class RunnableCheck {
       return new Feasibility.Infeasible(
           SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
     }
-    Feasibility.Infeasible verdict = check(change, judgedFor(request));
+    Feasibility.Infeasible verdict = check(change, judgedFor(request), job);
     if (verdict == null && hasTooManyTasks(change, request, job.qosId())) {
       return new Feasibility.Infeasible(
           SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, null, false);
     }
     boolean again = verdict != null && FeatureCheck.ignoresPreference(change);
-    return again ? check(change, request) : verdict;
+    return again ? check(change, request, job) : verdict;
   }
 
   /** True if --ntasks-per-node spreads the tasks over more than MaxNodes, in each partition. */
@@ -73,52 +66,18 @@ final class RunnableCheck {
         && isWiderThanAllowed(change, request.toBuilder().minNodes(nodes).build(), qos);
   }
 
-  private static Feasibility.Infeasible check(Change change, JobRequest request) {
-    List<Reservation> reservations = Reservations.namedBy(change.reservations(), request).toList();
-    if (reservations.isEmpty()
+  private static Feasibility.Infeasible check(Change change, JobRequest request, Job job) {
+    if (Reservations.namesOf(request).isEmpty()
         || request.minNodes() == 0
         || !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)) {
       return change.feasibility().check(request);
     }
-    Feasibility.Infeasible last = null;
-    for (Reservation reservation : reservations) {
-      last = checkWithin(change, request, reservation);
-      if (last == null) {
-        return null;
-      }
-    }
-    return last;
-  }
-
-  /** Nothing is said of one that has not begun: what it will have then may still change. */
-  private static Feasibility.Infeasible checkWithin(
-      Change change, JobRequest request, Reservation reservation) {
-    if (Reservations.has(reservation, ReservationFlag.FLEXIBLE)) {
-      return change.feasibility().check(request);
-    }
-    boolean anywhere = Reservations.has(reservation, ReservationFlag.ANY_NODES);
-    if (!Reservations.isActive(reservation, change.now())
-        || (reservation.nodes().isEmpty() && !anywhere)) {
-      return null;
-    }
-    if (anywhere) {
-      return change.feasibility().check(request);
-    }
-    Set<NodeName> reserved = LargeSets.copyOf(reservation.nodes());
-    for (String host : RequiredNodes.of(request).all().hosts()) {
-      if (!reserved.contains(NodeName.of(host))) {
-        return new Feasibility.Infeasible(
-            SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
-      }
-    }
+    Job asked = job.toBuilder().request(request).build();
     Feasibility.Infeasible last = null;
     for (PartitionName name : request.partitions()) {
-      Partition partition = change.partition(name);
-      List<NodeName> left =
-          reservation.nodes().stream().filter(node -> change.state().has(name, node)).toList();
-      last = change.feasibility().check(request, partition, left);
+      last = new ReservationFit(change.state(), change.now()).ofNew(asked, change.partition(name));
       if (last == null) {
-        return null;
+        break;
       }
     }
     return last;

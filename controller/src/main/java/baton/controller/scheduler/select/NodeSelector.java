@@ -13,6 +13,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
@@ -329,7 +330,10 @@ public final class NodeSelector {
             .mapToObj(pool.nodes()::at)
             .filter(
                 node ->
-                    onlyDown ? NodeLifecycle.isDown(node) : node.baseState() != NodeState.FUTURE)
+                    onlyDown
+                        ? NodeLifecycle.isDown(node)
+                            && !NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
+                        : node.baseState() != NodeState.FUTURE)
             .map(node -> node.name().value())
             .toList();
     String text =

@@ -2,10 +2,12 @@ package baton.controller.apply.reservation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SuspendJob;
@@ -14,6 +16,8 @@ import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.FeatureHelpers;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
@@ -372,5 +376,54 @@ final class StandingReservationsTest {
     cluster.schedule();
     site.make(counted(1).start(cluster.now().plusSeconds(600)));
     assertEquals(List.of(NodeName.of(node)), site.get("r").nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "24.11, 8, , , RESOURCES, RUNNING",
+    "24.11, 1, n2, , RESERVATION, RUNNING",
+    "24.11, 1, , n1, BAD_CONSTRAINTS, RUNNING",
+    "22.05, 8, , , BAD_CONSTRAINTS, PENDING"
+  })
+  void onlyOlderReleasesHoldAJobThatDoesNotFit(
+      String release, int cpus, String required, String excluded, JobReason reason, JobState then) {
+    cluster.configure(config -> config.release(release));
+    site.make(wish("r").start(cluster.now().plusSeconds(9)));
+    JobId id =
+        cluster.accepted(
+            inReservation().minCpus(cpus).requiredNodes(required).excludedNodes(excluded));
+    pass(9);
+    cluster.schedule();
+    assertEquals(reason, cluster.job(id).reason());
+    site.update(Reserving.changeOf("r").nodes("n1,n2"));
+    cluster.schedule();
+    assertEquals(then, cluster.job(id).state());
+  }
+
+  private static JobRequest.Builder inReservation() {
+    return Fixture.batch().userName("alice").reservation("r");
+  }
+
+  @Test
+  void aNewJobCannotCountOnNodesUnderMaintenance() {
+    site.make(wish("r").nodes("n1,n2"));
+    planMaintenance("n1");
+    JobRequest.Builder job = inReservation().requiredNodes("n1");
+    cluster.accepted(job.timeLimitMinutes(5));
+    Reply reply = cluster.submit(job.timeLimitMinutes(WEEK_MINUTES).build());
+    assertEquals(
+        "Required nodes outside of the reservation",
+        assertInstanceOf(Reply.JobFailed.class, reply).text());
+  }
+
+  @Test
+  void theReasonStaysWhileARequiredNodeIsUnavailable() {
+    site.make(wish("r"));
+    JobId id = cluster.accepted(Fixture.batch().requiredNodes("n1"));
+    cluster.schedule();
+    cluster.setNode(N1, NodeState.DOWN.value());
+    cluster.schedule();
+    assertEquals(
+        "ReqNodeNotAvail, May be reserved for other job", cluster.job(id).stateDescription());
   }
 }

@@ -153,7 +153,8 @@ final class EnforcedLimitsTest {
     Reply.JobFailed failed =
         assertInstanceOf(Reply.JobFailed.class, cluster.submit(elsewhere.build()));
     assertEquals("Problem using reservation", failed.text());
-    JobRequest without = Fixture.batch().reservation("now").excludedNodes("n2").build();
+    JobRequest without =
+        Fixture.batch().reservation("now").excludedNodes("n2").timeLimitMinutes(5).build();
     assertInstanceOf(Reply.JobFailed.class, cluster.submit(without));
     cluster.accepted(Fixture.batch().reservation("now"));
     JobId waiting = cluster.accepted(elsewhere.reservation("later"));

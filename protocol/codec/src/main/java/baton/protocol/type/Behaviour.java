@@ -104,6 +104,8 @@ public enum Behaviour {
    * ReqNodeNotAvail names nodes that are DOWN, and no drained or awaited ones (node_scheduler.c).
    */
   REASONS_NAME_ONLY_DOWN_NODES(V24_11),
+  /** The reason for too few nodes says if some are rebooting (job_scheduler.c). */
+  REASONS_MENTION_REBOOTS(V24_11),
   /** A partition's OverSubscribe replaces a job's own only when it starts (node_scheduler.c). */
   WAITING_JOBS_KEEP_THEIR_SHARING(V24_11),
   /** Cores are reserved of as many nodes as there are, unless a number is given (reservation.c). */
@@ -354,6 +356,8 @@ public enum Behaviour {
   USERS_MAY_DELETE_RESERVATIONS(V24_05),
   /** A change that would lock a job out of its reservation is refused. */
   RESERVATIONS_KEEP_THEIR_JOBS(V24_11),
+  /** A job that does not fit its reservation is not held (job_scheduler.c). */
+  UNFIT_JOBS_AWAIT_THEIR_RESERVATION(V24_11),
   /** Jobs of root and SlurmUser may use any reservation that does not float. */
   RESERVATIONS_ARE_OPEN_TO_ROOT(V23_11),
   /** A reservation has one of the flags that repeat it at most, and none if it floats. */
