@@ -41,6 +41,9 @@ final class SlotPolicy {
    * @param earlier what its turns so far have found
    */
   static boolean allowsSlot(ClusterConfig config, JobQueue.Entry turn, PendingJob earlier) {
+    if (turn.prefers()) {
+      return false; // the next turn, without the preference, gets the slot
+    }
     if (earlier.later() != null && SchedulerParameters.BF_ONE_RESV_PER_JOB.in(config)) {
       return false;
     }

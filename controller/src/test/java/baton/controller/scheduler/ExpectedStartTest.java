@@ -8,9 +8,11 @@ import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,5 +78,17 @@ final class ExpectedStartTest {
     three.schedule();
     assertEquals(nodes, three.job(wide).expectedNodes());
     assertEquals(small, three.job(behind).state());
+  }
+
+  @Test
+  void aPreferenceGetsNoSlotOfItsOwn() {
+    Fixture one = Fixture.withNodes(1);
+    NodeDefinition fast = one.state().config().nodes().get(0).toBuilder().features("fast").build();
+    one.configure(config -> config.nodes(List.of(fast)));
+    one.accepted(Fixture.batch().shareMode(0).timeLimitMinutes(10));
+    one.accepted(Fixture.batch().shareMode(0).timeLimitMinutes(10).prefer("fast"));
+    JobId last = one.accepted(Fixture.batch().timeLimitMinutes(10));
+    one.schedule();
+    assertEquals(one.now().plusSeconds(20 * 60), one.job(last).expectedStart());
   }
 }
