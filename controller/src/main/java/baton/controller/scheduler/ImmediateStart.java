@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Whether one job, submitted just now, can start at once: an allocation is answered with its nodes
@@ -87,6 +88,29 @@ public final class ImmediateStart {
         result.isBarred() && !mayWait
             ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE
             : SlurmError.ESLURM_NODES_BUSY);
+  }
+
+  /** What --immediate reports instead of the error of a job that could never run; or null. */
+  public static SlurmError errorBefore(
+      SlurmError error, ClusterState snapshot, Job job, Instant now) {
+    SlurmError notNext = whyNotNext(snapshot, job, now);
+    if (notNext != null || error != SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE) {
+      return notNext;
+    }
+    // slurmctld checks limits on TRES even after a selection that has failed
+    boolean isSelected =
+        !needsPlan(snapshot, job)
+            && job.request().requiredNodes() == null
+            && job.request().reservation() == null;
+    PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
+    Predicate<Partition> isLimited =
+        partition ->
+            partitionFilter.of(job, partition) == null
+                && !partitionFilter.suitsNoNode(job, partition)
+                && partitionFilter.limit(job, partition.name()) != null;
+    return isSelected && JobQueue.byTier(snapshot, job).stream().anyMatch(isLimited)
+        ? SlurmError.ESLURM_ACCOUNTING_POLICY
+        : null;
   }
 
   /** Why a new job may not start yet, whatever nodes there are; null if it may. */

@@ -2,14 +2,18 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.job.PartitionOrder;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.PartitionStateFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.partition.DefaultPartition;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +46,10 @@ public final class PartitionChoice {
 
   /** The partitions asked for, or the default one. */
   public static Choice partitions(Change change, List<PartitionName> asked) {
-    List<PartitionName> names = asked;
+    List<PartitionName> names =
+        change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
+            ? asked.stream().distinct().toList()
+            : asked;
     if (asked.isEmpty()) {
       PartitionName usual = defaultPartition(change);
       if (usual == null) {
@@ -68,6 +75,15 @@ public final class PartitionChoice {
     return open.isEmpty()
         ? new Choice(List.of(), SlurmError.ESLURM_PARTITION_NOT_AVAIL, null)
         : new Choice(open, null, null);
+  }
+
+  /** The order in which partitions check a job, which decides the error. */
+  static List<PartitionName> asChecked(Change change, List<PartitionName> names) {
+    boolean byTier =
+        names.size() > 1
+            && change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
+            && Behaviour.PARTITIONS_ADMIT_BY_TIER.in(EmulatedRelease.of(change.config()));
+    return byTier ? PartitionOrder.byTier(change, names) : names;
   }
 
   /** The first in the chain of its alternates that takes submissions. */

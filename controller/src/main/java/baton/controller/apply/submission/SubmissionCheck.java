@@ -151,7 +151,7 @@ public final class SubmissionCheck {
     List<QosId> choices = enforced ? JobQos.choices(change.state(), request) : List.of();
     SlurmError last = null;
     boolean any = false;
-    for (PartitionName name : names) {
+    for (PartitionName name : PartitionChoice.asChecked(change, names)) {
       SlurmError refusal = refusal(change, caller, request, whose, name);
       for (int i = 0; refusal == null && i < choices.size(); i++) {
         refusal =

@@ -36,8 +36,9 @@ public final class StartNow {
     Outcome outcome = StateMachine.apply(state, plain.toBuilder().immediate(false).build());
     if (plain.immediate() && outcome.reply() instanceof Reply.JobFailed failed) {
       Job unfit = outcome.next().jobs().require(failed.jobId());
-      SlurmError notNext = ImmediateStart.whyNotNext(outcome.next(), unfit, plain.time());
-      return notNext == null ? plain : plain.toBuilder().hindrance(notNext.wireNumber()).build();
+      SlurmError first =
+          ImmediateStart.errorBefore(failed.error(), outcome.next(), unfit, plain.time());
+      return first == null ? plain : plain.toBuilder().hindrance(first.wireNumber()).build();
     }
     if (!(outcome.reply() instanceof Reply.JobAccepted accepted)) {
       return plain;

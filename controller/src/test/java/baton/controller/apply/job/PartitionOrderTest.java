@@ -127,4 +127,30 @@ final class PartitionOrderTest {
         SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
         assertInstanceOf(Reply.JobFailed.class, reply).error());
   }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, ESLURM_INVALID_TIME_LIMIT", "24.11, ESLURM_REQUESTED_NODES_NOT_IN_PARTITION"})
+  void newReleasesReportTheErrorOfTheHighestTier(String release, SlurmError error) {
+    List<Partition> partitions =
+        List.of(
+            partition(MAIN, "n1").maxTimeMinutes(5).build(),
+            partition(OPEN, "n2").priorityTier(2).build());
+    cluster.configure(
+        config -> config.release(release).partitions(partitions).enforcePartLimits(1));
+    assertEquals(
+        Reply.rejected(error),
+        cluster.submit(
+            Fixture.batch()
+                .timeLimitMinutes(10)
+                .requiredNodes("n1")
+                .partitions(List.of(MAIN, OPEN))
+                .build()));
+  }
+
+  @Test
+  void aRepeatedPartitionCountsOnce() {
+    emulate("24.11");
+    JobId id = cluster.accepted(Fixture.batch().partitions(List.of(MAIN, OPEN, MAIN)));
+    assertEquals(List.of(MAIN, OPEN), cluster.job(id).request().partitions());
+  }
 }

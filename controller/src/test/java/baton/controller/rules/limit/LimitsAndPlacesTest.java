@@ -24,6 +24,7 @@ import baton.controller.rules.tres.JobTres;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.time.Instant;
@@ -278,5 +279,15 @@ final class LimitsAndPlacesTest {
     Job job = sbatch(Fixture.batch().qos("ofmain,normal").partitions(BOTH));
     assertEquals(JobState.RUNNING, job.state());
     assertEquals(20, job.timeLimitMinutes());
+  }
+
+  @Test
+  void immediateReportsALimitBeforeTooFewNodes() {
+    limited.qos(qos -> qos.maxTresPerUser(TresAmounts.of("1=2")));
+    SubmitJob asked = placed(job().minCpus(5).maxNodes(1)).toBuilder().immediate(true).build();
+    Reply reply = cluster.apply(StartNow.with(cluster.state(), asked)).reply();
+    assertEquals(
+        SlurmError.ESLURM_ACCOUNTING_POLICY,
+        assertInstanceOf(Reply.JobFailed.class, reply).error());
   }
 }

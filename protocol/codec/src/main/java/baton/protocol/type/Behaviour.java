@@ -264,6 +264,8 @@ public enum Behaviour {
   EMPTY_PARTITION_IS_THE_DEFAULT(V25_11),
   /** The partitions of a changed job are put in the order of their tiers. */
   CHANGED_PARTITIONS_ARE_ORDERED(V24_05),
+  /** A job's partitions check it in the order of their tiers, not in the order of its list. */
+  PARTITIONS_ADMIT_BY_TIER(V24_11),
   /** A job may name more nodes than it asks for, to choose among. */
   NAMED_NODES_ARE_A_CHOICE(V23_02),
   /** RequeueExit and RequeueExitHold pass over a job that may not be requeued (job_mgr.c). */
