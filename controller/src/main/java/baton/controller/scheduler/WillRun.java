@@ -223,7 +223,7 @@ public final class WillRun {
     closed.or(unsuitable);
     return Optional.ofNullable(
         NodeSelector.find(
-            new NodePool(then, now).during(now, now).without(closed),
+            NodePool.forEstimate(then, now).without(closed),
             job,
             exclusive ? partition.toBuilder().maxShare(1).build() : partition,
             opening.reserved()));

@@ -4,6 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.TrialSize;
@@ -23,10 +24,17 @@ import baton.protocol.type.Behaviour;
 public final class StoredCounts {
   private StoredCounts() {}
 
-  /** Later defaults, weights and partitions do not change what a job has requested. */
-  public static void submitted(Change change, Job.Builder job) {
+  /**
+   * Later defaults, weights and partitions do not change what a job has requested.
+   *
+   * @param undivided the request before MaxMemPerCPU has spread its memory, and rounded it up
+   */
+  public static void submitted(Change change, Job.Builder job, JobRequest undivided) {
     if (areKept(change)) {
-      job.requestedTres(JobTres.asked(change.state(), job.build()).stored());
+      JobRequest asked =
+          job.request().memoryMiB() < undivided.memoryMiB() ? undivided : job.request();
+      job.requestedTres(
+          JobTres.asked(change.state(), asked, change.partition(job.partition())).stored());
     }
   }
 

@@ -37,11 +37,13 @@ final class JobCreation {
   private JobCreation() {}
 
   /**
+   * @param undivided the request before MaxMemPerCPU has added CPUs
    * @param follows whether limits gave it its time limit
    */
   static Reply accept(
       Change change,
       JobRequest request,
+      JobRequest undivided,
       boolean follows,
       Dependencies.Parsed parsed,
       JobAssociation standing) {
@@ -56,7 +58,7 @@ final class JobCreation {
     Dependencies.Parsed dependency = withSingleton(change, job, parsed);
     BitSet tasks = SubmissionCheck.tasks(change, request);
     addTasks(job, id, tasks);
-    StoredCounts.submitted(change, job);
+    StoredCounts.submitted(change, job, undivided);
     JobReason refused = SubmitLimits.refusal(change.state(), job.build(), change.now());
     if (refused != null) {
       return new Reply.Rejected(SlurmError.ESLURM_ACCOUNTING_POLICY, refused.limit());

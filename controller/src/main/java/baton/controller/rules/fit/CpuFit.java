@@ -3,6 +3,8 @@ package baton.controller.rules.fit;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
@@ -56,7 +58,8 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
     if (!wholeNode) {
       cpus = WholeCores.usable(capacity, request, selectParameters, cpus);
     }
-    if (cpus > 0 && followsTasks(gres)) {
+    // where devices are wanted, they choose the cores
+    if (cpus > 0 && wholeTasks && gres.isNone()) {
       cpus = (int) Math.min(cpus, capacity.cpusOfTasks(request, wholeNode));
       int filled = cpus - cpus % NodeCapacity.cpusPerTask(request);
       if (cpus < request.minCpusPerNode()) {
@@ -68,9 +71,18 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
     return hasRoom && hasMemoryForMinCpus(capacity, request) ? cpus : 0;
   }
 
-  /** Whether tasks limit a node's CPUs and cores. A job's devices do so instead. */
-  public boolean followsTasks(GresRequest gres) {
-    return wholeTasks && gres.isNone();
+  /** The cores that a job may get of a node that it shares. */
+  public NodeCapacity cores(
+      NodeCapacity capacity, JobRequest request, GresRequest gres, int selectParameters) {
+    NodeCapacity left = capacity;
+    if (gres.isNone()) {
+      left = wholeTasks ? capacity.forTasks(request) : capacity.forSockets(request);
+    }
+    // a bound job needs the sockets of its devices, which may not be the first
+    boolean bySocket =
+        SelectTypeParameter.CR_SOCKET.isIn(selectParameters)
+            && !RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags());
+    return bySocket ? WholeCores.socketsInMemory(left, request) : left;
   }
 
   /** slurmctld takes a limit of tasks per socket or core for a minimum per node, too. */

@@ -30,6 +30,8 @@ public final class TrialSize {
     boolean takesMost =
         request.maxNodes() != 0
             && !fewest
+            && countedByFeatures(request) == 0
+            && request.tresPerJob() == null
             && !RequestFlag.USE_MIN_NODES.isIn(request.bitFlags())
             && !RequestFlag.IMPLICIT_MAX_NODES.isIn(request.bitFlags());
     boolean mayNeedMore =

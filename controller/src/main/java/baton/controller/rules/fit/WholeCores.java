@@ -7,6 +7,7 @@ import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
+import java.util.BitSet;
 
 /**
  * What it means for a job that cores are given whole: tasks leave threads unused, and these cost
@@ -67,8 +68,26 @@ final class WholeCores {
       long ofTasks = cores / divideUp(perTask, used) * perTask;
       usable = (int) Math.min(cpus, perTask == 1 ? cores : ofTasks);
     }
+    if (SelectTypeParameter.CR_SOCKET.isIn(selectParameters)) {
+      int ofSocket = capacity.defined().coresPerSocket();
+      long cores =
+          Math.min(capacity.defined().cpus(), inMemory(capacity, request)) / ofSocket * ofSocket;
+      long paid = cores * NodeCapacity.usedOfCore(request, capacity.defined());
+      usable = (int) (paid < usable ? paid - paid % perTask : usable);
+    }
     long least = NodeCapacity.tasksHere(request) * perTask;
     return usable < cpus && usable < least ? 0 : besideDevices(capacity, request, usable);
+  }
+
+  /** Tasks go round the sockets and get all of each, so those without memory must be left out. */
+  static NodeCapacity socketsInMemory(NodeCapacity capacity, JobRequest request) {
+    int size = capacity.defined().coresPerSocket();
+    BitSet cores = capacity.free().cores().toBitSet();
+    int end = 0;
+    for (long left = inMemory(capacity, request) / size; left > 0 && end < cores.length(); left--) {
+      end = (cores.nextSetBit(end) / size + 1) * size;
+    }
+    return capacity.withCores(BitString.of(capacity.free().cores().size(), cores.get(0, end)));
   }
 
   /** The cores that there is memory for. */
@@ -79,7 +98,7 @@ final class WholeCores {
     int threads = NodeCapacity.cpusOfCore(capacity.defined());
     // slurmctld counts all threads for tasks of one CPU, even those that will get no memory
     long ofCore =
-        NodeCapacity.cpusPerTask(request) == 1
+        request.tasksPerCore() == 1 && NodeCapacity.cpusPerTask(request) == 1
             ? request.memoryMiB() * threads
             : NodeCapacity.memoryFor(request, capacity.defined(), threads, BitString.full(1));
     return capacity.free().memoryMiB() / ofCore;

@@ -97,14 +97,15 @@ public final class PlacementPolicy {
 
   /** As in 26.05.5. In 26.05.3, first fit also overrides LLN and pack_serial_at_end. */
   private boolean isFirstFit(JobRequest request, Partition partition) {
-    boolean oneTask =
+    boolean byTasks =
         request.maxNodes() == 0
-            && request.taskCount() == 1
+            && request.taskCount() > 0
+            && request.taskCount() <= Math.max(1, request.tasksPerNode())
             && Math.max(request.minNodes(), partition.minNodes()) <= 1;
     return Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(release)
         && !isLeastLoaded(partition)
         && !goesToTheEnd(request, partition)
-        && (oneTask || request.maxNodes() == 1 || partition.maxNodes() == 1)
+        && (byTasks || request.maxNodes() == 1 || partition.maxNodes() == 1)
         && !(Topologies.of(state, partition) instanceof TorusLayout);
   }
 

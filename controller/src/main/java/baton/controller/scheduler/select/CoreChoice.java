@@ -127,8 +127,10 @@ final class CoreChoice {
     for (int socket = 0; socket < defined.sockets() && missing > 0; socket++) {
       int cpus = freeOf(socket) * perCore;
       cpus -= cpus % cpusPerTask;
-      while (cpus > 0 && missing > 0 && takeFrom(socket)) {
-        cpus -= perCore;
+      // a task that has its cores to itself may leave threads of the last one unused
+      int cores = NodeCapacity.coresFor(request, defined, cpus);
+      while (cores > 0 && missing > 0 && takeFrom(socket)) {
+        cores--;
       }
     }
   }

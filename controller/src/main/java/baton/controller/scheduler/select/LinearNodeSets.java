@@ -26,6 +26,14 @@ final class LinearNodeSets {
     this.nodes = nodes;
   }
 
+  /** Makes all nodes one step, whatever their weights. */
+  void merge() {
+    BitSet all = new BitSet();
+    all.set(0, nodes.count());
+    steps.put(false, List.of(all));
+    steps.put(true, List.of(all));
+  }
+
   /**
    * The nodes that each step adds to a job's candidates, the lightest first.
    *

@@ -156,11 +156,8 @@ final class NodeOffers {
     }
     int parameters = pool.selectParameters(partition);
     int cpus = rules.cpus().cpus(capacity, request, asked, partition, parameters, exclusive);
-    if (cpus > 0 && !exclusive && asked.isNone()) {
-      capacity =
-          rules.cpus().followsTasks(asked)
-              ? capacity.forTasks(request)
-              : capacity.forSockets(request);
+    if (cpus > 0 && !exclusive) {
+      capacity = rules.cpus().cores(capacity, request, asked, parameters);
     }
     boolean enough =
         cpus > 0

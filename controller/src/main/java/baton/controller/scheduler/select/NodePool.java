@@ -78,6 +78,13 @@ public final class NodePool {
         AbsentJobs.NONE);
   }
 
+  /** The pool of {@code --test-only}, for which select/linear sees all nodes at once. */
+  public static NodePool forEstimate(ClusterState snapshot, Instant now) {
+    NodePool pool = new NodePool(snapshot, now);
+    pool.nodes.linearSets.merge();
+    return pool.during(now, now);
+  }
+
   /** A pool that examines every node at every time. Tests hold the shortcuts against it. */
   public static NodePool exhaustive(ClusterState snapshot, Instant now) {
     return new NodePool(

@@ -47,6 +47,7 @@ import baton.controller.scheduler.select.strategy.ConsecutiveNodeCache;
 import baton.controller.scheduler.select.strategy.FeatureChoice;
 import baton.controller.scheduler.select.strategy.NodeChoice;
 import baton.controller.scheduler.select.strategy.NodeOffer;
+import baton.controller.scheduler.select.strategy.OrderedStrategy;
 import baton.controller.scheduler.select.strategy.SelectionStrategy;
 import baton.controller.scheduler.select.strategy.Tally;
 import baton.protocol.type.Behaviour;
@@ -615,12 +616,19 @@ public final class NodeSelector {
       least = (int) Math.max(least, Math.min(MOST_NODES, forTasks));
     }
     most = (int) Math.min(most, TaskCount.mostNodes(pool.nodes().snapshot(), request, least));
+    if (strategy instanceof OrderedStrategy && request.taskCount() > 0) {
+      // these obey even a task count that --ntasks-per-node has implied
+      most = (int) Math.min(most, Math.max(least, request.taskCount()));
+    }
     return new Numbers(least, most, Math.max(wanted, least));
   }
 
   private Allocation allocation(
       JobRequest sized, List<NodeOffer> chosen, Map<Integer, Integer> taken) {
     int[] available = chosen.stream().mapToInt(offer -> taken.get(offer.index())).toArray();
+    if (spreadsEvenly()) {
+      TaskLayout.spreadEvenly(sized, chosen, available);
+    }
     TaskLayout layout =
         new TaskLayout(
             sized, chosen, available, TaskCount.isLaidOut(pool.nodes().snapshot(), request));
@@ -652,6 +660,14 @@ public final class NodeSelector {
         .memoryPerCpu(request.memoryPerCpu())
         .oversubscribed(NodeOffers.sharesCores(pool, request, partition))
         .build();
+  }
+
+  private boolean spreadsEvenly() {
+    return OrderedStrategy.SPREAD.equals(strategy)
+        && !exclusive
+        && !wantsDevices
+        && !ArbitraryLayout.isAskedBy(request)
+        && Behaviour.SPREAD_JOBS_ARE_EVEN.in(pool.nodes().placement.release());
   }
 
   private static int wholeNode(int shareMode) {

@@ -8,6 +8,7 @@ import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.NoVal;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -58,6 +59,26 @@ final class TaskLayout {
     }
   }
 
+  /** Replaces the CPUs that each node has taken with those of tasks that are dealt in turn. */
+  static void spreadEvenly(JobRequest request, List<NodeOffer> offers, int[] available) {
+    Arrays.setAll(
+        available,
+        n ->
+            Math.min(
+                offers.get(n).cpus(),
+                Math.max(NodeCapacity.cpusPerTask(request), request.minCpusPerNode())));
+    long missing = request.minCpus() - IntStream.of(available).asLongStream().sum();
+    long before = Long.MAX_VALUE;
+    while (missing > 0 && missing < before) {
+      before = missing;
+      for (int n = 0; n < available.length && missing > 0; n++) {
+        int more = Math.min(NodeCapacity.cpusPerTask(request), offers.get(n).cpus() - available[n]);
+        available[n] += more;
+        missing -= more;
+      }
+    }
+  }
+
   /** CPUs that come with devices are the job's also where it has no task for them. */
   private void addCpusOfDevices() {
     long missing =
@@ -99,6 +120,14 @@ final class TaskLayout {
       place(n);
       placed++;
     }
+    // tasks fill the cores that are begun before they take new ones
+    for (int n = 0; n < available.length && !hasPlanes(); n++) {
+      int spare = Math.floorMod(-cpus[n], perCore[n]) / cpusPerTask;
+      for (int t = 0; t < spare && placed < most && hasRoom(n); t++) {
+        place(n);
+        placed++;
+      }
+    }
     boolean progress = true;
     while (placed < most && progress) {
       progress = false;
@@ -116,13 +145,17 @@ final class TaskLayout {
     }
   }
 
+  private boolean hasPlanes() {
+    return TaskDistribution.base(request.taskDistribution()) == TaskDistribution.PLANE
+        && NodeCapacity.isLimit(request.planeSize());
+  }
+
   /** A node takes tasks until they fill a core, or a plane. */
   private int tasksInTurn(int n) {
-    if (TaskDistribution.base(request.taskDistribution()) == TaskDistribution.PLANE
-        && NodeCapacity.isLimit(request.planeSize())) {
+    if (hasPlanes()) {
       return request.planeSize() - tasks[n] % request.planeSize();
     }
-    return Math.max(1, (perCore[n] - cpus[n] % perCore[n]) / cpusPerTask);
+    return Math.max(1, perCore[n] / cpusPerTask);
   }
 
   /** Tasks that fit on no node get the CPUs that the others leave, and share the rest. */

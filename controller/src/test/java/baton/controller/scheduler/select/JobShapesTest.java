@@ -22,6 +22,7 @@ import baton.controller.model.resource.Resources;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.tres.JobTres;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.error.SlurmError;
@@ -350,5 +351,38 @@ class JobShapesTest {
   @Test
   void theNodeThatIsSelectedFirstGetsMostGpus() {
     assertEquals("2/1 2/4", given(nodes(2, 2).requiredNodes("n3").tresPerJob("gres/gpu:5")));
+  }
+
+  @Test
+  void aSocketNeedsMemoryForAllItsCpus() {
+    cluster.configure(config -> config.selectTypeParameters(0x12));
+    JobRequest.Builder job = nodes(1, 0).taskCount(2).minCpus(2).memoryPerCpu(true);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.memoryMiB(1001).build()));
+    assertEquals("16/0", given(job.taskCount(4).minCpus(4).memoryMiB(1000)));
+  }
+
+  @Test
+  void aSpreadJobHasEvenSharesInLaterReleases() {
+    cluster.configure(config -> config.release("26.05"));
+    assertEquals(
+        "4/0 4/0", given(nodes(2, 2).taskCount(8).minCpus(8).bitFlags(RequestFlag.SPREAD.bit())));
+  }
+
+  @Test
+  void theTasksOfOneNodeTakeTheFirstThatFits() {
+    cluster.configure(config -> config.release("26.05"));
+    given(nodes(1, 1).requiredNodes("n2").shareMode(0));
+    occupy("n3", 16);
+    assertEquals(
+        "n1",
+        nodesOf(
+            nodes(1, 0).tasksPerNode(2).taskCount(2).tasksPerCore(1).cpusPerTask(4).minCpus(8)));
+  }
+
+  @Test
+  void requestedMemoryIsNotRoundedByMaxMemPerCpu() {
+    cluster.configure(config -> config.maxMemoryMiB(500).maxMemoryPerCpu(true));
+    JobId id = cluster.accepted(nodes(1, 1).memoryPerCpu(true).memoryMiB(2001));
+    assertEquals(2001, JobTres.requested(cluster.state(), cluster.job(id)).tres().memoryMiB());
   }
 }

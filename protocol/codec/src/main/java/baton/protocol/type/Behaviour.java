@@ -496,6 +496,8 @@ public enum Behaviour {
   NODES_MAY_MAKE_STEPS(V24_05),
   /** CPUs follow the tasks that were asked for, not the CPUs (cons_tres/dist_tasks.c). */
   GIVEN_TASKS_ARE_LAID_OUT(V24_11),
+  /** --spread-job deals CPUs to its nodes task by task (eval_nodes.c). */
+  SPREAD_JOBS_ARE_EVEN(V25_05),
   /** A job that is queued again gets a new priority (job_mgr.c). */
   REQUEUED_JOBS_HAVE_NEW_PRIORITIES(V24_05),
   /** The exit code of a failed prolog is that of its job. */
@@ -664,6 +666,8 @@ public enum Behaviour {
   UNTYPED_GRES_ARE_NULL(V22_05, V25_11),
   /** Devices go to sockets by the cores that a job has there; before, one to each first. */
   GRES_FOLLOW_CORES(V24_05),
+  /** Under CR_Socket, devices take no single cores from a job (gres_filter.c). */
+  GRES_LEAVE_SOCKETS_WHOLE(V23_02),
   /** A node offers the cores and devices of no more tasks than the job has (eval_nodes.c). */
   TASKS_LIMIT_GRES_OFFERS(V25_11),
   /** A prolog is told of the devices by the types that a job got, not that it asked for. */

@@ -340,12 +340,14 @@ final class CoreBinding {
     if (needed > there || (bound && least > cpus)) {
       return false;
     }
-    for (int s = 0; s < sockets && !bound && !near; s++) {
-      while (!wanted.get(s) && coresOf(s) > 0 && cores.cardinality() > needed) {
-        drop(s);
+    if (!rules.keepsSockets()) {
+      for (int s = 0; s < sockets && !bound && !near; s++) {
+        while (!wanted.get(s) && coresOf(s) > 0 && cores.cardinality() > needed) {
+          drop(s);
+        }
       }
+      spread(wanted, needed);
     }
-    spread(wanted, needed);
     if (cpusEach > 0) {
       gres.total = Math.min(cpus / cpusEach, gres.total);
       if (need.perNode() > gres.total || need.perTask() > gres.total) {

@@ -65,4 +65,10 @@ public record GresRules(
             && SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(selectParameters);
     return byDefault ? 1 : request.tasksPerCore();
   }
+
+  /** Whether the job keeps all cores of its sockets, though its tasks need fewer. */
+  boolean keepsSockets() {
+    return SelectTypeParameter.CR_SOCKET.isIn(selectParameters)
+        && follow(Behaviour.GRES_LEAVE_SOCKETS_WHOLE);
+  }
 }
