@@ -36,6 +36,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -305,6 +306,7 @@ class AnyJobTest {
         .databaseIndex(0)
         .qosId(QosId.NONE)
         .waitedFor(JobReason.NONE)
+        .priorityFactors(Longs.of())
         .preferred(false)
         .switchWaitStart(null)
         .sluid(Behaviour.CLUSTERS_HAVE_A_NUMBER.in(release) ? job.sluid() : Sluid.NONE)

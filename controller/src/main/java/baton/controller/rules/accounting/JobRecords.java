@@ -137,10 +137,9 @@ public final class JobRecords {
   }
 
   private static long nodesOfLastRun(ClusterState state, Job job) {
-    return job.lastRunTres() == null
-            || Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(EmulatedRelease.of(state.config()))
+    return Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(EmulatedRelease.of(state.config()))
         ? 0
-        : job.lastRunTres().nodes();
+        : job.lastRunNodes();
   }
 
   private static long flags(Job job, boolean known) {

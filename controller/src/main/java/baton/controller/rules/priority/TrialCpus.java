@@ -45,9 +45,12 @@ public final class TrialCpus {
         .orElse(job.trialCpus());
   }
 
-  /** Only backfill finds a place on busy nodes. */
+  /** Only backfill finds a place on busy or reserved nodes. */
   private static boolean isSelectedFor(ClusterState state, Job job) {
-    boolean awaitsNodes = job.reason() == JobReason.RESOURCES || job.reason() == JobReason.PRIORITY;
+    boolean awaitsNodes =
+        job.reason() == JobReason.RESOURCES
+            || job.reason() == JobReason.PRIORITY
+            || (job.reason() == JobReason.NODE_NOT_AVAILABLE && !state.reservations().isEmpty());
     return JobLifecycle.isPending(job)
         && (awaitsNodes
             ? !state.config().schedulerType().endsWith("builtin")

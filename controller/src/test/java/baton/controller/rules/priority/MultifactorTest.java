@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.Accounting;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
@@ -162,6 +164,30 @@ class MultifactorTest {
     assertEquals(0, TrialCpus.of(cluster.state(), job));
     assertEquals(
         4, TrialCpus.of(cluster.state(), job.toBuilder().reason(JobReason.PRIORITY).build()));
+  }
+
+  @Test
+  void aJobThatWaitsForReservedNodesCountsThem() {
+    Fixture cluster = weighingSize();
+    ReservationChanges all =
+        ReservationChanges.builder()
+            .name("all")
+            .users("root")
+            .nodes("n[1-2]")
+            .start(cluster.now())
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(all)
+            .build());
+    JobId id = cluster.accepted(Fixture.batch().shareMode(0));
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(id)));
   }
 
   private static Fixture weighingSize() {
