@@ -15,6 +15,7 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.query.JobView;
 import baton.controller.query.Requester;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobInfo;
@@ -148,6 +149,8 @@ final class ShownCountsTest {
     cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(job).build());
     cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(job).node(node).build());
     assertNull(shown(job).tresAllocated());
+    emulate("22.05");
+    assertEquals(1, JobRecords.start(cluster.state(), cluster.job(job)).allocatedNodes());
   }
 
   @Test
