@@ -79,17 +79,10 @@ final class BlockedPartitions {
    * @param mayBlockPartition false if the job is too young, or its priority too low
    */
   void block(JobRequest request, Partition partition, boolean mayBlockPartition) {
-    BitSet own = new BitSet();
-    List<String> hosts = RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts();
-    for (String host : hosts) {
-      int place = snapshot.order().indexOf(NodeName.of(host));
-      if (place >= 0) {
-        own.set(place);
-      }
+    if (blockNamed(request)) {
+      return;
     }
-    if (!own.isEmpty() && own.cardinality() >= request.minNodes()) {
-      hosts.forEach(host -> block(NodeName.of(host)));
-    } else if (request.reservation() == null) {
+    if (request.reservation() == null) {
       if (mayBlockPartition) {
         block(partition);
       }
@@ -101,6 +94,23 @@ final class BlockedPartitions {
         block(partition);
       }
     }
+  }
+
+  /** Blocks the nodes of a job that names all that it needs; false for any other job. */
+  boolean blockNamed(JobRequest request) {
+    BitSet own = new BitSet();
+    List<String> hosts = RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts();
+    for (String host : hosts) {
+      int place = snapshot.order().indexOf(NodeName.of(host));
+      if (place >= 0) {
+        own.set(place);
+      }
+    }
+    boolean namesAll = !own.isEmpty() && own.cardinality() >= request.minNodes();
+    if (namesAll) {
+      hosts.forEach(host -> block(NodeName.of(host)));
+    }
+    return namesAll;
   }
 
   /** Corrects the counts: counting again would read all nodes for each job that names some. */

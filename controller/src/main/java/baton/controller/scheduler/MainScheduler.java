@@ -277,6 +277,9 @@ final class MainScheduler {
         return startsWith(entry, answer.allocation());
       }
       holdsUp = awaitsBusyNodes(entry, answer);
+      if (answer.reserved() && !apart && !entry.prefers()) {
+        blocked.blockNamed(job.request());
+      }
     }
     boolean looksAgain = entry.prefers() && preferringHoldsNobodyUp;
     if (holdsUp && !looksAgain) {

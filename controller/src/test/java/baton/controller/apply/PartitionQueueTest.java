@@ -183,9 +183,8 @@ final class PartitionQueueTest {
     assertEquals(JobState.PENDING, cluster.job(lazy).state());
   }
 
-  /** As slurmctld passes it over, which says nothing of it. */
   @Test
-  void nothingIsSaidOfAJobWhoseReservationIsNowhereInItsPartitions() {
+  void aJobWhoseReservationIsNowhereInItsPartitionsIsNotHeld() {
     cluster.apply(
         UpdateReservation.builder()
             .time(cluster.now())
@@ -202,11 +201,10 @@ final class PartitionQueueTest {
             .build());
     // once it has begun, such a job would be refused
     JobId id = cluster.accepted(asking(20, "tiny", "lazy").userName("alice").reservation("hers"));
-    JobReason before = cluster.job(id).reason();
     cluster.pass(1);
-    assertTrue(cluster.schedule().isEmpty(), "the plan has a word for it");
-    assertEquals(JobState.PENDING, cluster.job(id).state());
-    assertEquals(before, cluster.job(id).reason());
+    cluster.schedule();
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(id).reason());
+    assertTrue(cluster.job(id).priority() > 0);
   }
 
   @Test

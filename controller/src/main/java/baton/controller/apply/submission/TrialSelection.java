@@ -10,6 +10,7 @@ import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.limit.SubmitLimits;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import java.util.List;
 
@@ -85,7 +86,7 @@ final class TrialSelection implements FirstAttempt.Selection {
       return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
     }
     if (unfit == null) {
-      hasFoundNodes = true;
+      hasFoundNodes = Reservations.haveBegun(change.reservations(), request, change.now());
       return SlurmError.SLURM_SUCCESS;
     }
     Job judged = there.toBuilder().request(RunnableCheck.judgedFor(request)).build();

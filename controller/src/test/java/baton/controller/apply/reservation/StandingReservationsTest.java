@@ -426,4 +426,25 @@ final class StandingReservationsTest {
     assertEquals(
         "ReqNodeNotAvail, May be reserved for other job", cluster.job(id).stateDescription());
   }
+
+  @Test
+  void aJobThatAwaitsAReservedNodeKeepsItsOtherNodes() {
+    site.make(wish("r"));
+    cluster.accepted(Fixture.batch().requiredNodes("n1,n2").minNodes(2).minCpus(8));
+    JobId slow = cluster.accepted(Fixture.batch().requiredNodes("n2").timeLimitMinutes(120));
+    JobId quick = cluster.accepted(Fixture.batch().requiredNodes("n2").timeLimitMinutes(30));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(slow).state());
+    assertEquals(JobState.RUNNING, cluster.job(quick).state());
+  }
+
+  @Test
+  void aJobWithTooManyNodesIsJudgedWhenItsReservationBegins() {
+    site.make(wish("r").start(cluster.now().plusSeconds(9)));
+    JobId id = cluster.accepted(inReservation().minNodes(2).minCpus(2));
+    cluster.schedule();
+    pass(9);
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(id).reason());
+  }
 }
