@@ -17,6 +17,10 @@ final class Comparison {
    */
   record Outcome(Optional<Finding> finding, boolean endsSession) {}
 
+  private static final Set<String> ACTIVE =
+      Set.of("PENDING", "CONFIGURING", "RUNNING", "SUSPENDED");
+  private static final String ABSENT = "";
+
   private final AcceptedDifferences accepted;
   private final Session played;
   private final Session context;
@@ -47,9 +51,11 @@ final class Comparison {
     // Another row may accept slurmctld's value of the field, and leave only Baton's.
     List<String> ending =
         between(allTheirs, allOurs).expected().stream()
-            .filter(field -> accepted.endsSession(linesFor(field), field, allOurs))
+            .filter(
+                field ->
+                    accepted.endsSession(linesFor(field), field, withoutOtherJobs(allOurs, field)))
             .toList();
-    if (!ending.isEmpty() && !losesOtherJob(difference, ending)) {
+    if (!ending.isEmpty() && !losesJob(difference, ending)) {
       return new Outcome(Optional.empty(), true);
     }
     return new Outcome(
@@ -71,15 +77,39 @@ final class Comparison {
     }
   }
 
-  /** A fault of slurmctld may change when other jobs start. It does not explain a killed job. */
-  private static boolean losesOtherJob(Difference difference, List<String> ending) {
+  private static List<String> withoutOtherJobs(List<String> fields, String subject) {
+    Set<String> job = Step.jobsIn(Fields.recordOf(subject));
+    return fields.stream()
+        .filter(field -> job.isEmpty() || job.containsAll(Step.jobsIn(Fields.recordOf(field))))
+        .toList();
+  }
+
+  /** A fault of slurmctld may change when jobs start. It does not explain a killed or lost job. */
+  private boolean losesJob(Difference difference, List<String> ending) {
     List<String> excused = ending.stream().map(Fields::recordOf).toList();
-    return difference.expected().stream()
-        .filter(field -> field.endsWith(": STATE=RUNNING"))
-        .map(Fields::recordOf)
+    Map<String, String> ours = Fields.jobStates(difference.actual());
+    return Fields.jobStates(difference.expected()).entrySet().stream()
         .anyMatch(
             job ->
-                !excused.contains(job) && !difference.actual().contains(job + ": STATE=PENDING"));
+                isLoss(
+                    job.getValue(),
+                    ours.getOrDefault(job.getKey(), ABSENT),
+                    excused.contains(job.getKey())));
+  }
+
+  private boolean isLoss(String theirs, String ours, boolean isExcused) {
+    if (theirs.equals("RUNNING") && !isExcused) {
+      return !ours.equals("PENDING");
+    }
+    if (!ACTIVE.contains(theirs) || ACTIVE.contains(ours)) {
+      return false;
+    }
+    if (ours.equals(ABSENT)) {
+      // Other queries may filter by state, or show an array's pending tasks as one record.
+      return played.last().equals(JobStates.QUERY);
+    }
+    // A short job that only Baton has started may have ended by itself.
+    return !(theirs.equals("PENDING") && ours.matches("COMPLETED|FAILED"));
   }
 
   private Difference between(List<String> theirs, List<String> ours) {

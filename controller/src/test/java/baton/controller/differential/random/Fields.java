@@ -1,7 +1,10 @@
 package baton.controller.differential.random;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +23,8 @@ final class Fields {
   /** A row for the predictions of a pending job must not accept the times of a running one. */
   private static final Pattern PREDICTED = Pattern.compile("(Start|End)Time=");
 
+  private static final Pattern JOB_STATE = Pattern.compile("([{j]\\S*): (?:STATE|JobState)=(\\w+)");
+
   private Fields() {}
 
   /** Understands tables with bars and a header, and scontrol's records. Other lines stay. */
@@ -30,6 +35,18 @@ final class Fields {
 
   static String recordOf(String field) {
     return field.split(": ", 2)[0];
+  }
+
+  /** The states that squeue or scontrol shows in these fields, by job. */
+  static Map<String, String> jobStates(List<String> fields) {
+    Map<String, String> states = new HashMap<>();
+    for (String field : fields) {
+      Matcher state = JOB_STATE.matcher(field);
+      if (state.matches()) {
+        states.put(state.group(1), state.group(2));
+      }
+    }
+    return states;
   }
 
   private static List<String> ofTable(List<String> lines) {

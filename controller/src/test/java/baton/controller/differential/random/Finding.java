@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -50,8 +52,20 @@ record Finding(Session session, List<String> expected, List<String> actual, List
             || !Collections.disjoint(actual, other.actual));
   }
 
+  /**
+   * Whether slurmctld's second output explains the finding. A disputed job must now have the state
+   * that the other side showed, or a varying reason would excuse a killed job.
+   */
+  boolean isChance(List<String> secondOutput) {
+    Map<String, String> ours = Fields.jobStates(actual);
+    Map<String, String> second = Fields.jobStates(secondOutput);
+    return !isRepeatedBySlurmctld(secondOutput)
+        && Stream.concat(Fields.jobStates(expected).keySet().stream(), ours.keySet().stream())
+            .allMatch(job -> Objects.equals(ours.get(job), second.get(job)));
+  }
+
   /** Whether slurmctld printed the disputed fields as often and in the same order as before. */
-  boolean isRepeatedBySlurmctld(List<String> secondOutput) {
+  private boolean isRepeatedBySlurmctld(List<String> secondOutput) {
     Set<String> disputed =
         Stream.concat(expected.stream(), actual.stream())
             .map(field -> field.replaceFirst("^" + FIRST, ""))

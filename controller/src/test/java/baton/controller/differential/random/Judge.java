@@ -68,16 +68,19 @@ final class Judge {
       Finding cause = others.get(others.size() - 1);
       if (changes(cause) < changes(finding) || !finding.session().last().equals(JobStates.QUERY)) {
         Judgement earlier = judge(cause, false);
+        if (earlier.verdict() == Verdict.DIFFERENCE) {
+          return earlier;
+        }
         // A race on the way says nothing about the finding itself.
-        return earlier.verdict() != Verdict.DIFFERENCE && mayRetry
-            ? judge(finding, false)
-            : earlier;
+        if (mayRetry) {
+          return judge(finding, false);
+        }
       }
     }
     // A replay that stopped early is no evidence that slurmctld varies.
-    boolean slurmctldRepeats = secondOutput.map(finding::isRepeatedBySlurmctld).orElse(true);
+    boolean isChance = secondOutput.filter(finding::isChance).isPresent();
     return new Judgement(
-        slurmctldRepeats ? Verdict.INTERMITTENT : Verdict.CHANCE, finding, Reproduction.NOT_SHRUNK);
+        isChance ? Verdict.CHANCE : Verdict.INTERMITTENT, finding, Reproduction.NOT_SHRUNK);
   }
 
   /**

@@ -300,6 +300,68 @@ final class JudgeTest {
   }
 
   @Test
+  void aFaultOfSlurmctldExcusesNoKilledJob() throws IOException {
+    for (String state : List.of("PENDING", "SUSPENDED", "RUNNING")) {
+      assertTrue(differs("Stuck=1 JobState=" + state, "Stuck=0 JobState=CANCELLED"));
+      assertTrue(
+          differs("Stuck=1\nJobId={a} STATE=" + state, "Stuck=0\nJobId={a} STATE=NODE_FAIL"));
+    }
+    assertFalse(differs("Stuck=1 STATE=PENDING", "Stuck=0 STATE=COMPLETED"));
+  }
+
+  @Test
+  void aFaultOfSlurmctldExcusesNoLostJob() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer(
+        "squeue", side -> side.jobs.contains("b") ? "JobId={b} STATE=PENDING Stuck=1" : "none");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+    ours.answer("squeue", side -> "none");
+
+    assertEquals(1, player(theirs, ours).play(SESSION, Player.Pace.FAST).findings().size());
+  }
+
+  @Test
+  void bothSidesOfARowAreAboutOneJob() throws IOException {
+    String other = "\nJobId={a} Error=busy";
+    assertTrue(differs("Took=yes" + other, "Error=internal" + other));
+  }
+
+  @Test
+  void aStateThatSlurmctldNeverShowsIsNoChance() throws IOException {
+    Function<ScriptedSide, String> theirs =
+        side -> "JobState=PENDING Reason=" + (side.sessions == 1 ? "Priority" : "Resources");
+    for (String once : List.of("JobState=CANCELLED Reason=None", "Error=unknown")) {
+      Player player = player(theirs, side -> side.sessions == 1 ? once : theirs.apply(side));
+      assertEquals(Verdict.INTERMITTENT, judge(player).verdict());
+    }
+
+    Function<ScriptedSide, String> lateOnce =
+        side -> side.sessions == 1 ? "JobState=PENDING" : "JobState=RUNNING";
+    Function<ScriptedSide, String> killedOnce =
+        side -> side.sessions == 1 ? "JobState=CANCELLED" : "JobState=RUNNING";
+    assertEquals(Verdict.INTERMITTENT, judge(player(lateOnce, killedOnce)).verdict());
+    assertEquals(Verdict.CHANCE, judge(player(lateOnce, side -> "JobState=RUNNING")).verdict());
+  }
+
+  @Test
+  void chanceEarlierInEachReplayDoesNotClearTheFinding() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer(
+        "squeue",
+        side ->
+            side.sessions > 1 && side.session.last().equals(SESSION.last())
+                ? "{b}|RUNNING|n2|x"
+                : "{b}|RUNNING|n1|x");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=2");
+    ours.answer("squeue", side -> "{b}|RUNNING|n1|x");
+
+    Judge.Judgement judgement = judge(player(theirs, ours));
+
+    assertEquals(Verdict.INTERMITTENT, judgement.verdict());
+    assertEquals(List.of("{b}: CPUs=2"), judgement.finding().actual());
+  }
+
+  @Test
   void aReplayThatStopsEarlyIsNoChance() throws IOException {
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
     theirs.answer("release", side -> side.sessions == 1 ? Player.SUCCESS : "Stuck=1");
@@ -379,6 +441,7 @@ final class JudgeTest {
     private final Set<String> jobs = new HashSet<>();
     private final Map<String, Function<ScriptedSide, String>> answers = new HashMap<>();
     private String played = "";
+    private Session session = SESSION;
     private int sessions;
     private int queries;
     private boolean isFrozen;
@@ -394,6 +457,7 @@ final class JudgeTest {
 
     @Override
     public void prepare(Session session) {
+      this.session = session;
       sessions++;
       jobs.clear();
       played = session.site().toString();
