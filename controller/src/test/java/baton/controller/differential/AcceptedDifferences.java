@@ -28,6 +28,9 @@ public final class AcceptedDifferences {
       Pattern.compile(
           "^\\| *(?<releases>all|[0-9. ]+?) *\\| *`(?<command>.*?)` *\\| *`(?<line>.*?)` *\\| *(?<reason>.*?) *\\|$");
 
+  /** A choice of words, such as {@code <hold|release>}, or a punctuation mark. */
+  private static final Pattern GLOB_TOKEN = Pattern.compile("<[\\w ]+(\\|[\\w ]+)+>|\\p{Punct}");
+
   /** The rows below this heading do not apply to written sessions. */
   private static final String RANDOM_HEADING = "## Differences in random sessions";
 
@@ -161,13 +164,18 @@ public final class AcceptedDifferences {
   }
 
   private static Pattern glob(String text) {
-    StringBuilder pattern = new StringBuilder();
-    for (String part : unescape(text).split("\\*", -1)) {
-      pattern
-          .append(pattern.isEmpty() ? "" : ".*")
-          .append(Pattern.quote(part).replace("?", "\\E\\S*\\Q"));
-    }
-    return Pattern.compile(pattern.toString());
+    return Pattern.compile(
+        GLOB_TOKEN
+            .matcher(unescape(text))
+            .replaceAll(token -> Matcher.quoteReplacement(regexOf(token.group()))));
+  }
+
+  private static String regexOf(String token) {
+    return switch (token) {
+      case "*" -> ".*";
+      case "?" -> "\\S*";
+      default -> token.length() == 1 ? "\\" + token : token.replace('<', '(').replace('>', ')');
+    };
   }
 
   private static String unescape(String text) {

@@ -36,6 +36,14 @@ class AcceptedDifferencesTest {
   }
 
   @Test
+  void aCommandMayOfferAChoiceOfWords() throws IOException {
+    AcceptedDifferences accepted =
+        read("| all | `? scontrol <hold\\|release> {a}*` | `.` | it is so |");
+    assertTrue(accepted.covers(difference("alice scontrol release {a}_1", "up", "down")));
+    assertFalse(accepted.covers(difference("alice scontrol top {a}", "up", "down")));
+  }
+
+  @Test
   void aRaceInsideSlurmctldNeedNotShow() throws IOException {
     AcceptedDifferences accepted =
         read("| all | `alice sinfo` | `up` | now and then: it is quicker |");
