@@ -256,7 +256,7 @@ public final class Deadlines {
       }
       return;
     }
-    if (due.preemptTime() != null) {
+    if (due.preemptTime() != null && JobLifecycle.isActive(due)) {
       // The timers below count from its end time, which may be too early.
       Preempting.spare(change, due);
     }

@@ -11,6 +11,9 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.SignalJob;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
@@ -38,6 +41,7 @@ import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -326,6 +330,33 @@ class PreemptionTest {
     pass(100);
     assertEquals(JobState.RUNNING, stateOf(low));
     assertEquals(end, cluster.job(low).endTime());
+  }
+
+  @Test
+  void aComponentThatHasEndedDoesNotSpareTheOthers() {
+    configure(PreemptMode.CANCEL.bit(), 100);
+    cluster.configure(config -> config.minJobAgeSeconds(10));
+    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
+    List<SubmitJob> components =
+        Stream.of(job("low", 4), job("low", 4).batch(false).script(null))
+            .map(request -> one.request(request.build()).build())
+            .toList();
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+    cluster.schedule();
+    planned(job("high", 8));
+    JobId leader = preempted().stream().min(Comparator.naturalOrder()).orElseThrow();
+    JobId follower = JobId.of(leader.value() + 1);
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(follower)
+            .signal(9)
+            .build());
+    cleanUp(follower);
+    pass(20);
+    pass(80);
+    assertEquals(JobState.PREEMPTED, stateOf(leader));
   }
 
   /** slurmctld gave it a PreemptTime, and did not add ten suspended minutes to its end time. */
