@@ -50,8 +50,9 @@ final class PowerCall {
     owed.forEach(one -> hosts.addAll(hosts(one)));
     if (powersDown(owed.get(0))) {
       hosts.removeIf(host -> hasJobsAgain(state, NodeName.of(host)));
-    } else if (powersUp(owed.get(0))) {
+    } else if (resumes(owed.get(0))) {
       hosts.removeIf(host -> isOffAgain(state, NodeName.of(host)));
+      hosts.removeIf(host -> isUpAndBusy(state, NodeName.of(host)));
     }
     if (hosts.isEmpty()) {
       return Optional.empty();
@@ -70,8 +71,17 @@ final class PowerCall {
 
   /** True for ResumeProgram, unless it reboots a node for a job. */
   static boolean powersUp(Effect owed) {
-    return owed.text().startsWith(PowerSettings.RESUME_PROGRAM.name())
-        && !FeatureReboots.isOrder(owed);
+    return resumes(owed) && !FeatureReboots.isOrder(owed);
+  }
+
+  private static boolean resumes(Effect owed) {
+    return owed.text().startsWith(PowerSettings.RESUME_PROGRAM.name());
+  }
+
+  /** A delayed or repeated ResumeProgram may reboot such a node, as it must for --reboot. */
+  private static boolean isUpAndBusy(ClusterState state, NodeName name) {
+    return hasJobsAgain(state, name)
+        && !NodeLifecycle.has(state.nodes().require(name), NodeFlag.POWERING_UP);
   }
 
   /** The node was powered down while its ResumeProgram waited. Nothing would stop a new machine. */

@@ -152,6 +152,16 @@ final class PowerProgramsTest {
         runs.stream().map(Run::command).toList());
   }
 
+  /** Many sites' ResumeProgram reboots a node that is on. */
+  @Test
+  void aLatePowerUpSparesNodesThatRunTheirJobs() {
+    wake(1);
+    wake(2);
+    cluster.register(NodeName.of("n1"));
+    work();
+    assertEquals(List.of(List.of("/resume", "n2")), runs.stream().map(Run::command).toList());
+  }
+
   @Test
   void theMinimumIntervalCollectsPowerUpsAndDropsCancelledOnes() {
     List<Parameter> settings = new ArrayList<>(cluster.state().config().parameters());
