@@ -158,7 +158,7 @@ public final class FeatureReboots {
     }
   }
 
-  /** Ends the reboot of a node that is back, if it has one, and returns the node. */
+  /** Ends the reboot of a node that is back or timed out, if it has one, and returns the node. */
   public static Node end(Change change, Node node) {
     if (NodeLifecycle.has(node, NodeFlag.POWERING_UP)
         && (change.config().featureHelpers() != null

@@ -1,6 +1,7 @@
 package baton.controller.apply.health;
 
 import baton.controller.apply.change.Change;
+import baton.controller.model.ClusterFacts;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -64,6 +65,16 @@ public final class NodePowerUp {
         && node.powerTime() != null
         && bootTime != null
         && bootTime.isBefore(node.powerTime());
+  }
+
+  /**
+   * When a booting node's timeout began; null if that is unknown. The node may have come up while
+   * slurmctld was dead, so it gets its full time to register after the takeover.
+   */
+  public static Instant awaitedSince(ClusterFacts facts, Node node) {
+    Instant ordered = node.powerTime();
+    Instant takeover = facts.unsavedAt();
+    return ordered != null && takeover != null && takeover.isAfter(ordered) ? takeover : ordered;
   }
 
   /** Where nodes are not powered down any more, none is off for that reason. */

@@ -3,6 +3,7 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.health.Draining;
+import baton.controller.apply.health.FeatureReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.PowerDownOnIdle;
 import baton.controller.apply.job.JobLaunch;
@@ -81,9 +82,10 @@ public final class NodePower {
         (free ? usable : busy).add(node.name());
       }
       if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)) {
-        add(node, saving.downTime(node.name()), now, off);
+        add(node, node.powerTime(), saving.downTime(node.name()), now, off);
       } else if (NodeLifecycle.has(node, NodeFlag.POWERING_UP)) {
-        add(node, saving.upTime(node.name()), now, late);
+        Instant since = NodePowerUp.awaitedSince(state.facts(), node);
+        add(node, since, saving.upTime(node.name()), now, late);
       } else if (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)) {
         if (NodeLifecycle.has(node, NodeFlag.POWER_UP)) {
           asked.add(node);
@@ -136,8 +138,8 @@ public final class NodePower {
         && follows.test(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP);
   }
 
-  private static void add(Node node, Duration time, Instant now, List<Node> over) {
-    if (node.powerTime() == null || node.powerTime().plus(time).isBefore(now)) {
+  private static void add(Node node, Instant since, Duration time, Instant now, List<Node> over) {
+    if (since == null || since.plus(time).isBefore(now)) {
       over.add(node);
     }
   }
@@ -203,7 +205,8 @@ public final class NodePower {
     change.put(NodeDevices.poweredDown(change, off));
   }
 
-  private static void isLate(Change change, Node node) {
+  private static void isLate(Change change, Node late) {
+    Node node = FeatureReboots.end(change, late);
     long flags =
         node.flags()
             & ~(NodeFlag.DRAIN.bit() | NodeFlag.POWER_DOWN.bit() | NodeFlag.POWERING_UP.bit());

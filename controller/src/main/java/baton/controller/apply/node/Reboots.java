@@ -3,8 +3,8 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.health.NodePowerUp;
 import baton.controller.command.RebootNodes;
-import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -140,7 +140,7 @@ public final class Reboots {
   /** True if a node can be told to reboot, or has not come back. */
   public static boolean isDue(ClusterState state, Instant now) {
     return state.timedNodes().stream()
-        .anyMatch(node -> isIdle(state, node) || isLate(state.config(), node, now));
+        .anyMatch(node -> isIdle(state, node) || isLate(state, node, now));
   }
 
   private static boolean isIdle(ClusterState state, Node node) {
@@ -151,10 +151,14 @@ public final class Reboots {
         && (NodeLifecycle.isDown(node) || !NodeLifecycle.hasAny(node, coming));
   }
 
-  private static boolean isLate(ClusterConfig config, Node node, Instant now) {
+  /** With power saving, {@link NodePower} times a reboot for a job, by the node's partitions. */
+  private static boolean isLate(ClusterState state, Node node, Instant now) {
     return NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
         && node.powerTime() != null
-        && node.powerTime().plus(PowerSaving.bootTime(config)).isBefore(now);
+        && NodePowerUp.awaitedSince(state.facts(), node)
+            .plus(PowerSaving.bootTime(state.config()))
+            .isBefore(now)
+        && !(ChangeableFeatures.isRebooting(state, node) && PowerSaving.of(state).isPresent());
   }
 
   public static void timePassed(Change change) {
@@ -162,7 +166,7 @@ public final class Reboots {
         change.state().timedNodes().stream().filter(node -> isIdle(change.state(), node)).toList();
     List<Node> late =
         change.state().timedNodes().stream()
-            .filter(node -> isLate(change.config(), node, change.now()))
+            .filter(node -> isLate(change.state(), node, change.now()))
             .toList();
     change.each("rebooting node", asked, Node::name, node -> reboot(change, node));
     change.each("timing out the reboot of node", late, Node::name, node -> giveUp(change, node));

@@ -1,6 +1,7 @@
 package baton.controller.apply.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
@@ -14,6 +15,7 @@ import baton.controller.model.FeatureHelpers;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes have mode a, and can reboot into mode b. */
 class FeatureRebootsTest {
@@ -194,8 +197,7 @@ class FeatureRebootsTest {
     assertTrue(JobLifecycle.isConfiguring(cluster.job(job)));
   }
 
-  @Test
-  void withPowerSavingResumeProgramReboots() {
+  private void savePower() {
     cluster.configure(
         config ->
             config.parameters(
@@ -203,6 +205,62 @@ class FeatureRebootsTest {
                     .map(line -> line.split("=", 2))
                     .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
                     .toList()));
+  }
+
+  private void pass(long seconds) {
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  @Test
+  void withPowerSavingThePartitionsResumeTimeoutApplies() {
+    savePower();
+    Partition slow =
+        cluster.state().config().partitions().get(0).toBuilder().resumeTimeoutSeconds(600).build();
+    cluster.configure(config -> config.release("26.05").partitions(List.of(slow)));
+    JobId job = scheduled(modeB());
+    pass(600);
+    assertTrue(JobLifecycle.isConfiguring(cluster.job(job)));
+    pass(1);
+    assertTrue(JobLifecycle.isPending(cluster.job(job)));
+  }
+
+  @Test
+  void withPowerSavingTheTimeoutEndsTheReboot() {
+    savePower();
+    cluster.configure(config -> config.release("26.05"));
+    scheduled(modeB());
+    pass(61);
+    assertFalse(NodeLifecycle.has(cluster.state().nodes().require(N1), NodeFlag.REBOOT_ISSUED));
+    assertEquals(List.of(), orders());
+  }
+
+  /** The nodes may have been back for long, and nobody has asked them yet. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void afterSlurmctldDiedTheTimeoutCountsFromTheTakeover(boolean savesPower) {
+    if (savesPower) {
+      savePower();
+    }
+    JobId back = scheduled(modeB().requiredNodes("n1"));
+    JobId away = scheduled(modeB().requiredNodes("n2"));
+    Instant boot = cluster.now().plusSeconds(30);
+    cluster.pass(600);
+    cluster.show(
+        state ->
+            state.toBuilder()
+                .facts(state.facts().toBuilder().unsavedAt(cluster.now()).build())
+                .build());
+    pass(60);
+    register(N1, "b", boot);
+    pass(1);
+    assertTrue(JobLifecycle.isRunning(cluster.job(back)));
+    assertEquals(N2, cluster.job(away).failedNode());
+  }
+
+  @Test
+  void withPowerSavingResumeProgramReboots() {
+    savePower();
     JobId job = scheduled(modeB());
     assertEquals(List.of("n1", "b"), orders().get(0).arguments());
     register(N1, "b", cluster.now());
