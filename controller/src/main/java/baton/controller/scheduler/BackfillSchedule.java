@@ -41,7 +41,8 @@ final class BackfillSchedule {
   /** Nobody knows when a limit will let a job start. This is slurmctld's guess. */
   private static final Duration LIMIT_DELAY = Duration.ofSeconds(500);
 
-  private static final Duration BURST = Duration.ofMinutes(1);
+  /** Jobs whose ends are closer than this count as ending together. */
+  static final Duration BURST = Duration.ofMinutes(1);
 
   private final NodePool pool;
   private final LicenseSchedule licenses;

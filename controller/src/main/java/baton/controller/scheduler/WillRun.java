@@ -16,6 +16,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.ImplicitNodes;
@@ -35,13 +36,16 @@ import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -191,12 +195,26 @@ public final class WillRun {
     preemptable.forEach(one -> one.components.forEach(victim -> holding.remove(victim.id())));
     return first(
         now,
-        holding.values().stream().map(Job::endTime).filter(Objects::nonNull),
+        ends(holding.values()),
         time -> {
           Instant start = time.isAfter(opening.time()) ? time : opening.time();
           return select(holding, opening, time)
               .map(found -> expectation(found, start, preemptable));
         });
+  }
+
+  /** As in backfill, jobs that end within a minute all end with the last of them. */
+  private Stream<Instant> ends(Collection<Job> running) {
+    NavigableSet<Instant> ends = new TreeSet<>();
+    running.stream().map(Job::endTime).filter(Objects::nonNull).forEach(ends::add);
+    if (SelectPlugin.isLinear(state.config())) {
+      return ends.stream();
+    }
+    return Stream.iterate(
+            ends.higher(now),
+            Objects::nonNull,
+            first -> ends.ceiling(first.plus(BackfillSchedule.BURST)))
+        .map(first -> ends.lower(first.plus(BackfillSchedule.BURST)));
   }
 
   private List<PreemptableJobs.Candidate> preemptable() {

@@ -9,6 +9,8 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,6 +76,10 @@ final class ExpectedStartTest {
       three.pass(gap);
     }
     JobId wide = three.accepted(Fixture.batch().shareMode(0).minNodes(2).timeLimitMinutes(60));
+    WillRun.Expectation estimate =
+        WillRun.of(three.state(), three.job(wide), three.now()).orElseThrow();
+    assertEquals(
+        nodes, HostList.of(estimate.nodes().stream().map(NodeName::value).toList()).ranged());
     JobId behind = three.accepted(Fixture.batch().timeLimitMinutes(60));
     three.schedule();
     assertEquals(nodes, three.job(wide).expectedNodes());
