@@ -8,15 +8,18 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.LargeSets;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.resource.GresKind;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
@@ -40,6 +43,8 @@ import java.util.stream.Stream;
 
 /** Whether the nodes of a partition could ever hold a request, were they all idle and up. */
 public record Feasibility(ClusterState state) {
+
+  private static final int MOST_RANKED = 8;
 
   /**
    * Why no partition could ever run the job.
@@ -243,7 +248,7 @@ public record Feasibility(ClusterState state) {
   }
 
   /**
-   * How many of a partition's idle nodes hold a request, taken in their order after those that it
+   * How many of a partition's idle nodes hold a request, taken by preference after those that it
    * names. All usable ones are counted if they do not suffice.
    */
   long nodesNeeded(JobRequest asked, Partition partition) {
@@ -258,7 +263,10 @@ public record Feasibility(ClusterState state) {
     long missingCpus = request.overcommit() ? 0 : request.minCpus();
     long count = 0;
     for (List<NodeName> names :
-        List.of(named.all().hosts().stream().map(NodeName::of).toList(), partition.members())) {
+        List.of(
+            named.all().hosts().stream().map(NodeName::of).toList(),
+            preferred(request, partition, gres),
+            partition.members())) {
       for (NodeName name : names) {
         Node node = state.nodes().get(name).orElse(null);
         if (node == null
@@ -278,6 +286,35 @@ public record Feasibility(ClusterState state) {
       }
     }
     return count;
+  }
+
+  /**
+   * The partition's first nodes as a selection would rank them: by weight, by GPUs, and then by
+   * whether one suffices. A submission cannot afford to sort all.
+   */
+  private List<NodeName> preferred(JobRequest request, Partition partition, GresFit gres) {
+    long gpus =
+        GresRequest.of(request).needs().stream()
+            .filter(need -> GresKind.isGpu(need.kind().name()))
+            .mapToLong(need -> need.perNode() > 0 ? 0 : need.total(request))
+            .sum();
+    boolean memory = allocatesMemory(partition);
+    return partition.members().stream()
+        .limit(MOST_RANKED)
+        .flatMap(name -> state.nodes().get(name).stream())
+        .sorted(
+            Comparator.<Node>comparingLong(Node::weight)
+                .thenComparingLong(node -> -Math.min(gpus, gpusOf(node)))
+                .thenComparing(node -> gres.idleCpus(node, partition, memory) < request.minCpus()))
+        .map(Node::name)
+        .toList();
+  }
+
+  private static long gpusOf(Node node) {
+    return node.gres().stream()
+        .filter(one -> GresKind.isGpu(one.name()))
+        .mapToLong(NodeGres::count)
+        .sum();
   }
 
   /** True if the node is no smaller than the job wants each of its nodes, whoever else uses it. */

@@ -13,6 +13,7 @@ import baton.controller.scheduler.select.strategy.LinearTreeFit;
 import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.controller.scheduler.select.strategy.SelectionStrategy;
 import baton.controller.scheduler.select.strategy.Tally;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -85,9 +86,10 @@ record LinearStrategy(NodePool pool, Partition partition, SelectionStrategy fit)
         shares(tally)
             || Topologies.of(pool.nodes().snapshot()).leaves().size() > 1
             || pool.nodes().snapshot().config().preemptMode() != 0;
+    boolean joins = Behaviour.LINEAR_JOINS_EQUAL_WEIGHTS.in(pool.nodes().placement.release());
     BitSet open = new BitSet();
     tally.required().forEach(open::set);
-    for (BitSet step : pool.nodes().linearSets.steps(wholeWeights)) {
+    for (BitSet step : pool.nodes().linearSets.steps(wholeWeights && joins)) {
       if (step.intersects(offered)) {
         open.or(step);
         open.and(offered);

@@ -615,7 +615,9 @@ public final class NodeSelector {
       long forTasks = (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode();
       least = (int) Math.max(least, Math.min(MOST_NODES, forTasks));
     }
-    most = (int) Math.min(most, TaskCount.mostNodes(pool.nodes().snapshot(), request, least));
+    if (!linear || request.tasksPerNode() == 0) {
+      most = (int) Math.min(most, TaskCount.mostNodes(pool.nodes().snapshot(), request, least));
+    }
     if (strategy instanceof OrderedStrategy && request.taskCount() > 0) {
       // these obey even a task count that --ntasks-per-node has implied
       most = (int) Math.min(most, Math.max(least, request.taskCount()));

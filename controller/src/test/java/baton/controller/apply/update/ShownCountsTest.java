@@ -9,6 +9,7 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
@@ -24,6 +25,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,5 +166,13 @@ final class ShownCountsTest {
 
   private long nodesOf(JobRequest.Builder request) {
     return shown(cluster.accepted(request)).numNodes();
+  }
+
+  @Test
+  void aTrialPrefersANodeThatSuffices() {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.set(0, nodes.get(0).toBuilder().cpus(2).coresPerSocket(2).build());
+    cluster.configure(config -> config.nodes(nodes));
+    assertEquals(1, shown(cluster.accepted(small().taskCount(4).minCpus(4))).numNodes());
   }
 }

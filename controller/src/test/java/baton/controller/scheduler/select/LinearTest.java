@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** select/linear with CR_Memory, on four nodes of 4 CPUs and 1000 MiB. */
 final class LinearTest extends SelectionScene {
@@ -132,5 +134,20 @@ final class LinearTest extends SelectionScene {
 
   private static JobRequest.Builder onTwoNodes(int tasks) {
     return in("main").minNodes(2).maxNodes(2).taskCount(tasks).minCpus(tasks);
+  }
+
+  @Test
+  void impliedTasksDoNotLimitARange() {
+    assertEquals("n1,n2", nodesOf(in("main").maxNodes(2).tasksPerNode(1).taskCount(1)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, n2", "26.05, n1"})
+  void laterReleasesShareTheFirstKindOfNodeBeforeTheyTryTheNext(String release, String second) {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.set(0, nodes.get(0).toBuilder().realMemoryMiB(900).build());
+    cluster.configure(config -> config.release(release).nodes(nodes));
+    assertEquals("n1", nodesOf(in("force")));
+    assertEquals(second, nodesOf(in("force")));
   }
 }

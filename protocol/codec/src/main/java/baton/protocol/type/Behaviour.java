@@ -69,6 +69,8 @@ public enum Behaviour {
 
   /** select/linear places jobs by topology/tree. */
   LINEAR_FOLLOWS_SWITCHES(V22_05, V23_11),
+  /** With sharing or preemption, select/linear sees all nodes of a weight (node_scheduler.c). */
+  LINEAR_JOINS_EQUAL_WEIGHTS(V22_05, V24_11),
   /**
    * Cores are reserved as a job would be given them, and generic resources with them
    * (reservation.c).
