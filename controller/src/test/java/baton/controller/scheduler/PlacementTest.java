@@ -287,4 +287,10 @@ final class PlacementTest {
     assertEquals("n[1-2]", placed(nodes(2).minCpus(6).tasksPerNode(3)));
     assertEquals("n[2-3]", placed(nodes(2).minCpus(5).excludedNodes("n[4-12]")));
   }
+
+  @Test
+  void aPendingRangeShowsItsFewestNodesUnderBlocks() {
+    use("26.05", BLOCKS);
+    assertEquals(2, cluster.job(cluster.accepted(nodes(2).maxNodes(3))).trialNodes());
+  }
 }

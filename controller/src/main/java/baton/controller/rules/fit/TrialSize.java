@@ -4,8 +4,10 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.topology.BlockLayout;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.topology.Topologies;
 
 /**
  * The number of nodes that clients show for a pending job. slurmctld selects nodes on trial at
@@ -30,6 +32,8 @@ public final class TrialSize {
     boolean takesMost =
         request.maxNodes() != 0
             && !fewest
+            && !(Topologies.of(state, partition) instanceof BlockLayout
+                && request.nodeCounts() == null)
             && countedByFeatures(request) == 0
             && request.tresPerJob() == null
             && !RequestFlag.USE_MIN_NODES.isIn(request.bitFlags())

@@ -10,6 +10,7 @@ import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.fit.DeviceChoice;
+import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.gres.fit.GresRules;
 import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.BitString;
@@ -56,7 +57,8 @@ final class GivenGres {
     }
     GresRules rules = GresRules.of(config, request);
     // the node that comes first gets the most of --gpus
-    List<Integer> order = List.copyOf(rules.followCores() ? selected : places.keySet());
+    boolean bySelection = rules.followCores() && needsLastNode(asked, selected, places);
+    List<Integer> order = List.copyOf(bySelection ? selected : places.keySet());
     List<Gres> given = DeviceChoice.of(request, rules, order.stream().map(places::get).toList());
     return given == null
         ? null
@@ -65,6 +67,21 @@ final class GivenGres {
             .sorted(Comparator.comparing(order::get))
             .map(given::get)
             .toList();
+  }
+
+  /** False if the job had all its devices, and took its last node only for CPUs. */
+  private static boolean needsLastNode(
+      GresRequest asked,
+      Collection<Integer> selected,
+      Map<Integer, DeviceChoice.NodeShare> places) {
+    List<GresOffer.Share> earlier =
+        selected.stream()
+            .limit(selected.size() - 1)
+            .map(place -> places.get(place).share())
+            .toList();
+    return asked.needs().stream()
+        .anyMatch(
+            need -> earlier.stream().mapToLong(share -> share.of(need)).sum() < need.perJob());
   }
 
   /** A whole node comes with all that it has, but for parts of GPUs and what must be asked for. */

@@ -385,4 +385,11 @@ class JobShapesTest {
     JobId id = cluster.accepted(nodes(1, 1).memoryPerCpu(true).memoryMiB(2001));
     assertEquals(2001, JobTres.requested(cluster.state(), cluster.job(id)).tres().memoryMiB());
   }
+
+  @Test
+  void aNodeThatIsAddedForItsCpusGetsGpusInNodeOrder() {
+    assertEquals(
+        "8/2 32/1",
+        given(nodes(1, 0).requiredNodes("n3").taskCount(40).minCpus(40).tresPerJob("gres/gpu:3")));
+  }
 }
