@@ -44,8 +44,10 @@ public final class StoredCounts {
       Job job = next.build();
       Partition partition =
           JobsPartition.of(change.state(), job, change.partition(job.partition()));
+      JobRequest allowed =
+          partition == null ? job.request() : NodeRanges.within(change.state(), job, partition);
       next.trialNodes(
-          TrialSize.of(change.state(), job.request(), partition, NodeRanges.takesFewest(job)));
+          TrialSize.of(change.state(), allowed, partition, NodeRanges.takesFewest(job)));
     }
   }
 

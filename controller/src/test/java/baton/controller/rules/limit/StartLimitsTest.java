@@ -426,6 +426,7 @@ class StartLimitsTest {
   void ofARangeOfNodesAJobGetsAsManyAsItsLimitAllows() {
     limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
     JobId id = cluster.accepted(Fixture.batch().minNodes(1).maxNodes(2));
+    assertEquals(1, cluster.job(id).trialNodes());
     cluster.schedule();
     assertEquals(1, cluster.job(id).allocation().get(0).nodes().size());
   }
