@@ -115,14 +115,9 @@ public record Feasibility(ClusterState state) {
         sinceV5 ? Math.min(counted, TaskCount.mostNodes(state, request, least)) : counted;
     GresFit gres = new GresFit(config, request, state.facts().format(), withTasks);
     long minCpus = request.overcommit() ? 0 : request.minCpus();
-    boolean hasRoom =
-        !sinceV5
-            || request.maxNodes() == 0
-            || NodeCapacity.nodesForTasks(request) <= request.maxNodes();
+    boolean hasRoom = !sinceV5 || allowsNodesForTasks(request);
     TopologyFit near = new TopologyFit(state, request, partition, among, least, counted);
-    // JobRule.ONLY_WHOLE_TASKS_FIT
-    Map<NodeName, Integer> listed =
-        sinceV5 ? ArbitraryLayout.tasksByNode(request, EmulatedRelease.of(config)) : Map.of();
+    Map<NodeName, Integer> listed = listedTasks(request);
     String text = null;
     boolean hasLargeNode = false;
     FeatureFit fit =
@@ -200,6 +195,17 @@ public record Feasibility(ClusterState state) {
       awaits |= !NodeLifecycle.isAvailable(state, node) || !reserved.isOpen(node.name());
     }
     return awaits && !named.isEmpty();
+  }
+
+  private static boolean allowsNodesForTasks(JobRequest request) {
+    return request.maxNodes() == 0 || NodeCapacity.nodesForTasks(request) <= request.maxNodes();
+  }
+
+  /** The tasks of each node under an arbitrary distribution (JobRule.ONLY_WHOLE_TASKS_FIT). */
+  private Map<NodeName, Integer> listedTasks(JobRequest request) {
+    return state.facts().format().atLeast(Format.V5)
+        ? ArbitraryLayout.tasksByNode(request, EmulatedRelease.of(state.config()))
+        : Map.of();
   }
 
   /** JobRule.PARTITIONS_CHOOSE_TO_ALLOCATE_MEMORY. */
