@@ -7,6 +7,7 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.command.Configure;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
+import baton.controller.command.TopJobs;
 import baton.controller.command.UpdateReservation;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
@@ -22,7 +23,9 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.PriorityFlag;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.model.job.Nice;
 import baton.protocol.message.JobPriority;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
@@ -181,14 +184,57 @@ final class PriorityAnswersTest {
     assertEquals(afterReconfigure, shown(cluster).get(0).qosPriority());
   }
 
+  @Test
+  void aJobAgesWhileItsNiceValueKeepsItsPriorityAtOne() {
+    Fixture cluster =
+        weighing(PriorityConfig.builder().weightAge(1000).maxAgeSeconds(1000)).accounted();
+    cluster.accepted(Fixture.batch().nice(Nice.OFFSET + 5000));
+    recalculate(cluster);
+    assertEquals(300.0, shown(cluster).get(0).agePriority());
+  }
+
+  @Test
+  void theNextCalculationShowsTheNiceValuesOfScontrolTop() {
+    Fixture cluster = weighingSize();
+    cluster.accepted(Fixture.batch().minCpus(2));
+    String small = cluster.accepted(Fixture.batch()).toString();
+    cluster.apply(
+        TopJobs.builder().time(cluster.now()).caller(Fixture.ROOT).jobs(List.of(small)).build());
+    recalculate(cluster);
+    assertEquals(Nice.OFFSET - 100, shown(cluster).get(1).nice());
+  }
+
+  @Test
+  void aPriorityThatMayNotSinkDoesNotRewriteItsJobInEachCalculation() {
+    PriorityConfig.Builder weights =
+        PriorityConfig.builder().flags(PriorityFlag.INCR_ONLY.bit()).weightJobSize(1600);
+    Fixture cluster = weighing(weights);
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.configure(config -> config.priority(weights.weightJobSize(160).build()));
+    recalculate(cluster);
+    long version = cluster.job(id).version();
+    recalculate(cluster);
+    assertEquals(500, cluster.job(id).priority());
+    assertEquals(50.0, shown(cluster).get(0).jobSizePriority());
+    assertEquals(version, cluster.job(id).version());
+  }
+
+  private static void recalculate(Fixture cluster) {
+    cluster.pass(300);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
   private static Fixture weighingSize() {
+    return weighing(PriorityConfig.builder().weightJobSize(1600));
+  }
+
+  private static Fixture weighing(PriorityConfig.Builder weights) {
     Fixture cluster = Fixture.withNodes(2);
     cluster.configure(
         config ->
             config
                 .priorityType("priority/multifactor")
-                .priority(
-                    PriorityConfig.builder().weightJobSize(1600).calcPeriodSeconds(300).build()));
+                .priority(weights.calcPeriodSeconds(300).build()));
     return cluster;
   }
 

@@ -112,11 +112,8 @@ public final class Priorities {
     Job job = cpus == old.trialCpus() ? old : old.toBuilder().trialCpus(cpus).build();
     Multifactor.Factors current = factors.of(job, change.partition(job.partition()), change.now());
     long priority = factors.recalculated(job, current);
-    // Factors that only moved by a fraction are not worth a new version of the job.
-    boolean factorsAreDue =
-        storesFactors(change)
-            && (job.priorityFactors().size() == 0 || priority != current.priority());
-    if (priority != job.priority() || factorsAreDue) {
+    if (priority != job.priority()
+        || (storesFactors(change) && PriorityFactors.areStale(job, current))) {
       change.put(rank(change, job.toBuilder(), current).priority(priority));
     }
   }
