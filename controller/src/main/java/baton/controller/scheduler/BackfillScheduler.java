@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -46,6 +47,9 @@ final class BackfillScheduler {
   private final Map<Held, JobReason> heldBack;
   private final PendingJobs waiting;
 
+  /** Before format 5 the log drops a start's lower limit, so the job would overrun its gap. */
+  private final boolean shortens;
+
   /** The limits that forbade the places that this pass has found. */
   private final Map<Held, JobReason> forbidden = new HashMap<>();
 
@@ -62,6 +66,7 @@ final class BackfillScheduler {
     this.hetTurns = cycle.hetTurns;
     this.heldBack = cycle.heldBack;
     this.waiting = waiting;
+    this.shortens = cycle.snapshot.facts().format().atLeast(Format.V5);
   }
 
   /**
@@ -89,9 +94,7 @@ final class BackfillScheduler {
         && limits.refusal(entry) == null) {
       OptionalLong gap = gap(entry);
       BackfillSchedule.PlannedStart place =
-          gap.isPresent()
-              ? place(entry.shortened(gap.getAsLong()), false)
-              : place(entry, reserves && !preempts);
+          place(gap.isPresent() ? entry.shortened(gap.getAsLong()) : entry, reserves && !preempts);
       if (place == null) {
         break;
       }
@@ -141,7 +144,8 @@ final class BackfillScheduler {
   /** A job with --deadline has a --time-min of one minute that it did not ask for. */
   private boolean mayShorten(JobQueue.Entry entry) {
     JobRequest request = entry.job().request();
-    return request.timeMinMinutes() != 0
+    return shortens
+        && request.timeMinMinutes() != 0
         && request.timeMinMinutes()
             < RequestShape.time(entry.asked(), entry.partition()).toMinutes()
         && request.deadline() == null

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.protocol.type.JobId;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Jobs with --time-min or --deadline that fit a gap only with less than their time limit. */
 final class ShortenedJobsTest {
-  private final Fixture cluster = Fixture.withNodes(2);
+  private Fixture cluster = Fixture.withNodes(2);
 
   @ParameterizedTest
   @CsvSource({"10, 90, RUNNING, 29", "10, 20, RUNNING, 20", "30, 90, PENDING, 90"})
@@ -57,6 +58,24 @@ final class ShortenedJobsTest {
     JobId id = cluster.accepted(Fixture.batch().deadline(cluster.now().plusSeconds(2750)));
     cluster.schedule();
     assertEquals(state, cluster.job(id).state());
+  }
+
+  @Test
+  void noJobIsShortenedWhileTheLogCannotCarryItsNewLimit() {
+    cluster = Fixture.withNodes(2, Format.V4);
+    reserveAllIn(25 * 60);
+    cluster.accepted(Fixture.batch().timeMinMinutes(10).timeLimitMinutes(90));
+    assertEquals(List.of(), cluster.schedule().starts());
+  }
+
+  @Test
+  void shortenedJobsCountAgainstTheLimitsOfBackfill() {
+    cluster.configure(config -> config.schedulerParameters("bf_max_job_user=2"));
+    reserveAllIn(25 * 60);
+    for (int i = 0; i < 5; i++) {
+      cluster.accepted(Fixture.batch().timeMinMinutes(10).timeLimitMinutes(90));
+    }
+    assertEquals(2, cluster.schedule().starts().size());
   }
 
   private void reserveAllIn(long seconds) {
