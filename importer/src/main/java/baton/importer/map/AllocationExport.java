@@ -95,6 +95,21 @@ final class AllocationExport {
   }
 
   /**
+   * slurmctld shows this instead of a pending job's range, so it is 0 unless it says more. Its main
+   * scheduler also skips a job whose reservation has fewer nodes, which no estimate may cause.
+   */
+  private long trialNodes(Job job) {
+    if (job.request().reservation() != null) {
+      return 0;
+    }
+    if (job.lastRunNodes() > 0
+        && !Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(requester.release())) {
+      return job.lastRunNodes();
+    }
+    return job.trialNodes() > job.request().minNodes() ? job.trialNodes() : 0;
+  }
+
+  /**
    * Writes what it holds, where that changed.
    *
    * @param own true for a job that was not saved: all of it is written
@@ -102,23 +117,23 @@ final class AllocationExport {
   void hold(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
     List<Allocation> before = own ? List.of() : heldBefore(was);
     if (!own && now.allocation().equals(before) && !isOnResizedNode(now)) {
+      boolean isOutdated =
+          now.trialNodes() != was.totalNodes()
+              || !Objects.equals(
+                  now.request().reservation(), Conversion.TEXT.read(was.reservation()));
+      if (isOutdated && JobLifecycle.isPending(now) && before.isEmpty()) {
+        saved.totalNodes(trialNodes(now));
+      }
       return;
     }
     JobResources held = JobHoldings.of(state, now, requester.release());
     boolean none = held.nodeCount() == NoVal.NO_VAL;
-    long trialNodes = now.trialNodes() > now.request().minNodes() ? now.trialNodes() : 0;
-    if (!Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(requester.release())
-        && now.lastRunNodes() > 0) {
-      trialNodes = now.lastRunNodes();
-    }
     saved
         .resources(held)
         .nodes(none ? held.nodeList() : withScriptFirst(now, held.nodeList()))
         .nodeBitmap(held.nodeBitmap())
         .totalCpus(none ? held.cpuCount() : JobTres.held(state, now).tres().cpus())
-        // slurmctld would show this instead of a pending job's range, so it is written only if it
-        // says more
-        .totalNodes(none ? trialNodes : held.nodeCount())
+        .totalNodes(none ? trialNodes(now) : held.nodeCount())
         .tresAllocated(JobTres.allocated(state, now).map(tres::held).orElse(null));
     if (differsInDevicesAlone(now.allocation(), before)) {
       // its nodes have changed places, and nothing else in the record shows it

@@ -148,6 +148,27 @@ class StateExportTest {
     }
   }
 
+  /** slurmctld's main scheduler skips a job whose trial had more nodes than its reservation. */
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "26.05"})
+  void noTrialSizeKeepsAJobOutOfItsReservation(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job job = fixture.job("later");
+    JobRequest range = job.request().toBuilder().maxNodes(3).reservation("small").build();
+    Job moved = job.toBuilder().request(range).trialNodes(3).build();
+    assertEquals(0, fixture.export(fixture.state()).of(moved).orElseThrow().totalNodes());
+    assertEquals(0, savedAlone(fixture, moved).totalNodes());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "26.05"})
+  void anUpdateDiscardsTheSavedTrialSize(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job job = fixture.job("later");
+    assertEquals(1, savedAlone(fixture, job).totalNodes());
+    assertEquals(0, savedAlone(fixture, job.toBuilder().trialNodes(0).build()).totalNodes());
+  }
+
   private static Job started(Job waits, Instant start, NodeName node) {
     NodeAllocation share =
         NodeAllocation.builder()

@@ -254,10 +254,10 @@ public record Feasibility(ClusterState state) {
   }
 
   /**
-   * How many of a partition's idle nodes hold a request, taken by preference after those that it
-   * names. All usable ones are counted if they do not suffice.
+   * How many of these idle nodes hold a request, taken by preference after those that it names. All
+   * usable ones are counted if they do not suffice.
    */
-  long nodesNeeded(JobRequest asked, Partition partition) {
+  long nodesNeeded(JobRequest asked, Partition partition, List<NodeName> among) {
     ClusterConfig config = state.config();
     JobRequest request =
         atLeast(GpuDefaults.in(config, partition, PartitionMemory.in(state, partition, asked)));
@@ -271,8 +271,8 @@ public record Feasibility(ClusterState state) {
     for (List<NodeName> names :
         List.of(
             named.all().hosts().stream().map(NodeName::of).toList(),
-            preferred(request, partition, gres),
-            partition.members())) {
+            preferred(request, partition, gres, among),
+            among)) {
       for (NodeName name : names) {
         Node node = state.nodes().get(name).orElse(null);
         if (node == null
@@ -295,17 +295,18 @@ public record Feasibility(ClusterState state) {
   }
 
   /**
-   * The partition's first nodes as a selection would rank them: by weight, by GPUs, and then by
+   * The first of these nodes as a selection would rank them: by weight, by GPUs, and then by
    * whether one suffices. A submission cannot afford to sort all.
    */
-  private List<NodeName> preferred(JobRequest request, Partition partition, GresFit gres) {
+  private List<NodeName> preferred(
+      JobRequest request, Partition partition, GresFit gres, List<NodeName> among) {
     long gpus =
         GresRequest.of(request).needs().stream()
             .filter(need -> GresKind.isGpu(need.kind().name()))
             .mapToLong(need -> need.perNode() > 0 ? 0 : need.total(request))
             .sum();
     boolean memory = allocatesMemory(partition);
-    return partition.members().stream()
+    return among.stream()
         .limit(MOST_RANKED)
         .flatMap(name -> state.nodes().get(name).stream())
         .sorted(

@@ -2,12 +2,16 @@ package baton.controller.rules.fit;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.topology.BlockLayout;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.topology.Topologies;
+import java.util.List;
 
 /**
  * The number of nodes that clients show for a pending job. slurmctld selects nodes on trial at
@@ -45,8 +49,20 @@ public final class TrialSize {
       return least;
     }
     JobRequest tried = takesMost ? request.toBuilder().minNodes(most).build() : request;
-    long found = new Feasibility(state).nodesNeeded(tried, partition);
+    long found =
+        new Feasibility(state).nodesNeeded(tried, partition, candidates(state, request, partition));
     return Math.max(least, Math.min(most, found));
+  }
+
+  /** The partition's nodes, or those of them in a reservation that confines the job. */
+  private static List<NodeName> candidates(
+      ClusterState state, JobRequest request, Partition partition) {
+    return Reservations.namedBy(state.reservations(), request)
+        .findFirst()
+        .filter(
+            one -> !Reservations.hasAny(one, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES))
+        .map(one -> one.nodes().stream().filter(node -> state.has(partition.name(), node)).toList())
+        .orElse(partition.members());
   }
 
   private static long countedByFeatures(JobRequest request) {

@@ -8,6 +8,8 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -123,6 +125,26 @@ final class ShownCountsTest {
     assertEquals(3, nodesOf(small().maxNodes(4)));
     assertEquals(1, nodesOf(small().maxNodes(3).taskCount(1)));
     assertEquals(1, nodesOf(small().maxNodes(3).bitFlags(RequestFlag.USE_MIN_NODES.bit())));
+  }
+
+  @Test
+  void aRangeShowsNoMoreNodesThanItsReservationHas() {
+    ReservationChanges two =
+        ReservationChanges.builder()
+            .name("two")
+            .users("alice")
+            .nodes("n[2-3]")
+            .start(cluster.now())
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(two)
+            .build());
+    assertEquals(2, nodesOf(small().userName("alice").reservation("two").maxNodes(3)));
   }
 
   @Test
