@@ -110,7 +110,6 @@ final class JobUpdates {
     JobReason bar = null;
     if (change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewAssociation.last(change, caller, job, wanted, next);
-      NewPartitions.pointAtLast(change, job, next);
       bar = NewPartitions.bar(change, job, NewSize.asJudged(job, wanted, next.build()));
       if (refusal == null && bar == null) {
         refusal = JobOptions.last(change, caller, job, wanted, next);

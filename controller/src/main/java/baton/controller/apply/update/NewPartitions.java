@@ -72,6 +72,7 @@ final class NewPartitions {
       }
     }
     request.partitions(ordered).partitionGiven(true);
+    // Ordering them leaves slurmctld at the last, whose defaults the job shows.
     boolean endsAtLast =
         change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
             && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()));
@@ -155,15 +156,6 @@ final class NewPartitions {
         .filter(name -> isQueuedIn(change, before, name))
         .reduce((earlier, later) -> later)
         .orElse(names.get(names.size() - 1));
-  }
-
-  /** Ordering a job's new partitions leaves slurmctld at the last, whose defaults the job shows. */
-  static void pointAtLast(Change change, Job before, Job.Builder next) {
-    List<PartitionName> names = next.request().partitions();
-    if (!names.equals(before.request().partitions())
-        && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
-      next.partition(names.get(names.size() - 1));
-    }
   }
 
   private static boolean isQueuedIn(Change change, Job job, PartitionName name) {

@@ -194,7 +194,7 @@ final class CountedNodes {
       return NodeConflicts.isInTheWay(change, wanted, holding);
     }
     Job job = change.job(holding.jobId());
-    return (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+    return JobLifecycle.isActive(job)
         && job.endTime().isAfter(Reservations.span(wanted, change.now()).start());
   }
 
