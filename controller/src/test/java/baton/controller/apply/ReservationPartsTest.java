@@ -286,4 +286,16 @@ class ReservationPartsTest {
     long flags = ReservationFlag.IGNORE_JOBS.bit();
     assertEquals(given, make(wish("r").nodes("n1").coreCount(1).flags(flags), null));
   }
+
+  @ParameterizedTest
+  @CsvSource({"main, n1:1", ", ESLURM_NODES_BUSY"})
+  void onlyANamedPartitionGivesItsDefaultMemory(String partition, String given) {
+    configure("26.05");
+    Partition main =
+        cluster.state().config().partitions().get(0).toBuilder().defaultMemoryMiB(10).build();
+    cluster.configure(config -> config.defaultMemoryMiB(900).partitions(List.of(main)));
+    cluster.accepted(batch().requiredNodes("n1").memoryMiB(500));
+    cluster.schedule();
+    assertEquals(given, make(wish("r").nodes("n1").coreCount(1).partition(partition), null));
+  }
 }

@@ -195,8 +195,13 @@ public final class PartSearch {
    */
   private Allocation withMemory(
       ClusterState seen, JobRequest request, Partition partition, ReservedNodes reserved) {
+    // Only a partition that the request names overrides the cluster's default.
+    Partition defaults =
+        wanted.partition() == null
+            ? partition.toBuilder().defaultMemoryMiB(0).defaultMemoryPerCpu(false).build()
+            : partition;
     JobRequest usual =
-        wanted.gres() == null ? PartitionMemory.defaultOf(state, partition, request) : request;
+        wanted.gres() == null ? PartitionMemory.defaultOf(state, defaults, request) : request;
     Allocation found = counted(seen, usual, partition, reserved);
     if (found != null
         || Behaviour.RESERVED_CORES_NEED_FREE_MEMORY.in(EmulatedRelease.of(state.config()))
