@@ -17,6 +17,7 @@ import java.util.List;
 /** Tries a new job on idle nodes, to refuse it if it could never run. */
 final class TrialSelection implements FirstAttempt.Selection {
   private final Change change;
+  private boolean checksLimits;
   private String text;
   private boolean hasFoundNodes;
 
@@ -36,8 +37,7 @@ final class TrialSelection implements FirstAttempt.Selection {
   /** Also stores in the job what the trial leaves behind, such as its current partition. */
   static Verdict of(Change change, Job.Builder job) {
     TrialSelection trial = new TrialSelection(change);
-    FirstAttempt.Result result =
-        new FirstAttempt(change.state(), change.now(), trial).of(job.build(), false);
+    FirstAttempt.Result result = trial.run(job.build());
     job.partition(result.partition());
     if (!result.isBarred()) {
       job.request(
@@ -60,9 +60,25 @@ final class TrialSelection implements FirstAttempt.Selection {
     return new Verdict(null, null, isSilent ? null : FirstAttempt.note(result.error()));
   }
 
+  /** For most batch jobs, limits matter only if they avert a refusal. Checking them is costly. */
+  private FirstAttempt.Result run(Job job) {
+    FirstAttempt attempt = new FirstAttempt(change.state(), change.now(), this);
+    JobRequest request = job.request();
+    long mostNodes = request.maxNodes() == 0 ? request.minCpus() : request.maxNodes();
+    if (request.batch() && request.partitions().size() == 1 && mostNodes <= 1) {
+      FirstAttempt.Result result = attempt.of(job, false);
+      if (!result.isFatal(change.config())) {
+        return result;
+      }
+    }
+    checksLimits = true;
+    return attempt.of(job, false);
+  }
+
   @Override
   public boolean isAtLimit(Job job, Partition partition) {
-    return SubmitLimits.holdBeforeSelection(change.state(), job, partition.name(), change.now());
+    return checksLimits
+        && SubmitLimits.holdBeforeSelection(change.state(), job, partition.name(), change.now());
   }
 
   @Override
@@ -75,7 +91,8 @@ final class TrialSelection implements FirstAttempt.Selection {
       return unfit.error();
     }
     text = null;
-    if (SubmitLimits.allowFewerNodes(change.state(), job, partition.name(), change.now())) {
+    if (checksLimits
+        && SubmitLimits.allowFewerNodes(change.state(), job, partition.name(), change.now())) {
       return SlurmError.ESLURM_ACCOUNTING_POLICY;
     }
     long most =

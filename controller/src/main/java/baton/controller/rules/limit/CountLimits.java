@@ -62,19 +62,20 @@ final class CountLimits {
       ToLongFunction<Qos> ofUser,
       ToLongFunction<Association> ofAssociation) {
     for (Qos one : limited.qos()) {
-      if (isFull(Kind.GROUP_JOBS, one.groupJobs(), ofAll.applyAsLong(one))) {
+      if (isFull(Kind.GROUP_JOBS, one.groupJobs(), () -> ofAll.applyAsLong(one))) {
         return JobReason.QOS_GRP_JOB;
       }
-      if (isFull(Kind.ACCOUNT_JOBS, one.maxJobsPerAccount(), ofAccount.applyAsLong(one))) {
+      if (isFull(Kind.ACCOUNT_JOBS, one.maxJobsPerAccount(), () -> ofAccount.applyAsLong(one))) {
         return JobReason.QOS_MAX_JOB_PER_ACCT;
       }
-      if (isFull(Kind.USER_JOBS, one.maxJobsPerUser(), ofUser.applyAsLong(one))) {
+      if (isFull(Kind.USER_JOBS, one.maxJobsPerUser(), () -> ofUser.applyAsLong(one))) {
         return JobReason.QOS_MAX_JOB_PER_USER;
       }
     }
     boolean ofQos = before.has(Kind.USER_JOBS) || before.has(Kind.ACCOUNT_JOBS);
     for (Association one = limited.association(); one != null; one = accounting.above(one)) {
-      long jobs = ofAssociation.applyAsLong(one);
+      boolean isLimited = QosOrder.isSet(one.groupJobs()) || QosOrder.isSet(one.maxJobs());
+      long jobs = isLimited ? ofAssociation.applyAsLong(one) : 0;
       if (!before.has(Kind.GROUP_JOBS) && reaches(jobs, one.groupJobs())) {
         return JobReason.ASSOC_GRP_JOB;
       }
@@ -90,12 +91,12 @@ final class CountLimits {
   }
 
   /** True if the limit counts here, and is met. */
-  private boolean isFull(Kind kind, long limit, long jobs) {
+  private boolean isFull(Kind kind, long limit, LongSupplier count) {
     if (!QosOrder.isSet(limit) || before.has(kind)) {
       return false;
     }
     before.add(kind);
-    return jobs >= limit;
+    return count.getAsLong() >= limit;
   }
 
   /** The limit on how long it may run, or all together may; null for none. */
@@ -110,7 +111,7 @@ final class CountLimits {
 
   private JobReason walls(boolean alone) {
     for (Qos one : limited.qos()) {
-      boolean tooLong = isFull(Kind.WALL, one.maxWallMinutesPerJob(), limited.minutes() - 1);
+      boolean tooLong = isFull(Kind.WALL, one.maxWallMinutesPerJob(), () -> limited.minutes() - 1);
       // at a submission slurmctld names MaxWall first
       if (!(alone && tooLong)
           && isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one), alone)) {
@@ -129,7 +130,7 @@ final class CountLimits {
         return JobReason.ASSOC_GRP_WALL;
       }
       if (limited.isOwn(one)
-          && isFull(Kind.WALL, one.maxWallMinutesPerJob(), limited.minutes() - 1)) {
+          && isFull(Kind.WALL, one.maxWallMinutesPerJob(), () -> limited.minutes() - 1)) {
         return JobReason.ASSOC_MAX_WALL_PER_JOB;
       }
     }

@@ -36,6 +36,7 @@ final class AllowedAccounts {
   /** The same for its account alone. */
   static JobReason accountReason(ClusterState state, Partition partition, CountedFor whose) {
     return AccountingSettings.isOn(state.config())
+            && (partition.allowAccounts() != null || partition.denyAccounts() != null)
             && accountListsBind(state)
             && !isForAccount(state, partition, whose)
         ? notForAccount(state)
