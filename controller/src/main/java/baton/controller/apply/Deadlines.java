@@ -78,8 +78,8 @@ public final class Deadlines {
     }
     part(change, "reservations", ReservationTimes::timePassed);
     part(change, "triggers", Triggers::timePassed);
-    part(change, "power saving", NodePower::timePassed);
-    part(change, "nodes to reboot", Reboots::timePassed);
+    part(change, "power saving", same -> NodePower.timePassed(change, command.listeningSince()));
+    part(change, "nodes to reboot", same -> Reboots.timePassed(change, command.listeningSince()));
     if (!command.namesJobs()) {
       part(change, "dependencies", Dependents::timePassed);
     }
@@ -190,16 +190,12 @@ public final class Deadlines {
     return node.resumeAfter() != null && !node.resumeAfter().isAfter(now);
   }
 
-  /**
-   * True if priorities are to be computed anew, triggers looked at, nodes rebooted, or something
-   * was not finished.
-   */
+  /** True if priorities, a time slice or triggers are due, or something was not finished. */
   public static boolean isDue(ClusterState state, Instant now) {
     return !state.facts().unfinished().isEmpty()
         || Priorities.areDue(state.config(), state.facts(), now)
         || GangScheduling.isSliceOver(state, now)
-        || Triggers.areDue(state, now)
-        || Reboots.isDue(state, now);
+        || Triggers.areDue(state, now);
   }
 
   /** True if a silent node is due to be taken down at {@code now}, or another to be resumed. */

@@ -2,6 +2,7 @@ package baton.controller.leader;
 
 import baton.controller.apply.Deadlines;
 import baton.controller.apply.node.NodePower;
+import baton.controller.apply.node.Reboots;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.apply.step.Steps;
 import baton.controller.clock.PauseWatch;
@@ -75,6 +76,9 @@ public final class TimerWorker implements Worker {
   private volatile Predicate<Node> mayBeHealthy = node -> false;
   private long heldUntilNanos;
 
+  /** The end of the last election, takeover, pause or time without munged. */
+  private Instant listeningSince;
+
   /** {@code zone} is whose wall clock crontabs mean. */
   public TimerWorker(
       ClusterLog log, TimeSource time, ZoneId zone, WakeSignal wakeSignal, Quarantine quarantine) {
@@ -119,8 +123,10 @@ public final class TimerWorker implements Worker {
     boolean recovering = pauses.isRecovering();
     boolean led = leading;
     leading = log.isLeader();
-    // while there was no leader, nobody asked the clients that InactiveLimit is about
-    if (cutOff || (leading && !led && log.state().config().inactiveLimitSeconds() != 0)) {
+    if (leading && (!led || cutOff || recovering)) {
+      listeningSince = log.now();
+    }
+    if (cutOff || (leading && !led && mustAskFirst(log.state()))) {
       heldUntilNanos = now + ANSWERS_NANOS;
     }
     if (!leading || underWay > 0 || now - roundNanos < 0) {
@@ -136,6 +142,12 @@ public final class TimerWorker implements Worker {
     attempt("reservations", () -> repeatReservations(log.state(), instant));
     attempt("the usage reset", () -> resetUsage(log.state(), instant));
     return done + underWay - before;
+  }
+
+  /** Without a leader, nobody pinged silent nodes or the clients that InactiveLimit is about. */
+  private boolean mustAskFirst(ClusterState state) {
+    return state.config().inactiveLimitSeconds() != 0
+        || isNodeDue(state, log.now().plusNanos(ANSWERS_NANOS));
   }
 
   /** One kind of thing that time brings; the others are looked at whatever becomes of it. */
@@ -186,6 +198,7 @@ public final class TimerWorker implements Worker {
               .limitsHold(!spent)
               .namesJobs(!concernsOthers)
               .dueJobs(due)
+              .listeningSince(listeningSince)
               .build(),
           failing("limits and deadlines"));
     }
@@ -306,13 +319,15 @@ public final class TimerWorker implements Worker {
 
   private boolean isDue(ClusterState state, Instant now) {
     return isPerhapsDue("priorities and triggers", () -> Deadlines.isDue(state, now))
-        || isAny(
-            "node",
-            state.timedNodes(),
-            Node::name,
-            node -> Deadlines.isDue(state.config(), node, now))
+        || isNodeDue(state, now)
+        || isPerhapsDue("reboots", () -> Reboots.isDue(state, now, listeningSince))
         || isPerhapsDue("active reservations", () -> ReservationTimes.isDue(state, now))
-        || isPerhapsDue("power saving", () -> NodePower.isDue(state, now));
+        || isPerhapsDue("power saving", () -> NodePower.isDue(state, now, listeningSince));
+  }
+
+  private boolean isNodeDue(ClusterState state, Instant now) {
+    return isAny(
+        "node", state.timedNodes(), Node::name, node -> Deadlines.isDue(state.config(), node, now));
   }
 
   /** To say that time has passed when nothing is due does no harm: so does who cannot tell. */

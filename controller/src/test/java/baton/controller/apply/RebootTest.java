@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.node.Reboots;
 import baton.controller.command.RebootNodes;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
@@ -186,7 +187,7 @@ class RebootTest {
     reboot(cluster, false, NodeState.DOWN.value());
     assertEquals(0, owed(cluster));
     cluster.end(job, 0);
-    assertTrue(Deadlines.isDue(cluster.state(), cluster.now()));
+    assertTrue(Reboots.isDue(cluster.state(), cluster.now(), null));
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(1, owed(cluster));
     assertEquals(NodeState.DOWN, afterReboot(cluster), "as was asked");

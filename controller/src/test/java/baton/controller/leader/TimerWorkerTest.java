@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.clock.WakeSignal;
 import baton.controller.command.Command;
 import baton.controller.command.CronStarts;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
+import baton.controller.command.RebootNodes;
 import baton.controller.command.TimePassed;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
@@ -22,7 +24,9 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -96,16 +100,81 @@ final class TimerWorkerTest {
 
   @Test
   void withInactiveLimitANewLeaderListensFirst() {
-    Node node = silentNode();
+    Job job = waiting(5, List.of());
+    JobRequest missed = job.request().toBuilder().deadline(time.now().minusSeconds(60)).build();
     log.show(
         state ->
-            state.toBuilder()
+            state.with(job.toBuilder().cronDue(false).request(missed).build()).toBuilder()
                 .config(state.config().toBuilder().inactiveLimitSeconds(60).build())
                 .build());
+    assertFalse(after(10).stream().anyMatch(TimePassed.class::isInstance));
+    assertTrue(after(10).stream().anyMatch(TimePassed.class::isInstance));
+  }
+
+  @Test
+  void aNewLeaderAsksASilentNodeFirst() {
+    Node node = silentNode();
     log.lead(false);
     after(1000);
     log.lead(true);
     assertIsAskedBeforeItIsDown(node);
+  }
+
+  @Test
+  void aBootOutlastsATimeWithoutALeader() {
+    reboot();
+    log.lead(false);
+    after(1000);
+    log.lead(true);
+    assertBootTimesOutAfter(180);
+  }
+
+  @Test
+  void aBootOutlastsATimeWithoutMunged() {
+    reboot();
+    agent.cutOff(true);
+    after(1000);
+    agent.cutOff(false);
+    assertBootTimesOutAfter(180);
+  }
+
+  @Test
+  void aBootOutlastsAPause() {
+    reboot();
+    time.pass(Duration.ofSeconds(1000));
+    assertBootTimesOutAfter(180);
+  }
+
+  @Test
+  void withoutAnOutageABootHasOnlyResumeTimeout() {
+    reboot();
+    assertBootTimesOutAfter(60);
+  }
+
+  @Test
+  void aRebootRequestTimesOutNoOtherBoot() {
+    reboot();
+    time.pass(Duration.ofSeconds(1000));
+    log.apply(RebootNodes.builder().time(time.now()).caller(Fixture.ROOT).build());
+    assertTrue(isBooting());
+  }
+
+  private void reboot() {
+    after(1);
+    List<NodeName> all = log.state().nodes().values().stream().map(Node::name).toList();
+    log.apply(RebootNodes.builder().time(time.now()).caller(Fixture.ROOT).nodes(all).build());
+  }
+
+  private boolean isBooting() {
+    return log.state().nodes().values().stream()
+        .anyMatch(node -> NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED));
+  }
+
+  private void assertBootTimesOutAfter(int seconds) {
+    after(seconds);
+    assertTrue(isBooting());
+    after(20);
+    assertFalse(isBooting());
   }
 
   private void assertIsAskedBeforeItIsDown(Node node) {

@@ -121,6 +121,9 @@ public enum NodeRule implements FormatRule {
   /** A job's --reboot reboots its nodes; it had no effect. */
   JOBS_MAY_ASK_FOR_REBOOTS(Format.V5),
 
+  /** A booting node's timeout restarts after an outage; it expired before slurmd could register. */
+  OUTAGES_RESTART_BOOT_TIMEOUTS(Format.V5),
+
   /** The default NextState of scontrol reboot ASAP depends on the emulated release. */
   NEXT_STATE_FOLLOWS_RELEASE(Format.V5),
 

@@ -1,7 +1,8 @@
 package baton.controller.apply.health;
 
 import baton.controller.apply.change.Change;
-import baton.controller.model.ClusterFacts;
+import baton.controller.apply.change.NodeRule;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -17,6 +18,7 @@ import baton.controller.rules.setting.PowerSettings;
 import baton.controller.rules.setting.Setting;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +29,9 @@ import java.util.Optional;
 /** Nodes that are powered up for the jobs that got them. */
 public final class NodePowerUp {
   public static final long OFF = NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWERING_DOWN.bit();
+
+  /** slurmd sleeps up to 128 seconds between attempts to register (22.05-26.05 slurmd.c). */
+  private static final Duration REGISTRATION_RETRY = Duration.ofMinutes(3);
 
   private NodePowerUp() {}
 
@@ -68,13 +73,22 @@ public final class NodePowerUp {
   }
 
   /**
-   * When a booting node's timeout began; null if that is unknown. The node may have come up while
-   * slurmctld was dead, so it gets its full time to register after the takeover.
+   * Whether a booting node has timed out. An outage may have delayed its order or its registration,
+   * so the timeout then restarts, and lasts at least until slurmd tries again. Asking the node
+   * would not suffice: a cloud node may have no address until it registers.
+   *
+   * @param listeningSince the end of the last outage; null if unknown
    */
-  public static Instant awaitedSince(ClusterFacts facts, Node node) {
+  public static boolean isOverdue(
+      ClusterState state, Node node, Duration timeout, Instant now, Instant listeningSince) {
     Instant ordered = node.powerTime();
-    Instant takeover = facts.unsavedAt();
-    return ordered != null && takeover != null && takeover.isAfter(ordered) ? takeover : ordered;
+    if (listeningSince != null
+        && (ordered == null || ordered.isBefore(listeningSince))
+        && NodeRule.OUTAGES_RESTART_BOOT_TIMEOUTS.holdsIn(state)) {
+      return listeningSince.plus(timeout).isBefore(now)
+          && listeningSince.plus(REGISTRATION_RETRY).isBefore(now);
+    }
+    return ordered == null || ordered.plus(timeout).isBefore(now);
   }
 
   /** Where nodes are not powered down any more, none is off for that reason. */

@@ -61,13 +61,18 @@ public final class NodePower {
   }
 
   /** True if some node is to be powered up or down, or has been. */
-  public static boolean isDue(ClusterState state, Instant now) {
+  public static boolean isDue(ClusterState state, Instant now, Instant listeningSince) {
     Optional<PowerSaving> saving = PowerSaving.of(state);
-    return saving.isPresent() && due(saving.get(), state, now, rule -> rule.holdsIn(state)).any();
+    return saving.isPresent()
+        && due(saving.get(), state, now, listeningSince, rule -> rule.holdsIn(state)).any();
   }
 
   private static Due due(
-      PowerSaving saving, ClusterState state, Instant now, Predicate<NodeRule> follows) {
+      PowerSaving saving,
+      ClusterState state,
+      Instant now,
+      Instant listeningSince,
+      Predicate<NodeRule> follows) {
     Collection<Node> nodes = state.nodes().values();
     boolean knowsSetsAndJobs = follows.test(NodeRule.EXCLUSIONS_KNOW_SETS_AND_JOBS);
     List<Node> idle = new ArrayList<>();
@@ -82,10 +87,11 @@ public final class NodePower {
         (free ? usable : busy).add(node.name());
       }
       if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)) {
-        add(node, node.powerTime(), saving.downTime(node.name()), now, off);
+        add(node, saving.downTime(node.name()), now, off);
       } else if (NodeLifecycle.has(node, NodeFlag.POWERING_UP)) {
-        Instant since = NodePowerUp.awaitedSince(state.facts(), node);
-        add(node, since, saving.upTime(node.name()), now, late);
+        if (NodePowerUp.isOverdue(state, node, saving.upTime(node.name()), now, listeningSince)) {
+          late.add(node);
+        }
       } else if (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)) {
         if (NodeLifecycle.has(node, NodeFlag.POWER_UP)) {
           asked.add(node);
@@ -138,8 +144,8 @@ public final class NodePower {
         && follows.test(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP);
   }
 
-  private static void add(Node node, Instant since, Duration time, Instant now, List<Node> over) {
-    if (since == null || since.plus(time).isBefore(now)) {
+  private static void add(Node node, Duration time, Instant now, List<Node> over) {
+    if (node.powerTime() == null || node.powerTime().plus(time).isBefore(now)) {
       over.add(node);
     }
   }
@@ -170,12 +176,12 @@ public final class NodePower {
     return some.subList(0, (int) Math.min(some.size(), Math.max(0, rate - recent)));
   }
 
-  public static void timePassed(Change change) {
+  public static void timePassed(Change change, Instant listeningSince) {
     Optional<PowerSaving> saving = PowerSaving.of(change.state());
     if (saving.isEmpty()) {
       return;
     }
-    Due due = due(saving.get(), change.state(), change.now(), change::follows);
+    Due due = due(saving.get(), change.state(), change.now(), listeningSince, change::follows);
     change.each("powering down node", due.off(), Node::name, node -> isOff(change, node));
     change.each(
         "timing out the power-up of node", due.late(), Node::name, node -> isLate(change, node));

@@ -76,7 +76,8 @@ public final class Reboots {
         request(change, command, name);
       }
     }
-    timePassed(change);
+    // Only the leader's timer knows of outages, so this assumes that one has just ended.
+    timePassed(change, change.now());
     return Reply.ACCEPTED;
   }
 
@@ -138,9 +139,9 @@ public final class Reboots {
   }
 
   /** True if a node can be told to reboot, or has not come back. */
-  public static boolean isDue(ClusterState state, Instant now) {
+  public static boolean isDue(ClusterState state, Instant now, Instant listeningSince) {
     return state.timedNodes().stream()
-        .anyMatch(node -> isIdle(state, node) || isLate(state, node, now));
+        .anyMatch(node -> isIdle(state, node) || isLate(state, node, now, listeningSince));
   }
 
   private static boolean isIdle(ClusterState state, Node node) {
@@ -152,21 +153,21 @@ public final class Reboots {
   }
 
   /** With power saving, {@link NodePower} times a reboot for a job, by the node's partitions. */
-  private static boolean isLate(ClusterState state, Node node, Instant now) {
+  private static boolean isLate(
+      ClusterState state, Node node, Instant now, Instant listeningSince) {
     return NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
         && node.powerTime() != null
-        && NodePowerUp.awaitedSince(state.facts(), node)
-            .plus(PowerSaving.bootTime(state.config()))
-            .isBefore(now)
+        && NodePowerUp.isOverdue(
+            state, node, PowerSaving.bootTime(state.config()), now, listeningSince)
         && !(ChangeableFeatures.isRebooting(state, node) && PowerSaving.of(state).isPresent());
   }
 
-  public static void timePassed(Change change) {
+  public static void timePassed(Change change, Instant listeningSince) {
     List<Node> asked =
         change.state().timedNodes().stream().filter(node -> isIdle(change.state(), node)).toList();
     List<Node> late =
         change.state().timedNodes().stream()
-            .filter(node -> isLate(change.state(), node, change.now()))
+            .filter(node -> isLate(change.state(), node, change.now(), listeningSince))
             .toList();
     change.each("rebooting node", asked, Node::name, node -> reboot(change, node));
     change.each("timing out the reboot of node", late, Node::name, node -> giveUp(change, node));

@@ -238,7 +238,7 @@ class FeatureRebootsTest {
   /** The nodes may have been back for long, and nobody has asked them yet. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void afterSlurmctldDiedTheTimeoutCountsFromTheTakeover(boolean savesPower) {
+  void afterAnOutageTheTimeoutWaitsForSlurmdToRetry(boolean savesPower) {
     if (savesPower) {
       savePower();
     }
@@ -246,14 +246,12 @@ class FeatureRebootsTest {
     JobId away = scheduled(modeB().requiredNodes("n2"));
     Instant boot = cluster.now().plusSeconds(30);
     cluster.pass(600);
-    cluster.show(
-        state ->
-            state.toBuilder()
-                .facts(state.facts().toBuilder().unsavedAt(cluster.now()).build())
-                .build());
-    pass(60);
+    TimePassed.Builder tick = TimePassed.builder().listeningSince(cluster.now());
+    cluster.pass(180);
+    cluster.apply(tick.time(cluster.now()).build());
     register(N1, "b", boot);
-    pass(1);
+    cluster.pass(1);
+    cluster.apply(tick.time(cluster.now()).build());
     assertTrue(JobLifecycle.isRunning(cluster.job(back)));
     assertEquals(N2, cluster.job(away).failedNode());
   }

@@ -72,7 +72,7 @@ class NodePowerTest {
 
   private void pass(long seconds) {
     fixture.pass(seconds);
-    if (NodePower.isDue(fixture.state(), fixture.now())) {
+    if (NodePower.isDue(fixture.state(), fixture.now(), null)) {
       fixture.apply(TimePassed.builder().time(fixture.now()).build());
     }
   }
@@ -118,7 +118,7 @@ class NodePowerTest {
     pass(DOWN_SECONDS + 1);
     assertEquals(NodeFlag.POWERED_DOWN.bit(), node("n1").flags());
     assertEquals(0, node("n2").flags(), "it is excluded");
-    assertFalse(NodePower.isDue(fixture.state(), fixture.now()));
+    assertFalse(NodePower.isDue(fixture.state(), fixture.now(), null));
   }
 
   /** It cannot tell of its devices before a job wakes it. */

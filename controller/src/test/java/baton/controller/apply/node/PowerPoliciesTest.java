@@ -54,7 +54,7 @@ class PowerPoliciesTest {
 
   private void pass(long seconds) {
     cluster.pass(seconds);
-    if (NodePower.isDue(cluster.state(), cluster.now())) {
+    if (NodePower.isDue(cluster.state(), cluster.now(), null)) {
       cluster.apply(TimePassed.builder().time(cluster.now()).build());
     }
   }
