@@ -234,7 +234,8 @@ public final class StateImporter {
     List<Fault> odd = UnsupportedNodes.lost(scripts.state());
     changes.addAll(odd);
     losses.addAll(odd);
-    List<Fault> unlaunched = PromisedStepManagers.of(scripts.state());
+    List<Fault> unlaunched = new ArrayList<>(PromisedStepManagers.of(scripts.state()));
+    unlaunched.addAll(SavedReboots.awaited(scripts.state(), configured.facts().format()));
     changes.addAll(unlaunched);
     if (stillRuns()) {
       losses.addAll(unlaunched); // only then does it help to wait

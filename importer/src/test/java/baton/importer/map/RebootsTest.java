@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
@@ -139,6 +140,31 @@ class RebootsTest {
     assertTrue(
         state.nodes().values().stream()
             .anyMatch(node -> ChangeableFeatures.isRebooting(state, node)));
+  }
+
+  @Test
+  void format4RefusesARebootForAJob() throws IOException {
+    assertFormat4Refuses(rebootingForAJob());
+  }
+
+  @Test
+  void format4RefusesAPendingJobThatAsksForAReboot() throws IOException {
+    Job job =
+        fixture.state().jobs().values().stream()
+            .filter(one -> one.state() == JobState.PENDING)
+            .findFirst()
+            .orElseThrow();
+    Job asks = job.toBuilder().request(job.request().toBuilder().reboot(true).build()).build();
+    assertFormat4Refuses(fixture.state().with(asks));
+  }
+
+  private void assertFormat4Refuses(ClusterState saved) throws IOException {
+    told = List.of(PartitionInfo.DEFAULT);
+    StateImporter importer = importer(saved);
+    ClusterState group = fixture.configured();
+    ClusterState old = group.with(group.facts().toBuilder().format(Format.V4).build());
+    String refusal = assertThrows(LeftBehind.class, () -> importer.read(old)).getMessage();
+    assertTrue(refusal.contains("waits for a reboot"), refusal);
   }
 
   private Job awaitingStepManager() {
