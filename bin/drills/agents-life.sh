@@ -282,7 +282,7 @@ topology_is_distributed() {
   echo TopologyPlugin=topology/tree | cat "$work/lines" - >"$work/with-tree"
   on n4 "$baton" agent set --conf-lines "$work/with-tree" && until_true 60 on n5 grep 'slurmd needs topology.conf' /run/baton-agent/checks &&
     on n4 "$baton" agent set-file topology.conf "$work/switches" && until_true 90 knows_switch &&
-    on n4 "$baton" agent set --conf-lines "$work/lines" && on n4 "$baton" agent set-file topology.conf - &&
+    on n4 "$baton" agent set --conf-lines "$work/lines" && on n4 "$baton" agent set-file topology.conf --remove &&
     until_true 60 on n5 test ! -e /etc/slurm/topology.conf && come_back n5
 }
 

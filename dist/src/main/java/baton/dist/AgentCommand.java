@@ -8,6 +8,7 @@ import baton.controller.replication.group.FailureText;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -320,15 +321,27 @@ final class AgentCommand implements Runnable {
   int setFile(
       @Mixin GroupAccess access,
       @Parameters(
+              index = "0",
               paramLabel = "NAME",
               description = "topology.conf, topology.yaml or helpers.conf.")
           String name,
-      @Parameters(paramLabel = "FILE", description = "Its content; - to remove it.") Path file) {
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "FILE",
+              description = "Its content; - for standard input.")
+          Path file,
+      @Option(names = "--remove", description = "Remove the file from all machines.")
+          boolean remove) {
+    if (remove == (file != null)) {
+      throw new ParameterException(spec.commandLine(), "specify either FILE or --remove");
+    }
     Map<String, String> fields = about(MachineWire.SET_FILE, name, false);
-    if (!file.toString().equals("-")) {
+    if (!remove) {
+      String text = file.toString().equals("-") ? inputText(spec, System.in) : fileText(spec, file);
       fields.put(
           MachineWire.BODY,
-          SiteFiles.pack(fileText(spec, file))
+          SiteFiles.pack(text)
               .orElseThrow(() -> new ParameterException(spec.commandLine(), SiteFiles.TOO_LARGE)));
     }
     return access.ask(fields, (out, answer) -> out.println("set"));
@@ -370,11 +383,30 @@ final class AgentCommand implements Runnable {
     return file.toString().equals("-") ? "" : fileText(spec, file);
   }
 
-  /** Reads a file, without the mark that editors of Windows put before its text. */
+  /** Refuses empty input: a failed command in a pipe must not empty a file on all machines. */
+  static String inputText(CommandSpec spec, InputStream in) {
+    try {
+      String text = decode(in.readAllBytes());
+      if (text.isBlank()) {
+        throw new ParameterException(
+            spec.commandLine(), "standard input is empty. To remove the file, use --remove");
+      }
+      return text;
+    } catch (IOException e) {
+      throw new ParameterException(
+          spec.commandLine(), "standard input cannot be read: " + FailureText.of(e), e);
+    }
+  }
+
+  /** Drops the byte order mark that Windows editors write. */
+  private static String decode(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return text.startsWith("\ufeff") ? text.substring(1) : text;
+  }
+
   static String fileText(CommandSpec spec, Path file) {
     try {
-      String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-      return text.startsWith("\ufeff") ? text.substring(1) : text;
+      return decode(Files.readAllBytes(file));
     } catch (IOException e) {
       throw new ParameterException(
           spec.commandLine(), file + " cannot be read: " + FailureText.of(e), e);

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +38,28 @@ final class AgentCommandTest {
         new ProcessBuilder("sh", "-c", baton + AgentCommand.howToJoin("batonm1.abc")).start();
     String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals("it reads batonm1.abc\nit is called with agent join --token-file -\n", said);
+  }
+
+  @Test
+  void setFileNeedsEitherAFileOrRemove() {
+    assertTrue(refusal("set-file", "topology.conf").contains("either FILE or --remove"));
+    assertTrue(refusal("set-file", "topology.conf", "-", "--remove").contains("either FILE or"));
+  }
+
+  private static String refusal(String... arguments) {
+    StringWriter err = new StringWriter();
+    assertEquals(
+        2, new CommandLine(new AgentCommand()).setErr(new PrintWriter(err)).execute(arguments));
+    return err.toString();
+  }
+
+  @Test
+  void standardInputIsReadButMustNotBeEmpty() {
+    byte[] line = "SwitchName=s\n".getBytes(StandardCharsets.UTF_8);
+    assertEquals("SwitchName=s\n", AgentCommand.inputText(SPEC, new ByteArrayInputStream(line)));
+    assertThrows(
+        ParameterException.class,
+        () -> AgentCommand.inputText(SPEC, InputStream.nullInputStream()));
   }
 
   @Test
