@@ -1,4 +1,4 @@
-package baton.importer;
+package baton.importer.unsupported;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Nodes that would not respond, so Baton would set them down and end their jobs. */
-final class UnsupportedNodes {
+public final class UnsupportedNodes {
   private static final long OFF =
       NodeFlag.POWERED_DOWN.bit()
           | NodeFlag.POWERING_DOWN.bit()
@@ -24,7 +24,7 @@ final class UnsupportedNodes {
   private UnsupportedNodes() {}
 
   /** Names those that would be set down at once, with what the administrator can do. */
-  static List<Fault> lost(ClusterState state) {
+  public static List<Fault> lost(ClusterState state) {
     boolean poweredByHand =
         Behaviour.POWER_BY_HAND_NEEDS_NO_SUSPEND_TIME.in(EmulatedRelease.of(state.config()))
             && !PowerSettings.RESUME_PROGRAM.in(state.config()).isEmpty()

@@ -1,4 +1,4 @@
-package baton.importer.read;
+package baton.importer.unsupported;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.flag.RequestFlag;
