@@ -20,9 +20,13 @@ public final class ReportedCpus {
 
   public static int of(ClusterConfig config, JobRequest request, NodeAllocation share) {
     Resources held = NodeResources.heldBy(share);
-    boolean all =
-        SelectPlugin.isLinear(config)
-            && !Behaviour.LINEAR_LEAVES_THREADS_OUT.in(EmulatedRelease.of(config));
-    return all ? held.cpus() : NodeCapacity.usable(request, held.cpus(), held.cores());
+    return excludesUnusedThreads(config)
+        ? NodeCapacity.usable(request, held.cpus(), held.cores())
+        : held.cpus();
+  }
+
+  public static boolean excludesUnusedThreads(ClusterConfig config) {
+    return !SelectPlugin.isLinear(config)
+        || Behaviour.LINEAR_LEAVES_THREADS_OUT.in(EmulatedRelease.of(config));
   }
 }

@@ -6,6 +6,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.ReportedCpus;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.regex.Matcher;
@@ -48,7 +49,7 @@ public record StepCpuRules(
         Behaviour.STEPS_HAVE_TASKS_PER_CORE.in(release),
         Behaviour.STEPS_TAKE_SINGLE_THREADS.in(release)
             && SelectTypeParameter.CR_CPU.isIn(config.selectTypeParameters()),
-        true);
+        ReportedCpus.excludesUnusedThreads(config));
   }
 
   /** The CPUs of one of the job's nodes, as slurmctld counts them when it sizes a step. */

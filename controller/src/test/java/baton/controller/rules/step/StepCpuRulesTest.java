@@ -84,6 +84,13 @@ final class StepCpuRulesTest {
   }
 
   @Test
+  void selectLinearOf2205KeepsAllThreadsForTasks() {
+    cluster.configure(config -> config.selectType("select/linear"));
+    JobId job = start("22.05", SelectTypeParameter.CR_MEMORY, Fixture.batch().threadsPerCore(1));
+    assertEquals(8, cpus(job, tasks(1).cpuCount(8).flags(StepFlag.WHOLE.bit())));
+  }
+
+  @Test
   void threadsThatTheJobLeftOutRunNoTasks() {
     JobId job = start("22.05", SelectTypeParameter.CR_CORE, Fixture.batch().threadsPerCore(1));
     assertEquals(
