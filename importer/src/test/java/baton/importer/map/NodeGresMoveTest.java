@@ -99,12 +99,11 @@ class NodeGresMoveTest {
     assertEquals(both, busy.flags() & both);
   }
 
-  /** Only a node that is down loses REBOOT_ISSUED when it registers. */
+  /** Without power saving, only REBOOT_ISSUED gives the reboot a timeout. */
   @Test
-  void aNodeThatRebootsForAJobIsOnlyPoweringUp() {
+  void aNodeThatRebootsForAJobKeepsItsFlags() {
     long booting = NodeFlag.POWERING_UP.bit() | NodeFlag.REBOOT_ISSUED.bit();
-    assertEquals(
-        NodeFlag.POWERING_UP.bit(), take("26.05", "gpu:tesla:2", 2, booting).flags() & booting);
+    assertEquals(booting, take("26.05", "gpu:tesla:2", 2, booting).flags() & booting);
   }
 
   @ParameterizedTest

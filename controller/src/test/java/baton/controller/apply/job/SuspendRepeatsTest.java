@@ -9,6 +9,8 @@ import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.JobState;
+import baton.controller.model.Parameter;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,6 +89,10 @@ class SuspendRepeatsTest {
 
   @Test
   void repeatsGoOnInAGraceTimeAndDoNotEndIt() {
+    Parameter type =
+        Parameter.builder().name("PreemptType").value("preempt/partition_prio").build();
+    cluster.configure(
+        config -> config.preemptMode(PreemptMode.CANCEL.bit()).parameters(List.of(type)));
     launch();
     order(true);
     Instant preempted = cluster.now();
