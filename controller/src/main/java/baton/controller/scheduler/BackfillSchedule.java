@@ -9,6 +9,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
@@ -257,6 +258,9 @@ final class BackfillSchedule {
     Instant first = groupsEnds && since.isAfter(now) ? changes.higher(since) : null;
     if (first == null || first.isAfter(earliest.start())) {
       return earliest;
+    }
+    if (!Constraints.of(job.request().features()).counts().isEmpty()) {
+      return earliest; // slurmctld takes the first free nodes of each counted feature
     }
     Instant start = changes.lower(first.plus(BURST));
     Allocation best =

@@ -97,4 +97,26 @@ final class ExpectedStartTest {
     one.schedule();
     assertEquals(one.now().plusSeconds(20 * 60), one.job(last).expectedStart());
   }
+
+  @Test
+  void aCountedFeatureKeepsItsFreeNode() {
+    Fixture three = Fixture.withNodes(3);
+    List<NodeDefinition> nodes =
+        three.state().config().nodes().stream()
+            .map(
+                node ->
+                    node.toBuilder()
+                        .features(node.name().value().equals("n3") ? "slow" : "fast")
+                        .build())
+            .toList();
+    three.configure(config -> config.release("26.05").nodes(nodes));
+    for (String node : List.of("n3", "n1")) {
+      three.accepted(Fixture.batch().shareMode(0).requiredNodes(node).timeLimitMinutes(30));
+      three.schedule();
+      three.pass(5);
+    }
+    JobId id = three.accepted(Fixture.batch().minNodes(2).features("[fast*1&slow*1]"));
+    three.schedule();
+    assertEquals("n[2-3]", three.job(id).expectedNodes());
+  }
 }
