@@ -466,8 +466,16 @@ class ReservationTest {
   @ParameterizedTest
   @ValueSource(strings = {"fast*0", "]", "nosuch", "[fast|slow]"})
   void whatIsNoFeatureOfNodesReservesNone(String features) {
+    fixture.configure(config -> config.release("22.05"));
     Reply reply = make(wish("hers", null).nodeCount(1).features(features));
     assertEquals(SlurmError.ESLURM_INVALID_FEATURE, error(reply));
+  }
+
+  @Test
+  void laterReleasesFindNoNodeWithAnUnknownFeature() {
+    fixture.configure(config -> config.release("26.05"));
+    Reply reply = make(wish("hers", null).nodeCount(1).features("nosuch"));
+    assertEquals(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, error(reply));
   }
 
   @Test

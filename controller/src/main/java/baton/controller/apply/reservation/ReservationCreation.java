@@ -23,10 +23,12 @@ import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Reservations made by hand: slurmctld's checks, in its order.
@@ -234,7 +236,10 @@ final class ReservationCreation {
       return Constraints.isReadable(text);
     }
     Release release = EmulatedRelease.of(change.config());
-    return Constraints.refusal(text, FeatureCheck.features(change), release) == null
+    // From 23.11, an unknown feature only matches no node.
+    Set<String> known =
+        Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(release) ? null : FeatureCheck.features(change);
+    return Constraints.refusal(text, known, release) == null
         && !Constraints.of(text).wantsOneOfAll();
   }
 
