@@ -1,5 +1,6 @@
 package baton.controller.differential;
 
+import baton.controller.differential.PairPattern.Pair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -28,9 +30,6 @@ public final class AcceptedDifferences {
       Pattern.compile(
           "^\\| *(?<releases>all|[0-9. ]+?) *\\| *`(?<command>.*?)` *\\| *`(?<line>.*?)` *\\| *(?<reason>.*?) *\\|$");
 
-  /** A choice of words, such as {@code <hold|release>}, or a punctuation mark. */
-  private static final Pattern GLOB_TOKEN = Pattern.compile("<[\\w ]+(\\|[\\w ]+)+>|\\p{Punct}");
-
   /** The rows below this heading do not apply to written sessions. */
   private static final String RANDOM_HEADING = "## Differences in random sessions";
 
@@ -38,22 +37,21 @@ public final class AcceptedDifferences {
   private final Set<Row> used = new LinkedHashSet<>();
 
   /**
-   * @param ours if present, {@code line} is slurmctld's alone, and Baton must print this instead
+   * @param ours if present, {@code line} is slurmctld's alone, and Baton's line must pass this test
    */
   private record Row(
       String text,
-      List<Pattern> commands,
+      Predicate<List<String>> commands,
       Pattern line,
-      Optional<Pattern> ours,
+      Optional<Predicate<Pair>> ours,
       boolean always,
       boolean ends) {
-    boolean expects(String printedByBaton) {
-      return ours.filter(pattern -> pattern.matcher(printedByBaton).find()).isPresent();
+    boolean expects(Pair pair) {
+      return ours.filter(pattern -> pattern.test(pair)).isPresent();
     }
 
     boolean applies(List<String> session, String printed) {
-      return line.matcher(printed).find()
-          && commands.stream().allMatch(one -> session.stream().anyMatch(one.asMatchPredicate()));
+      return line.matcher(printed).find() && commands.test(session);
     }
   }
 
@@ -102,11 +100,9 @@ public final class AcceptedDifferences {
         accepted.rows.add(
             new Row(
                 text,
-                Stream.of(row.group("command").split(" && "))
-                    .map(AcceptedDifferences::glob)
-                    .toList(),
+                CommandPattern.parse(unescape(row.group("command"))),
                 Pattern.compile(sides[0]),
-                Stream.of(sides).skip(1).findFirst().map(Pattern::compile),
+                Stream.of(sides).skip(1).findFirst().map(rest -> PairPattern.parse(sides[0], rest)),
                 !row.group("reason").startsWith("now and then:"),
                 row.group("reason").startsWith("ends the session:")));
       } catch (PatternSyntaxException e) {
@@ -135,16 +131,20 @@ public final class AcceptedDifferences {
   }
 
   /** Whether a row accepts Baton's line in place of slurmctld's. Thread-safe. */
-  public boolean acceptsInstead(List<String> session, String theirs, String ours) {
+  public boolean acceptsInstead(List<String> session, Pair pair) {
     return rows.stream()
-        .anyMatch(row -> !row.ends() && row.expects(ours) && row.applies(session, theirs));
+        .anyMatch(row -> !row.ends() && row.applies(session, pair.theirs()) && row.expects(pair));
   }
 
   /** Whether this line, which only slurmctld's side printed, ends the session. Thread-safe. */
-  public boolean endsSession(List<String> session, String line, List<String> ours) {
+  public boolean endsSession(
+      List<String> session, String line, List<String> ours, List<String> agreed) {
     return rows.stream()
         .filter(row -> row.ends() && row.applies(session, line))
-        .anyMatch(row -> row.ours().isEmpty() || ours.stream().anyMatch(row::expects));
+        .anyMatch(
+            row ->
+                row.ours().isEmpty()
+                    || ours.stream().anyMatch(one -> row.expects(new Pair(line, one, agreed))));
   }
 
   /** Rows that no difference needed, though each run should. */
@@ -161,21 +161,6 @@ public final class AcceptedDifferences {
       }
     }
     return found;
-  }
-
-  private static Pattern glob(String text) {
-    return Pattern.compile(
-        GLOB_TOKEN
-            .matcher(unescape(text))
-            .replaceAll(token -> Matcher.quoteReplacement(regexOf(token.group()))));
-  }
-
-  private static String regexOf(String token) {
-    return switch (token) {
-      case "*" -> ".*";
-      case "?" -> "\\S*";
-      default -> token.length() == 1 ? "\\" + token : token.replace('<', '(').replace('>', ')');
-    };
   }
 
   private static String unescape(String text) {

@@ -2,13 +2,18 @@ package baton.controller.differential.random;
 
 import baton.controller.differential.AcceptedDifferences;
 import baton.controller.differential.Difference;
+import baton.controller.differential.PairPattern;
+import baton.controller.differential.PairPattern.Pair;
 import baton.controller.differential.Played;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Compares the two outputs of a session's last step, apart from the listed differences. */
 final class Comparison {
@@ -41,19 +46,32 @@ final class Comparison {
     if (allTheirs.equals(allOurs)) {
       return new Outcome(Optional.empty(), false);
     }
-    List<String> theirs = unlisted(allTheirs);
-    List<String> ours = new ArrayList<>(unlisted(allOurs));
-    equateListedPairs(theirs, ours);
+    Map<String, List<String>> agreed =
+        allTheirs.stream()
+            .filter(Set.copyOf(allOurs)::contains)
+            .collect(Collectors.groupingBy(Fields::recordOf));
+    List<String> theirs = unlisted(withoutListedExtras(allTheirs, allOurs, agreed));
+    List<String> equated = equateListedPairs(allTheirs, allOurs, agreed);
+    List<String> ours = unlisted(equated);
     Difference difference = between(theirs, ours);
     if (difference.isNone()) {
       return new Outcome(Optional.empty(), false);
     }
+    // An exit code that both sides share says nothing about a job.
+    List<String> evidence =
+        allOurs.stream()
+            .filter(field -> !(field.equals(Player.SUCCESS) && allTheirs.contains(field)))
+            .toList();
     // Another row may accept slurmctld's value of the field, and leave only Baton's.
     List<String> ending =
-        between(allTheirs, allOurs).expected().stream()
+        between(allTheirs, equated).expected().stream()
             .filter(
                 field ->
-                    accepted.endsSession(linesFor(field), field, withoutOtherJobs(allOurs, field)))
+                    accepted.endsSession(
+                        linesFor(field),
+                        field,
+                        withoutOtherJobs(evidence, field),
+                        agreed.getOrDefault(Fields.recordOf(field), List.of())))
             .toList();
     if (!ending.isEmpty() && !losesJob(difference, ending)) {
       return new Outcome(Optional.empty(), true);
@@ -66,15 +84,47 @@ final class Comparison {
         false);
   }
 
-  /** Pairs fields by position, because a job may have several records with equal fields. */
-  private void equateListedPairs(List<String> theirs, List<String> ours) {
-    for (int i = 0; i < Math.min(theirs.size(), ours.size()); i++) {
-      String field = theirs.get(i);
-      if (Fields.recordOf(field).equals(Fields.recordOf(ours.get(i)))
-          && accepted.acceptsInstead(linesFor(field), field, ours.get(i))) {
-        ours.set(i, field);
+  /** Drops those of slurmctld's fields that Baton may omit. */
+  private List<String> withoutListedExtras(
+      List<String> theirs, List<String> ours, Map<String, List<String>> agreed) {
+    Set<String> names = byName(ours).keySet();
+    return theirs.stream()
+        .filter(
+            field ->
+                names.contains(Fields.nameOf(field)) || !accepts(field, PairPattern.ABSENT, agreed))
+        .toList();
+  }
+
+  /**
+   * Returns Baton's fields with slurmctld's values wherever a row accepts the pair. Fields pair by
+   * record and key, and in order if several records have one name.
+   */
+  private List<String> equateListedPairs(
+      List<String> theirs, List<String> ours, Map<String, List<String>> agreed) {
+    Map<String, Deque<String>> unpaired = byName(theirs);
+    List<String> equated = new ArrayList<>();
+    for (String field : ours) {
+      Deque<String> partners = unpaired.get(Fields.nameOf(field));
+      if (partners != null) {
+        String partner = partners.isEmpty() ? field : partners.remove();
+        equated.add(partner.equals(field) || accepts(partner, field, agreed) ? partner : field);
+      } else if (!accepts(PairPattern.ABSENT, field, agreed)) {
+        equated.add(field);
       }
     }
+    return equated;
+  }
+
+  private boolean accepts(String theirs, String ours, Map<String, List<String>> agreed) {
+    String field = theirs.equals(PairPattern.ABSENT) ? ours : theirs;
+    return accepted.acceptsInstead(
+        linesFor(field),
+        new Pair(theirs, ours, agreed.getOrDefault(Fields.recordOf(field), List.of())));
+  }
+
+  private static Map<String, Deque<String>> byName(List<String> fields) {
+    return fields.stream()
+        .collect(Collectors.groupingBy(Fields::nameOf, Collectors.toCollection(ArrayDeque::new)));
   }
 
   private static List<String> withoutOtherJobs(List<String> fields, String subject) {

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 final class Fields {
   private static final Pattern HEADER = Pattern.compile("[A-Z][^|=]*(\\|[^|=]+)+");
   private static final String KEY = "[A-Za-z][\\w:/\\[\\]]*=";
+  private static final Pattern NAME = Pattern.compile("\\S*: [^= ]+=");
   private static final Pattern PAIRS = Pattern.compile("\\s*" + KEY + ".*");
   private static final Pattern BETWEEN_PAIRS = Pattern.compile(" +(?=" + KEY + ")");
 
@@ -35,6 +36,12 @@ final class Fields {
 
   static String recordOf(String field) {
     return field.split(": ", 2)[0];
+  }
+
+  /** A field's record and key. A message has only its prefix, such as {@code stderr}. */
+  static String nameOf(String field) {
+    Matcher name = NAME.matcher(field);
+    return name.lookingAt() ? name.group() : recordOf(field);
   }
 
   /** The states that squeue or scontrol shows in these fields, by job. */

@@ -97,13 +97,17 @@ record Session(List<String> site, List<Step> steps) {
     return steps.get(steps.size() - 1);
   }
 
-  /** The lines without those about other jobs, named or not; all lines if no job is given. */
+  /**
+   * The lines without those about other jobs, named or not; all lines if no job is given or being
+   * submitted.
+   */
   List<String> linesAbout(Set<String> jobs) {
+    boolean keepsAll = jobs.isEmpty() && !last().submitsUnnamedJob();
     Predicate<Step> concernsAll =
         step -> step.isAboutNoJob() && (step.equals(last()) || !step.submitsUnnamedJob());
     return withSteps(
             steps.stream()
-                .filter(step -> jobs.isEmpty() || concernsAll.test(step) || step.isAbout(jobs))
+                .filter(step -> keepsAll || concernsAll.test(step) || step.isAbout(jobs))
                 .toList())
         .lines();
   }

@@ -38,9 +38,10 @@ record Step(String text) {
     return label().isEmpty() && jobs().isEmpty();
   }
 
-  /** srun and scrontab print no job id. */
+  /** Such as srun, scrontab and {@code sbatch --test-only}, whose jobs get no label. */
   boolean submitsUnnamedJob() {
-    return isAboutNoJob() && (program().equals("srun") || command().endsWith("| scrontab -"));
+    return isAboutNoJob()
+        && (program().matches("srun|salloc|sbatch") || command().endsWith("| scrontab -"));
   }
 
   static Set<String> jobsIn(String text) {

@@ -1,0 +1,141 @@
+package baton.controller.differential.random;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.differential.AcceptedDifferences;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What each form of row accepts, and what it must still report. Semicolons separate lines. */
+final class ComparisonTest {
+  private static final String SESSION = "a = alice sbatch programs/stay;root sacct";
+
+  @TempDir Path folder;
+  private final StringBuilder table = new StringBuilder("## Differences in random sessions\n");
+
+  @Test
+  void fieldsPairByRecordAndKeyBeforeOtherRowsDropThem() throws IOException {
+    row("*", "Extra=|Limit=UNLIMITED");
+    row("*", "Limit=10 => =UNLIMITED");
+    assertTrue(accepts("Id={a} Extra=1 Limit=10", "Id={a} Limit=UNLIMITED"));
+    assertFalse(accepts("Id={a} Limit=10", "Id={a} Other=UNLIMITED"));
+  }
+
+  @Test
+  void recordsOfOneNamePairInOrder() throws IOException {
+    row("*", "Limit=none => =30");
+    assertTrue(accepts("Id|Limit;{a}|none;{a}|none", "Id|Limit;{a}|30;{a}|none"));
+    assertFalse(accepts("Id|Limit;{a}|none;{a}|30", "Id|Limit;{a}|30;{a}|none"));
+    assertFalse(accepts("Id|Limit;{a}|none", "Id|Limit;{a}|30;{a}|30"));
+  }
+
+  @Test
+  void aRecordThatSlurmctldLosesExcusesNoneThatBatonLosesOrRepeats() throws IOException {
+    row("*", "ABSENT => State=PENDING");
+    String pending = "Id|State;{a}_1|PENDING";
+    assertTrue(accepts("Id|State", pending));
+    assertFalse(accepts(pending, "Id|State"));
+    assertFalse(accepts(pending, pending + ";{a}_1|PENDING"));
+  }
+
+  @Test
+  void batonMayOmitAListedField() throws IOException {
+    row("*", "Deny= => ABSENT");
+    assertTrue(accepts("Name=main Deny=", "Name=main"));
+    assertFalse(accepts("Name=main", "Name=main Deny="));
+    assertFalse(accepts("Name=main Deny=", "Name=main Deny=low"));
+  }
+
+  @Test
+  void batonsPatternMayReferToSlurmctldsValue() throws IOException {
+    row("*", "Names=(\\w+),(\\w+)$ => =\\2,\\1$");
+    assertTrue(accepts("Id={a} Names=x,y", "Id={a} Names=y,x"));
+    assertFalse(accepts("Id={a} Names=x,y", "Id={a} Names=z,x"));
+  }
+
+  @Test
+  void conditionsTestTheDirectionAndTheSameRecord() throws IOException {
+    row("*", "CPUs= => CPUs= IF SMALLER && State=CANCELLED");
+    String other = "Id|State|CPUs;{b}|CANCELLED|1;";
+    assertTrue(accepts(other + "{a}|CANCELLED|24", other + "{a}|CANCELLED|3"));
+    assertFalse(accepts(other + "{a}|CANCELLED|3", other + "{a}|CANCELLED|24"));
+    assertFalse(accepts(other + "{a}|RUNNING|24", other + "{a}|RUNNING|3"));
+  }
+
+  @Test
+  void commandsMayBeOrderedOrExcluded() throws IOException {
+    row("*sbatch* THEN event migrate && !*--time=*", "CPUs=");
+    assertTrue(appliesAfter("a = alice sbatch x;event migrate"));
+    assertFalse(appliesAfter("event migrate;a = alice sbatch x"));
+    assertFalse(appliesAfter("a = alice sbatch --time=5 x;event migrate"));
+  }
+
+  @Test
+  void aRepeatedChoiceIsOneWord() throws IOException {
+    row("conf PartitionName=<main|long> LLN=YES && * -p <main|long>", "CPUs=");
+    assertTrue(appliesAfter("conf PartitionName=long LLN=YES;a = alice sbatch -p long"));
+    assertFalse(appliesAfter("conf PartitionName=long LLN=YES;a = alice sbatch -p main"));
+  }
+
+  @Test
+  void anotherJobsOptionDoesNotExcuseAJobWithoutALabel() throws IOException {
+    row("*--overcommit*", "busy|started");
+    assertTrue(accepts("bob srun --overcommit x", "busy", "started"));
+    assertFalse(accepts("a = alice sbatch --overcommit x;bob srun x", "busy", "started"));
+  }
+
+  @Test
+  void aSharedExitCodeDoesNotEndTheSession() throws IOException {
+    table.append("| all | `*` | `busy => ^exit code 0$` | ends the session: it is so |\n");
+    assertTrue(accepts("busy;exit code 1", "exit code 0"));
+    assertFalse(accepts("busy;exit code 0", "other;exit code 0"));
+  }
+
+  @Test
+  void anAcceptedPairDoesNotEndTheSessionForAnotherDifference() throws IOException {
+    row("*", "Limit=10 => =20");
+    table.append("| all | `*` | `Limit=10` | ends the session: it is so |\n");
+    assertFalse(accepts("Id={a} Limit=10 CPUs=1", "Id={a} Limit=20 CPUs=2"));
+    assertTrue(accepts("Id={a} Limit=10 CPUs=1", "Id={a} Limit=30 CPUs=2"));
+  }
+
+  /** EndToEndIT meets this race in changes.session. */
+  @Test
+  void theManualAcceptsAnEarlyRequeueInOneDirection() throws IOException {
+    table.append(
+        Files.readString(Path.of("../docs/reference/differences.md"))
+            .split(table.toString(), 2)[1]);
+    String steps = "e = alice sbatch x;alice scontrol requeuehold {e};root sacct";
+    String late = "JobID|Timelimit;{e}|Partition_Limit;{e}|Partition_Limit";
+    String prompt = "JobID|Timelimit;{e}|00:30:00;{e}|Partition_Limit";
+    assertTrue(accepts(steps, late, prompt));
+    assertFalse(accepts(steps, prompt, late));
+  }
+
+  private void row(String command, String line) {
+    table.append("| all | `%s` | `%s` | it is so |\n".formatted(command, line));
+  }
+
+  private boolean appliesAfter(String steps) throws IOException {
+    return accepts(steps + ";root sacct", "Id={a} CPUs=1", "Id={a} CPUs=2");
+  }
+
+  private boolean accepts(String theirs, String ours) throws IOException {
+    return accepts(SESSION, theirs, ours);
+  }
+
+  private boolean accepts(String steps, String theirs, String ours) throws IOException {
+    Path file = Files.writeString(folder.resolve("differences.md"), table);
+    Session session = Session.parse(List.of(steps.split(";")));
+    return new Comparison(
+            AcceptedDifferences.readForRandomSessions(file, "22.05"), session, session)
+        .of(List.of(theirs.split(";")), List.of(ours.split(";")))
+        .finding()
+        .isEmpty();
+  }
+}
