@@ -52,6 +52,9 @@ public final class MachineRules {
     if (moves && !machines.members().isEmpty()) {
       return refused("machines have addresses on " + now.mesh() + ": remove them first");
     }
+    if (command.siteFiles().stream().anyMatch(file -> file.name() == null)) {
+      return refused("a file to distribute has no name");
+    }
     List<SiteFile> files = SiteFiles.with(now.siteFiles(), command.siteFiles());
     if (files.stream().mapToInt(file -> file.packed().length()).sum() > SiteFiles.MAX_PACKED) {
       return refused(SiteFiles.TOO_LARGE);
