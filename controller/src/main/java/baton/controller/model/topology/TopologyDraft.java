@@ -6,7 +6,8 @@ import java.util.List;
 /** A topology while nodes move from the units of its file to those of their {@code Topology=}. */
 public sealed interface TopologyDraft permits UnitDraft, RingDraft, TorusDraft {
   static TopologyDraft of(TopologyDefinition definition, NodeLookup lookup) {
-    return switch (definition.units().isEmpty() ? Topology.FLAT : definition.plugin()) {
+    boolean isFlat = definition.units().isEmpty() || definition.plugin() == null;
+    return switch (isFlat ? Topology.FLAT : definition.plugin()) {
       case Topology.RING -> new RingDraft(definition, lookup);
       case Topology.TORUS -> new TorusDraft(definition, lookup);
       default -> new UnitDraft(definition, lookup);
