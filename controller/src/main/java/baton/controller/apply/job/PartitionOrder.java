@@ -5,6 +5,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.partition.TierOrder;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
@@ -25,11 +26,24 @@ public final class PartitionOrder {
     List<PartitionName> ordered = byTier(change, job.request().partitions());
     if (Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
       job.partition(ordered.get(ordered.size() - 1));
-    } else {
+    } else if (!wouldPassItsEqual(change, ordered, job.partition())) {
       ordered.remove(job.partition());
       ordered.add(0, job.partition());
     }
     job.request(job.request().toBuilder().partitions(ordered).build());
+  }
+
+  /**
+   * Under EnforcePartLimits=ALL, a trial ends in the last partition although all of them fit.
+   * slurmctld then reorders only what it shows. Here the order also decides where the job runs.
+   */
+  private static boolean wouldPassItsEqual(
+      Change change, List<PartitionName> ordered, PartitionName current) {
+    int index = ordered.indexOf(current);
+    return FirstAttempt.needsAllPartitions(change.config())
+        && index > 0
+        && change.partition(ordered.get(index - 1)).priorityTier()
+            == change.partition(current).priorityTier();
   }
 
   /** The order before format 5: by tier, but first the one whose nodes could run the job. */

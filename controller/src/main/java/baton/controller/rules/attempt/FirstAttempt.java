@@ -92,6 +92,10 @@ public final class FirstAttempt {
     this.release = EmulatedRelease.of(state.config());
   }
 
+  public static boolean needsAllPartitions(ClusterConfig config) {
+    return config.enforcePartLimits() == ALL_LIMITS;
+  }
+
   /** What a waiting client prints for this answer; null for nothing. */
   public static SlurmError note(SlurmError error) {
     boolean isPrinted =
@@ -128,7 +132,7 @@ public final class FirstAttempt {
   }
 
   private Result best(List<Turn> turns, boolean mayStart) {
-    boolean needsAll = state.config().enforcePartLimits() == ALL_LIMITS;
+    boolean needsAll = needsAllPartitions(state.config());
     SlurmError kept = null;
     SlurmError latest = DENIED;
     Result result = null;

@@ -40,6 +40,15 @@ final class PartitionOrderTest {
     return Partition.builder().name(name).members(Stream.of(nodes).map(NodeName::of).toList());
   }
 
+  @Test
+  void aTrialInAllPartitionsLeavesTheFirstOneFirst() {
+    emulate("22.05");
+    cluster.configure(config -> config.enforcePartLimits(1));
+    JobId id = cluster.accepted(Fixture.batch().partitions(List.of(MAIN, OPEN)));
+    cluster.schedule();
+    assertEquals(MAIN, cluster.job(id).partition());
+  }
+
   @ParameterizedTest
   @CsvSource({"22.05, open", "26.05, main"})
   void onlyOldReleasesNameFirstThePartitionThatFits(String release, String first) {
