@@ -93,7 +93,8 @@ public final class ImmediateStart {
   /** What --immediate reports instead of the error of a job that could never run; or null. */
   public static SlurmError errorBefore(
       SlurmError error, ClusterState snapshot, Job job, Instant now) {
-    SlurmError notNext = whyNotNext(snapshot, job, now);
+    PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
+    SlurmError notNext = whyNotNext(snapshot, partitionFilter, job, now);
     if (notNext != null || error != SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE) {
       return notNext;
     }
@@ -102,7 +103,6 @@ public final class ImmediateStart {
         !needsPlan(snapshot, job)
             && job.request().requiredNodes() == null
             && job.request().reservation() == null;
-    PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
     Predicate<Partition> isLimited =
         partition ->
             partitionFilter.of(job, partition) == null

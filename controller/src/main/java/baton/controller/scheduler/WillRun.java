@@ -235,9 +235,9 @@ public final class WillRun {
         state.toBuilder().jobs(SortedTable.copyOf(jobs)).effects(SortedTable.empty()).build();
     boolean exclusive = partition.maxShare() == 0;
     BitSet closed =
-        places(
-            node ->
-                exclusive && !then.holdingsOn(node.name()).stream().allMatch(Holding::suspended));
+        exclusive
+            ? places(node -> !then.holdingsOn(node.name()).stream().allMatch(Holding::suspended))
+            : new BitSet();
     closed.or(unsuitable);
     return Optional.ofNullable(
         NodeSelector.find(

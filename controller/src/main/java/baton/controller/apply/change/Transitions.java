@@ -4,6 +4,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.JobConsequence;
 import baton.controller.rules.job.JobLifecycle;
 
@@ -47,7 +48,7 @@ public final class Transitions {
                   | JobFlag.RESERVATION_DELETED.bit()));
     }
     if (to != JobState.PENDING
-        && JobFlag.EXPEDITING.isIn(job.stateFlags())
+        && ExpeditedRequeue.isUnderWay(job)
         && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
       next.stateFlags(next.build().stateFlags() & ~JobFlag.EXPEDITING.bit());
     }
