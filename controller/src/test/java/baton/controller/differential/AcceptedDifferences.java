@@ -136,6 +136,13 @@ public final class AcceptedDifferences {
         .anyMatch(row -> !row.ends() && row.applies(session, pair.theirs()) && row.expects(pair));
   }
 
+  /** Whether a row about order accepts that the two sides print these lines first. Thread-safe. */
+  public boolean acceptsOrder(List<String> session, Pair pair) {
+    return rows.stream()
+        .filter(row -> row.line().pattern().startsWith("^first "))
+        .anyMatch(row -> row.applies(session, pair.theirs()) && row.expects(pair));
+  }
+
   /** Whether this line, which only slurmctld's side printed, ends the session. Thread-safe. */
   public boolean endsSession(
       List<String> session, String line, List<String> ours, List<String> agreed) {

@@ -57,6 +57,9 @@ final class Comparison {
     if (difference.isNone()) {
       return new Outcome(Optional.empty(), false);
     }
+    if (difference.isInOrderOnly()) {
+      return ofOrder(Finding.ofOrder(played, theirs, ours));
+    }
     // An exit code that both sides share says nothing about a job.
     List<String> evidence =
         allOurs.stream()
@@ -77,11 +80,16 @@ final class Comparison {
       return new Outcome(Optional.empty(), true);
     }
     return new Outcome(
-        Optional.of(
-            difference.isInOrderOnly()
-                ? Finding.ofOrder(played, theirs, ours)
-                : new Finding(played, difference.expected(), difference.actual(), allTheirs)),
+        Optional.of(new Finding(played, difference.expected(), difference.actual(), allTheirs)),
         false);
+  }
+
+  private Outcome ofOrder(Finding finding) {
+    String theirs = finding.expected().get(0);
+    String ours = finding.actual().get(0);
+    boolean isListed =
+        accepted.acceptsOrder(linesFor(theirs + ours), new Pair(theirs, ours, List.of()));
+    return new Outcome(isListed ? Optional.empty() : Optional.of(finding), false);
   }
 
   /** Drops those of slurmctld's fields that Baton may omit. */

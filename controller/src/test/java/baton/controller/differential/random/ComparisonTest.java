@@ -44,6 +44,17 @@ final class ComparisonTest {
   }
 
   @Test
+  void onlyARowAboutOrderAcceptsAnotherOrder() throws IOException {
+    String sorted = "Id|State;{a}_1|PENDING;{a}_2|PENDING";
+    String reversed = "Id|State;{a}_2|PENDING;{a}_1|PENDING";
+    row("*", "State=PENDING => State=");
+    assertFalse(accepts(reversed, sorted));
+    row("*", "^first \\S+_2: => _1:");
+    assertTrue(accepts(reversed, sorted));
+    assertFalse(accepts(sorted, reversed));
+  }
+
+  @Test
   void batonMayOmitAListedField() throws IOException {
     row("*", "Deny= => ABSENT");
     assertTrue(accepts("Name=main Deny=", "Name=main"));
