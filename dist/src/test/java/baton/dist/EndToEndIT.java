@@ -2,10 +2,13 @@ package baton.dist;
 
 import static baton.dist.Scripts.play;
 import static baton.dist.Scripts.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.dist.Scripts.Outcome;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -178,6 +182,17 @@ class EndToEndIT {
     // Exit code 4 is a finding that two replays did not show: a pause of the machine is enough.
     assertTrue(outcome.status() == 0 || outcome.status() == 4, outcome::said);
     assertTrue(outcome.said().contains(", 0 sessions ended by a listed"), outcome::said);
+  }
+
+  @Test
+  @Order(9)
+  void aRandomSessionFailsIfAScriptRunsTwice(@TempDir Path folder) throws Exception {
+    Path session = folder.resolve("twice.session");
+    Files.writeString(session, "alice sbatch --wait --wrap='programs/brief; programs/brief'\n");
+    Outcome outcome =
+        play(10, "bin/differential", "--random", "--keep", folder.toString(), session.toString());
+    assertEquals(1, outcome.status(), outcome::said);
+    assertTrue(outcome.said().contains("a script ran twice"), outcome::said);
   }
 
   private static Outcome differential(List<String> topics) throws Exception {

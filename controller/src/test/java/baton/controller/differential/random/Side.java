@@ -30,7 +30,7 @@ interface Side {
   /** Returns the masked output: standard output, standard error, then the exit code. */
   List<String> run(Step step) throws IOException;
 
-  /** Throws if a daemon has ended or does not answer. */
+  /** Throws if a daemon has ended or does not answer, or if a job ran twice. */
   void checkHealth() throws IOException;
 
   /** The labels of the jobs that were accepted since {@link #prepare}. */
