@@ -58,6 +58,19 @@ reset_nodes() {
   done <"$dir/conf/slurm.conf"
   quietly 'for node in $(sinfo -a -h -o %n); do scontrol update NodeName=$node State=RESUME; done'
   within 30 all_nodes_idle || die "nodes do not become idle with ${controller##*/}: $(as_root sinfo -a -N)"
+  [ "$release" = 22.05 ] || has_accounting || clear_node_reasons
+}
+
+# Without accounting, 23.11 to 25.05 keep a node's reason and its author until a job starts there.
+# The site's own partitions may refuse that job.
+clear_node_reasons() {
+  local nodes
+  nodes=$(as_root sinfo -a -h -N -o '%N %u' | awk '$2 != "Unknown" { print $1 }' | sort -u | paste -sd' ')
+  [ -n "$nodes" ] || return 0
+  quietly "scontrol create PartitionName=reset Nodes=ALL DisableRootJobs=NO
+    for node in $nodes; do salloc --no-shell --immediate=5 --partition=reset --mem=1 --nodelist=\$node; done"
+  within 60 cancel_all || die "jobs do not end with ${controller##*/}: $(as_root squeue -a)"
+  quietly 'scontrol delete PartitionName=reset'
 }
 
 all_nodes_idle() { [[ ! $(as_root sinfo -a -h -o %T) =~ down|drain|fail|unk|\* ]]; }

@@ -111,7 +111,8 @@ launch() {
 # halt SIGNAL DAEMON: signals it and waits until it is gone, with SIGKILL after 20 s.
 halt() {
   local signal=$1 daemon=$2 pid round
-  alive "$daemon" || return 0
+  # A dead daemon's file must go too, because its process id will be reused.
+  alive "$daemon" || { rm -f "$dir/run/$daemon.pid"; return 0; }
   pid=$(cat "$dir/run/$daemon.pid")
   kill -"$signal" "$pid" 2>/dev/null || true
   for ((round = 0; round < 200; round++)); do
