@@ -66,11 +66,15 @@ public final class DbdRecords {
     RunRecords records = new RunRecords(change);
     change.each(OF_NODE, change.nodes().values(), Node::name, new NodeRecords(change)::tellAnew);
     if (command.reservations()) {
+      ReservationRecords reservations = new ReservationRecords(change);
+      // only a first registration asks for jobs
+      boolean splits =
+          !command.jobs() && change.follows(AccountingRule.NODE_CHANGES_SPLIT_RESERVATION_RECORDS);
       change.each(
           OF_RESERVATION,
           change.reservations().values(),
           Reservation::name,
-          new ReservationRecords(change)::tellAnew);
+          splits ? reservations::nodeListChanged : reservations::tellAnew);
     }
     if (command.jobs() && AccountingSettings.recordsJobs(change.config())) {
       AccountingLists.findForUnaccounted(change);

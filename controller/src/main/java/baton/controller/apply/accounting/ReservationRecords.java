@@ -29,6 +29,14 @@ final class ReservationRecords {
     }
   }
 
+  /** A record's node indexes refer to the cluster's node list at the record's start. */
+  void nodeListChanged(Reservation reservation) {
+    if (!isFloating(reservation)) {
+      boolean hasBegun = reservation.start().isBefore(change.now());
+      modify(reservation, hasBegun ? begun(reservation, change.now()) : reservation);
+    }
+  }
+
   void changed(ReservationName name) {
     Reservation before = change.before().reservations().get(name).orElse(null);
     Reservation now = change.reservations().get(name).orElse(null);
@@ -55,12 +63,7 @@ final class ReservationRecords {
       }
       add(begun(now, null)); // its next time
     } else if (before != null && (isOther(before, now) || isAtOtherTimes(before, now))) {
-      tell(
-          MessageType.DBD_MODIFY_RESV,
-          ClusterRecords.reservation(
-              change.state(),
-              begun(now, recordStart(before, now)),
-              ClusterRecords.startOfRecord(before)));
+      modify(before, begun(now, recordStart(before, now)));
     }
   }
 
@@ -140,6 +143,12 @@ final class ReservationRecords {
 
   private void add(Reservation reservation) {
     tell(MessageType.DBD_ADD_RESV, ClusterRecords.reservation(change.state(), reservation, null));
+  }
+
+  private void modify(Reservation before, Reservation now) {
+    tell(
+        MessageType.DBD_MODIFY_RESV,
+        ClusterRecords.reservation(change.state(), now, ClusterRecords.startOfRecord(before)));
   }
 
   private void tell(MessageType type, DbdReservation record) {

@@ -103,6 +103,10 @@ public enum AccountingRule implements FormatRule {
 
   /** scontrol may give a billing weight to each resource that slurmdbd counts. */
   COUNTED_RESOURCES_HAVE_WEIGHTS(Format.V5),
+  /** A change of the cluster's nodes begins new reservation records; it rewrote the old ones. */
+  NODE_CHANGES_SPLIT_RESERVATION_RECORDS(Format.V5),
+  /** An allocation that starts at submission keeps the priority of its first partition and QOS. */
+  IMMEDIATE_STARTS_KEEP_THEIR_PRIORITY(Format.V5),
   /** A node that is lost is billed by TRESBillingWeights; before, by its CPUs. */
   LOST_NODES_ARE_BILLED_BY_WEIGHTS(Format.V5),
   /** The deficit of a remote license is worked out only when slurmdbd changes that license. */

@@ -15,6 +15,7 @@ import baton.controller.model.StepUsage;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.resource.GresKind;
 import baton.controller.model.resource.Tres;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresCounts;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLists;
@@ -22,6 +23,7 @@ import baton.controller.rules.tres.OtherTres;
 import baton.protocol.message.DbdStepComplete;
 import baton.protocol.message.DbdStepStart;
 import baton.protocol.message.StepId;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import baton.protocol.type.WireTimes;
@@ -168,7 +170,7 @@ public final class StepRecords {
       ClusterState state, Job job, long stepId, List<NodeName> nodes) {
     return DbdStepStart.builder()
         .stepId(id(job, stepId, NoVal.NO_VAL))
-        .databaseIndex(JobRecords.index(state, job))
+        .databaseIndex(recordIndex(state, job))
         .associationId(job.associationId().value())
         .jobSubmitTime(WireTimes.seconds(JobRecords.submitted(job)))
         .nodeIndexes(ClusterRecords.indexes(state, nodes))
@@ -180,11 +182,20 @@ public final class StepRecords {
     boolean whole = JobLifecycle.isFinished(job) && job.consumedJoules() != NoVal.NO_VAL64;
     return DbdStepComplete.builder()
         .allocatedJobTres(whole ? JobRecords.held(state, job) : null)
-        .databaseIndex(JobRecords.index(state, job))
+        .databaseIndex(recordIndex(state, job))
         .associationId(job.associationId().value())
         .jobSubmitTime(WireTimes.seconds(JobRecords.submitted(job)))
         .requestUserId(NOBODY)
         .endTime(now.getEpochSecond());
+  }
+
+  private static long recordIndex(ClusterState state, Job job) {
+    boolean isFirst =
+        job.resizeTime() != null
+            && !job.sluid().isNone()
+            && state.facts().format().atLeast(Format.V5)
+            && Behaviour.STEPS_STAY_IN_THE_FIRST_RECORD.in(EmulatedRelease.of(state.config()));
+    return isFirst ? job.sluid().value() : JobRecords.index(state, job);
   }
 
   /** slurmdbd 26.05 finds a step by this SLUID, and a resized job has a record of another. */
@@ -196,7 +207,7 @@ public final class StepRecords {
             && !step.startTime().isBefore(job.resizeTime())
             && !job.sluid().isNone()
             && state.facts().format().atLeast(Format.V5);
-    return isOfLaterRecord ? id.toBuilder().sluid(JobRecords.index(state, job)).build() : id;
+    return isOfLaterRecord ? id.toBuilder().sluid(recordIndex(state, job)).build() : id;
   }
 
   private static StepId id(Job job, long stepId, long hetComponent) {

@@ -626,6 +626,20 @@ class DbdRecordsTest {
   }
 
   @Test
+  void aNewNodeListBeginsANewReservationRecord() {
+    ReservationChanges.Builder one =
+        ReservationChanges.builder().users("root").nodes("n1").durationMinutes(30);
+    long begun = reserve(true, one.start(cluster.now().plusSeconds(4))).startTime();
+    cluster.pass(4);
+    cluster.apply(TellDbdAnew.builder().time(cluster.now()).reservations(true).build());
+    DbdReservation second = reservationTold();
+    assertEquals(now(), second.startTime());
+    assertEquals(begun, second.previousStartTime());
+    DbdReservation longer = reserve(false, ReservationChanges.builder().durationMinutes(40));
+    assertEquals(second.startTime(), longer.startTime());
+  }
+
+  @Test
   void theRecordOfATimeThatIsSkippedEnds() {
     ReservationChanges.Builder daily =
         ReservationChanges.builder().users("root").nodes("n1").durationMinutes(30);

@@ -2,7 +2,6 @@ package baton.controller.apply.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
@@ -26,6 +25,8 @@ import baton.protocol.type.Release;
 import baton.protocol.type.StepId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What becomes of steps when a node of theirs fails. */
 final class LostStepNodesTest {
@@ -156,16 +157,20 @@ final class LostStepNodesTest {
     assertEquals(once, List.copyOf(cluster.state().stepsOf(job)));
   }
 
-  @Test
-  void aLaterStepEndsInTheRecordThatItBeganIn() {
-    cluster.configure(config -> config.release("26.05"));
+  @ParameterizedTest
+  @CsvSource({"25.11, false", "26.05, true"})
+  void aLaterStepEndsInTheRecordThatItBeganIn(String release, boolean isFirstRecord) {
+    cluster.configure(config -> config.release(release));
     JobId job = started(2);
     cluster.setNode(N2, NodeState.DOWN.value());
     srun(job, 1);
     Step step = cluster.state().stepsOf(job).iterator().next();
     DbdStepComplete end =
         StepRecords.complete(cluster.state(), cluster.job(job), step, cluster.now());
-    assertNotEquals(cluster.job(job).sluid().value(), end.databaseIndex());
+    assertEquals(isFirstRecord, cluster.job(job).sluid().value() == end.databaseIndex());
+    assertEquals(
+        end.databaseIndex(),
+        StepRecords.start(cluster.state(), cluster.job(job), step).databaseIndex());
     assertEquals(end.databaseIndex(), end.stepId().sluid());
   }
 

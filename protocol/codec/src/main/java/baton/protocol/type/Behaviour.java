@@ -581,6 +581,8 @@ public enum Behaviour {
 
   /** The controller numbers the records of jobs by their SLUIDs; before, slurmdbd did. */
   CONTROLLERS_NUMBER_RECORDS(V24_11),
+  /** All steps of a resized job belong to the record from before its first resize. */
+  STEPS_STAY_IN_THE_FIRST_RECORD(V26_05),
 
   // What slurmctld saves (job_mgr.c and job_record.c, node_mgr.c)
 
