@@ -6,6 +6,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.Configure;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.TopJobs;
 import baton.controller.command.UpdateReservation;
@@ -26,6 +27,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.PriorityFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.Nice;
+import baton.controller.rpc.job.StartNow;
 import baton.protocol.message.JobPriority;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
@@ -147,6 +149,32 @@ final class PriorityAnswersTest {
             Fixture.batch().minNodes(2).minCpus(2).partitions(List.of(main.name(), small.name())));
     assertEquals(
         List.of("small", "main"), shown(cluster).stream().map(JobPriority::partition).toList());
+  }
+
+  @Test
+  void anAllocationThatStartsAtOnceKeepsThePriorityOfItsFirstPartition() {
+    Fixture cluster = weighing(PriorityConfig.builder().weightPartition(1000));
+    Partition main =
+        cluster.state().config().partitions().get(0).toBuilder().priorityJobFactor(1).build();
+    Partition urgent =
+        main.toBuilder()
+            .name(PartitionName.of("urgent"))
+            .priorityTier(9)
+            .priorityJobFactor(4)
+            .build();
+    cluster.configure(config -> config.partitions(List.of(main, urgent)));
+    JobRequest request =
+        Fixture.batch()
+            .batch(false)
+            .script(null)
+            .partitions(List.of(main.name(), urgent.name()))
+            .build();
+    SubmitJob asked =
+        SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE).request(request).build();
+    cluster.apply(StartNow.with(cluster.state(), asked));
+    Job started = cluster.state().jobs().values().iterator().next();
+    assertEquals(urgent.name(), started.partition());
+    assertEquals(250, started.priority());
   }
 
   @Test

@@ -135,6 +135,11 @@ public final class JobStarts {
       return false;
     }
     start(change, job, start);
+    Job started = change.job(job.id());
+    if (started.priority() != job.priority()
+        && change.follows(AccountingRule.IMMEDIATE_STARTS_KEEP_THEIR_PRIORITY)) {
+      change.put(started.toBuilder().priority(job.priority()));
+    }
     if (change.follows(AccountingRule.CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS)) {
       change.put(change.facts().toBuilder().startedAtOnce(change.facts().startedAtOnce() + 1));
     }
