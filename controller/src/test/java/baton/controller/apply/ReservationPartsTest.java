@@ -76,6 +76,14 @@ class ReservationPartsTest {
   }
 
   @Test
+  void anExclusivePartitionAddsCoresButNoGpus() {
+    configure("26.05");
+    Partition whole = cluster.state().config().partitions().get(0).toBuilder().maxShare(0).build();
+    cluster.configure(config -> config.partitions(List.of(whole)));
+    assertEquals("n1:0-7", make(wish("r").nodes("n1").coreCount(1), null));
+  }
+
+  @Test
   void freeCoresBesideOversubscribingJobsAreReserved() {
     configure("26.05");
     Partition main = cluster.state().config().partitions().get(0);

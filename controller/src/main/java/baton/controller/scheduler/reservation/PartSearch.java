@@ -179,7 +179,9 @@ public final class PartSearch {
                 reserved.withoutCores());
     List<ReservedCores> parts = new ArrayList<>();
     for (NodeAllocation share : found == null ? List.<NodeAllocation>of() : found.nodes()) {
-      Resources held = NodeResources.heldBy(share);
+      Resources selected = NodeResources.heldBy(share);
+      // an EXCLUSIVE partition adds devices that nobody asked for
+      Resources held = wanted.gres() == null ? Resources.ofCores(selected.cores()) : selected;
       // who asks for devices alone has all cores beside them, though others may have them as well
       parts.add(
           NodeResources.reserved(
