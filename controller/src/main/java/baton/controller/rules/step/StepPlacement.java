@@ -261,7 +261,8 @@ public final class StepPlacement {
       StepCoreSelection.Taken cores =
           allCores
               ? new StepCoreSelection.Taken(room.held(n).cores(), null)
-              : cores(n, taking.cores(n, devices.gres(), isBound()), here, devices.cpus());
+              : cores(
+                  n, taking.cores(n, devices.gres(), isBound()), here, ofTasks, devices.cpus() > 0);
       if (cores.refusal() != null) {
         return OnNode.refused(picked.nextNode(), cores.refusal());
       }
@@ -308,10 +309,10 @@ public final class StepPlacement {
     return each % unit == 0 ? cpus : (each / unit + 1) * unit * tasks;
   }
 
-  private StepCoreSelection.Taken cores(int n, List<BitString> among, int tasks, long ofDevices) {
-    long cpus = cpusOfTasks(n, tasks, ofDevices);
+  private StepCoreSelection.Taken cores(
+      int n, List<BitString> among, int tasks, long cpus, boolean byDevices) {
     int perCore = cpusOfCore(n);
-    boolean together = ofDevices > 0 || rules.sharesCores() || cpusPerTask <= perCore;
+    boolean together = byDevices || rules.sharesCores() || cpusPerTask <= perCore;
     long needed =
         cpus == 0
             ? tasks

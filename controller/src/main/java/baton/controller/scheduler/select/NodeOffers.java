@@ -71,7 +71,7 @@ final class NodeOffers {
       Holding other = occupation.holding();
       boolean same = other.partition().equals(partition.name());
       boolean bothShare = same && rows > 1 && occupation.shares();
-      if (keepsOut(pool, other, request, partition, bothShare)) {
+      if (keepsOut(pool, other, request, partition, exclusive, bothShare)) {
         return null;
       }
       Resources taken = occupation.taken();
@@ -173,8 +173,12 @@ final class NodeOffers {
 
   /** A job that takes a whole node can share its cores under FORCE, but never its devices. */
   private static boolean keepsOut(
-      NodePool pool, Holding other, JobRequest request, Partition partition, boolean bothShare) {
-    boolean exclusive = isExclusive(pool, request, partition);
+      NodePool pool,
+      Holding other,
+      JobRequest request,
+      Partition partition,
+      boolean exclusive,
+      boolean bothShare) {
     if (bothShare && mayShareWholeNodes(pool)) {
       return (exclusive && !other.held().gres().isNone())
           || pool.nodes().exclusivity.separates(other, request, partition);
