@@ -10,6 +10,7 @@ import baton.controller.model.topology.TorusLayout;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.placement.CountedDemand;
 import baton.controller.rules.placement.CountedDemand.IdleNode;
 import baton.controller.rules.placement.Misfit;
@@ -46,6 +47,7 @@ final class TopologyFit {
   /** Null if no topology binds the request. */
   private final Placement placement;
 
+  private final boolean refusesList;
   private final List<IdleNode> nodes = new ArrayList<>();
   private int nextTrial;
   private Misfit misfit;
@@ -63,9 +65,12 @@ final class TopologyFit {
     this.least = (int) Math.min(Integer.MAX_VALUE, least);
     this.most = (int) Math.min(Integer.MAX_VALUE, most);
     // JobRule.TOPOLOGIES_BIND_JOBS
-    boolean isBound =
-        state.facts().format().atLeast(Format.V5)
-            && !(Topologies.of(state, partition) instanceof Topology.Flat);
+    boolean sinceV5 = state.facts().format().atLeast(Format.V5);
+    this.refusesList =
+        sinceV5
+            && ArbitraryLayout.isAskedBy(request)
+            && new PlacementPolicy(state).refusesList(request, partition);
+    boolean isBound = sinceV5 && !(Topologies.of(state, partition) instanceof Topology.Flat);
     this.placement = isBound ? new PlacementPolicy(state).binding(request, partition, among) : null;
     if (placement != null
         && request.segmentSize() > 0
@@ -77,7 +82,7 @@ final class TopologyFit {
   }
 
   void add(int place, int cpus) {
-    if (placement != null) {
+    if (placement != null || refusesList) {
       nodes.add(new IdleNode(place, cpus, 0));
     }
   }
@@ -92,7 +97,7 @@ final class TopologyFit {
   }
 
   boolean suffices() {
-    if (placement == null) {
+    if (placement == null && !refusesList) {
       return true;
     }
     nodes.sort(Comparator.comparingInt(IdleNode::index));
@@ -105,6 +110,10 @@ final class TopologyFit {
     if (nodes.size() < least
         || nodes.stream().filter(node -> required.contains(node.index())).count()
             < required.size()) {
+      return false;
+    }
+    if (refusesList) {
+      misfit = Misfit.UNSUPPORTED;
       return false;
     }
     NodeCounts listed = NodeCounts.of(request).orElse(null);

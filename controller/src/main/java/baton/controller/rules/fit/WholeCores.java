@@ -3,6 +3,7 @@ package baton.controller.rules.fit;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.BitString;
@@ -67,6 +68,11 @@ final class WholeCores {
       int used = NodeCapacity.usedOfCore(request, capacity.defined());
       long ofTasks = cores / divideUp(perTask, used) * perTask;
       usable = (int) Math.min(cpus, perTask == 1 ? cores : ofTasks);
+    }
+    if (perTask == 1 && GpuDefaults.usesAllThreads(request, selectParameters)) {
+      // slurmctld still counts the memory of a whole core for each CPU
+      usable =
+          (int) Math.min(cpus, inMemory(capacity, request.toBuilder().tasksPerCore(1).build()));
     }
     if (SelectTypeParameter.CR_SOCKET.isIn(selectParameters)) {
       int ofSocket = capacity.defined().coresPerSocket();

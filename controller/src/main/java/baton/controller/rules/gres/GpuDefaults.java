@@ -79,6 +79,13 @@ public final class GpuDefaults {
     return may ? request.toBuilder().tasksPerCore(NoVal.INFINITE16).build() : request;
   }
 
+  /** True for a request that {@link #onAllThreads} has changed. */
+  public static boolean usesAllThreads(JobRequest request, int selectParameters) {
+    return SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(selectParameters)
+        && request.tasksPerCore() == NoVal.INFINITE16
+        && request.cpusPerTres() != null;
+  }
+
   /** Memory that a job asks for by its GPUs; {@code otherwise} if it does not. */
   public static long memoryAsked(
       ClusterConfig config, Partition partition, JobRequest request, long otherwise) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 public enum Misfit {
   /** The request contradicts the topology, whatever is free. */
   IMPOSSIBLE(null, null),
-  /** The topology does not support the job's task distribution. */
+  /** The topology or method does not support the job's task distribution. */
   UNSUPPORTED(null, null),
   /** The nodes suffice, but span more leaves than {@code --switches} allows. */
   TOO_MANY_SWITCHES(null, null),

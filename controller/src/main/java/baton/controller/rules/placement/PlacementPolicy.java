@@ -109,6 +109,15 @@ public final class PlacementPolicy {
         && !(Topologies.of(state, partition) instanceof TorusLayout);
   }
 
+  /** True if the job's method cannot follow the node list of its arbitrary distribution. */
+  public boolean refusesList(JobRequest request, Partition partition) {
+    Method method = method(request, partition, false);
+    return isArbitrary(request, release)
+        && !SelectPlugin.isLinear(state.config())
+        && method != Method.CONSECUTIVE
+        && method != Method.FIRST_FIT;
+  }
+
   static boolean isArbitrary(JobRequest request, Release release) {
     return Behaviour.TOPOLOGIES_PLACE_NO_ARBITRARY_JOBS.in(release)
         && !ArbitraryLayout.tasksByNode(request, release).isEmpty();

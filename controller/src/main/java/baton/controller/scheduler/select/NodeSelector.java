@@ -62,6 +62,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,6 +89,9 @@ public final class NodeSelector {
   private final boolean wantsDevices;
   private final ReservedNodes reserved;
   private final SelectionStrategy strategy;
+
+  /** The tasks of each node under an arbitrary distribution; otherwise empty. */
+  private final Map<NodeName, Integer> tasksByNode;
 
   /** The places of the nodes that are for others, whatever is free there. */
   private final BitSet barred;
@@ -120,6 +124,7 @@ public final class NodeSelector {
     this.partition = partition;
     this.named = RequiredNodes.of(request);
     this.required = named.all();
+    this.tasksByNode = ArbitraryLayout.tasksByNode(request, pool.nodes().placement.release());
     this.exclusive = NodeOffers.isExclusive(pool, request, partition);
     this.gresAsked = GresRequest.of(request);
 
@@ -538,18 +543,22 @@ public final class NodeSelector {
         : allocation(request, taken.keySet().stream().sorted().map(runs::at).toList(), taken);
   }
 
-  /** Each named node with the CPUs for its tasks, and no other; null if one lacks them. */
-  private Allocation allocate(List<NodeOffer> offers, Map<NodeName, Integer> tasksByNode) {
-    List<NodeOffer> chosen = new ArrayList<>();
-    Map<Integer, Integer> taken = new HashMap<>();
+  /**
+   * Gives each listed node the CPUs for its tasks; null if one lacks them.
+   *
+   * @param forDevices the CPUs that the job has taken beside its devices, by place in the cluster
+   */
+  private Allocation allocateListed(List<NodeOffer> offers, Map<Integer, Integer> forDevices) {
+    Map<Integer, Integer> taken = new LinkedHashMap<>(forDevices);
+    int missing = tasksByNode.size();
     for (NodeOffer offer : offers) {
       Integer tasks = tasksByNode.get(offer.node().name());
-      if (tasks != null && ArbitraryLayout.cpus(request, tasks) <= offer.cpus()) {
-        chosen.add(offer);
-        taken.put(offer.index(), (int) ArbitraryLayout.cpus(request, tasks));
+      if (tasks != null && ArbitraryLayout.fits(request, tasks, offer.cpus())) {
+        taken.merge(offer.index(), (int) ArbitraryLayout.cpus(request, tasks), Math::max);
+        missing--;
       }
     }
-    return chosen.size() == tasksByNode.size() ? allocation(request, chosen, taken) : null;
+    return missing == 0 ? allocation(request, at(offers, taken.keySet()), taken) : null;
   }
 
   private Allocation allocate(List<NodeOffer> offers) {
@@ -561,11 +570,10 @@ public final class NodeSelector {
    */
   private Allocation allocate(List<NodeOffer> offers, int count) {
     int most = count == ANY_COUNT ? mostNodes() : count;
-    Map<NodeName, Integer> tasksByNode =
-        ArbitraryLayout.tasksByNode(request, EmulatedRelease.of(pool.nodes().snapshot().config()));
+
     // where devices are wanted, they decide how many CPUs a node gives
     if (!tasksByNode.isEmpty() && !wantsDevices) {
-      return allocate(offers, tasksByNode);
+      return allocateListed(offers, Map.of());
     }
     Set<Integer> places = new HashSet<>();
     for (String host : required.hosts()) {
@@ -594,7 +602,12 @@ public final class NodeSelector {
     int wanted = counted.isEmpty() ? numbers.wanted() : numbers.least();
     Map<Integer, Integer> taken =
         features.choose(sized, places, numbers.least(), numbers.most(), wanted);
-    return taken == null ? null : allocation(sized, at(offers, taken.keySet()), taken);
+    if (taken == null) {
+      return null;
+    }
+    return tasksByNode.isEmpty()
+        ? allocation(sized, at(offers, taken.keySet()), taken)
+        : allocateListed(offers, taken);
   }
 
   private static List<NodeOffer> at(List<NodeOffer> offers, Set<Integer> places) {
@@ -627,13 +640,15 @@ public final class NodeSelector {
 
   private Allocation allocation(
       JobRequest sized, List<NodeOffer> chosen, Map<Integer, Integer> taken) {
-    int[] available = chosen.stream().mapToInt(offer -> taken.get(offer.index())).toArray();
-    if (spreadsEvenly()) {
-      TaskLayout.spreadEvenly(sized, chosen, available);
-    }
+    Map<Integer, Integer> cpus = cpuShares(sized, chosen, taken);
+    int[] available = chosen.stream().mapToInt(offer -> cpus.get(offer.index())).toArray();
     TaskLayout layout =
         new TaskLayout(
-            sized, chosen, available, TaskCount.isLaidOut(pool.nodes().snapshot(), request));
+            sized,
+            chosen,
+            available,
+            TaskCount.isLaidOut(pool.nodes().snapshot(), request),
+            tasksByNode);
     if (linear) {
       return LinearOffers.allocation(request, partition, chosen, layout);
     }
@@ -664,12 +679,28 @@ public final class NodeSelector {
         .build();
   }
 
-  private boolean spreadsEvenly() {
-    return OrderedStrategy.SPREAD.equals(strategy)
-        && !exclusive
+  private Map<Integer, Integer> cpuShares(
+      JobRequest sized, List<NodeOffer> chosen, Map<Integer, Integer> taken) {
+    if (chosen.size() == 1
+        || exclusive
+        || !tasksByNode.isEmpty()
+        || request.cpusPerTres() != null) {
+      return taken;
+    }
+    boolean bySocket = SelectTypeParameter.CR_SOCKET.isIn(pool.selectParameters(partition));
+    if (OrderedStrategy.SPREAD.equals(strategy)
         && !wantsDevices
-        && !ArbitraryLayout.isAskedBy(request)
-        && Behaviour.SPREAD_JOBS_ARE_EVEN.in(pool.nodes().placement.release());
+        && !request.overcommit()
+        && Behaviour.SPREAD_JOBS_ARE_EVEN.in(pool.nodes().placement.release())) {
+      return new CpuShares(sized, chosen, leastNodes(), bySocket).spread(taken);
+    }
+    if (!bySocket) {
+      return taken;
+    }
+    Map<Integer, NodeOffer> byPlace = new HashMap<>();
+    chosen.forEach(offer -> byPlace.put(offer.index(), offer));
+    List<NodeOffer> inOrder = taken.keySet().stream().map(byPlace::get).toList();
+    return new CpuShares(sized, inOrder, leastNodes(), bySocket).packed(taken);
   }
 
   private static int wholeNode(int shareMode) {

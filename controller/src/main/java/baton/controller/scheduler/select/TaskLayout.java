@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresRequest;
@@ -8,8 +9,8 @@ import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.NoVal;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -35,8 +36,14 @@ final class TaskLayout {
    * @param offers the chosen nodes
    * @param available CPUs taken on each
    * @param asGiven whether a given number of tasks is laid out as it is
+   * @param listed the tasks of each node under an arbitrary distribution
    */
-  TaskLayout(JobRequest request, List<NodeOffer> offers, int[] available, boolean asGiven) {
+  TaskLayout(
+      JobRequest request,
+      List<NodeOffer> offers,
+      int[] available,
+      boolean asGiven,
+      Map<NodeName, Integer> listed) {
     this.request = request;
     this.offers = offers;
     this.available = available;
@@ -50,32 +57,12 @@ final class TaskLayout {
     boolean counted = request.taskCount() != NoVal.NO_VAL && request.taskCount() > 0;
     long wanted = asGiven && counted && !request.overcommit() ? request.taskCount() : mostTasks();
     // MinNodes may give a job more nodes than tasks, and each node needs a CPU
-    layOut(Math.max(wanted, available.length));
+    layOut(Math.max(wanted, available.length), listed);
     if (request.tasksPerNode() > 0) {
       addCpusOfDevices();
     }
     for (int n = 0; n < cpus.length; n++) {
       cpus[n] = Math.max(cpus[n], Math.min(available[n], offers.get(n).leastCpus()));
-    }
-  }
-
-  /** Replaces the CPUs that each node has taken with those of tasks that are dealt in turn. */
-  static void spreadEvenly(JobRequest request, List<NodeOffer> offers, int[] available) {
-    Arrays.setAll(
-        available,
-        n ->
-            Math.min(
-                offers.get(n).cpus(),
-                Math.max(NodeCapacity.cpusPerTask(request), request.minCpusPerNode())));
-    long missing = request.minCpus() - IntStream.of(available).asLongStream().sum();
-    long before = Long.MAX_VALUE;
-    while (missing > 0 && missing < before) {
-      before = missing;
-      for (int n = 0; n < available.length && missing > 0; n++) {
-        int more = Math.min(NodeCapacity.cpusPerTask(request), offers.get(n).cpus() - available[n]);
-        available[n] += more;
-        missing -= more;
-      }
     }
   }
 
@@ -114,11 +101,18 @@ final class TaskLayout {
     return Math.max(1, most);
   }
 
-  private void layOut(long most) {
+  private void layOut(long most, Map<NodeName, Integer> listed) {
     long placed = 0;
     for (int n = 0; n < available.length && placed < most; n++) {
       place(n);
       placed++;
+    }
+    for (int n = 0; n < available.length && !listed.isEmpty(); n++) {
+      int own = listed.getOrDefault(offers.get(n).node().name(), 0);
+      while (tasks[n] < own && placed < most && hasRoom(n)) {
+        place(n);
+        placed++;
+      }
     }
     // tasks fill the cores that are begun before they take new ones
     for (int n = 0; n < available.length && !hasPlanes(); n++) {

@@ -8,6 +8,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -86,5 +87,25 @@ final class ArbitraryLayoutTest {
     assertEquals(
         "CPU count per node can not be satisfied",
         assertInstanceOf(Reply.JobFailed.class, reply).text());
+  }
+
+  @Test
+  void spareCpusDoNotMoveTasks() {
+    standInFor("24.11");
+    JobId id = cluster.accepted(job("n2,n1,n2", 2, 3).minCpusPerNode(2));
+    cluster.schedule();
+    assertEquals(
+        List.of(1, 2),
+        cluster.job(id).allocation().get(0).nodes().stream()
+            .map(NodeAllocation::taskCount)
+            .toList());
+  }
+
+  @Test
+  void aListCannotBeSpreadInTheNewestRelease() {
+    standInFor("26.05");
+    assertEquals(
+        new Reply.JobFailed(JobId.of(1), SlurmError.ESLURM_NOT_SUPPORTED, null),
+        cluster.submit(job("n2,n1,n2", 2, 3).bitFlags(RequestFlag.SPREAD.bit()).build()));
   }
 }

@@ -1,14 +1,17 @@
 package baton.controller.scheduler.select;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.model.GresLine;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
+import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
@@ -31,6 +34,11 @@ class OneTaskPerCoreTest {
 
   /** The cores that it gets on each node, with four CPUs for a GPU. */
   private List<Integer> cores(String release, JobRequest.Builder request) {
+    use(release);
+    return cores(request.cpusPerTres("gres:gpu:4"));
+  }
+
+  private void use(String release) {
     List<NodeName> names = List.of(NodeName.of("n1"), NodeName.of("n2"));
     List<NodeDefinition> nodes = names.stream().map(OneTaskPerCoreTest::defined).toList();
     List<Parameter> types = List.of(Parameter.builder().name("GresTypes").value("gpu").build());
@@ -44,7 +52,10 @@ class OneTaskPerCoreTest {
           name,
           told -> told.cpus(16).coresPerSocket(8).threadsPerCore(2).realMemoryMiB(4000).gres(gpus));
     }
-    JobId id = cluster.accepted(request.tasksPerCore(1).cpusPerTres("gres:gpu:4"));
+  }
+
+  private List<Integer> cores(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request.tasksPerCore(1));
     cluster.schedule();
     return cluster.job(id).allocation().stream()
         .flatMap(allocation -> allocation.nodes().stream())
@@ -70,5 +81,47 @@ class OneTaskPerCoreTest {
   @Test
   void alwaysThreadsInTheOldestRelease() {
     assertEquals(List.of(2), cores("22.05", Fixture.batch().tresPerNode("gres:gpu:1")));
+  }
+
+  @Test
+  void eachCpuOfAGpuNeedsTheMemoryOfACore() {
+    use("24.11");
+    JobRequest.Builder job =
+        Fixture.batch()
+            .tresPerNode("gres:gpu:1")
+            .cpusPerTres("gres:gpu:4")
+            .tasksPerCore(1)
+            .memoryPerCpu(true);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.memoryMiB(600).build()));
+    assertEquals(List.of(4), cores(job.memoryMiB(400)));
+  }
+
+  @Test
+  void eachTaskOfAGpuGetsACore() {
+    use("24.11");
+    assertEquals(
+        List.of(2, 2),
+        cores(
+            Fixture.batch()
+                .minNodes(2)
+                .maxNodes(2)
+                .tresPerJob("gres:gpu:2")
+                .tasksPerGpu(2)
+                .taskCount(4)
+                .minCpus(4)));
+  }
+
+  @Test
+  void tasksWithGpusFollowAnArbitraryList() {
+    use("24.11");
+    assertEquals(
+        List.of(1, 2),
+        cores(
+            Fixture.batch()
+                .taskDistribution(TaskDistribution.ARBITRARY)
+                .requiredNodes("n2,n1,n2")
+                .minNodes(2)
+                .taskCount(3)
+                .tresPerNode("gres:gpu:1")));
   }
 }

@@ -476,7 +476,10 @@ public enum Behaviour {
   OVERSIZED_SEGMENTS_ARE_IGNORED(V26_05),
   /** A pending reason says why no switch or block holds the job (node_scheduler.c). */
   TOPOLOGIES_EXPLAIN_WAITS(V26_05),
-  /** With --distribution=arbitrary, a tree does not apply and blocks refuse (eval_nodes.c). */
+  /**
+   * With --distribution=arbitrary, a tree does not apply. Blocks, LLN and --spread-job refuse the
+   * job (eval_nodes.c).
+   */
   TOPOLOGIES_PLACE_NO_ARBITRARY_JOBS(V26_05),
   /** A job of an OverSubscribe=YES partition keeps other partitions off only beside sharing. */
   ONLY_SHARING_SEPARATES_PARTITIONS(V23_11),

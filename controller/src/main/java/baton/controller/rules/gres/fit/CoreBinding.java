@@ -394,6 +394,12 @@ final class CoreBinding {
       long forTasks = mostTasks * cpusPerTask;
       cpus = (int) Math.min(cpus, rules.followCores() ? Math.max(forTasks, least) : forTasks);
     }
+    // JobRule.ONLY_WHOLE_TASKS_FIT: tasks beyond the remaining cores would get none. A node that
+    // holds all tasks keeps its count, because slurmctld's best fit compares that.
+    int onCores = cores.cardinality() * usedOfCore;
+    if (oneTaskPerCore && onCores < request.minCpus() && rules.format().atLeast(Format.V5)) {
+      cpus = Math.min(cpus, onCores);
+    }
     return cpus <= 0 ? null : new Bound(cores, cpus, (int) least, gres);
   }
 }

@@ -4,6 +4,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.resource.Gres;
+import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
@@ -145,6 +146,11 @@ public final class GresOffer {
   /** From 24.05, a node's CPUs per device are settled before the job's other nodes are known. */
   public boolean bringsCpus() {
     return rules.followCores() && parts.stream().anyMatch(part -> part.need.cpusEach() > 0);
+  }
+
+  /** True if CR_ONE_TASK_PER_CORE limits the job's tasks, but not the CPUs of its devices. */
+  public boolean usesAllThreads(JobRequest request) {
+    return GpuDefaults.usesAllThreads(request, rules.selectParameters());
   }
 
   /** GPUs beside free cores: nodes with more of them come first. */

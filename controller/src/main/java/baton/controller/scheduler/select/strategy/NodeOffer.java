@@ -66,8 +66,17 @@ public record NodeOffer(
     return share == null ? 0 : share.leastCpus();
   }
 
+  /**
+   * The part of {@link #leastCpus} that the job can get. Under CR_ONE_TASK_PER_CORE this may exceed
+   * {@link #cpus}, which counts the memory of a whole core for each CPU.
+   */
+  int cpusOfDevices(JobRequest request) {
+    boolean countsCores = leastCpus() > cpus && gres.usesAllThreads(request);
+    return Math.min(leastCpus(), countsCores ? Math.max(cpus, capacity.cpus(request)) : cpus);
+  }
+
   /** CPUs beyond these serve no task, as the node has no devices for more. */
-  long cpusOfServedTasks(JobRequest request) {
+  public long cpusOfServedTasks(JobRequest request) {
     boolean limited = share != null && share.mostTasks() > 0 && request.cpusPerTres() == null;
     return limited ? share.mostTasks() * NodeCapacity.cpusPerTask(request) : Long.MAX_VALUE;
   }

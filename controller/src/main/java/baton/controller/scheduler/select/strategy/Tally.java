@@ -202,7 +202,7 @@ public final class Tally implements Demand<NodeOffer> {
         cpus = Math.max(cpus, Math.min(offered, hasSecondThread(offer) ? 2 : 1));
         if (offer.bringsCpus()
             || (offer.bringsCores(request) && gres.needsAllOf(offer, minMissingNodes - 1))) {
-          cpus = Math.max(cpus, Math.min(offered, offer.leastCpus()));
+          cpus = Math.max(cpus, offer.cpusOfDevices(request));
         }
       }
     }
