@@ -50,10 +50,9 @@ final class SettingReadersTest {
 
   @Test
   void eachFieldOfTheReplicatedConfigurationIsRead() throws IOException {
-    // Only stored formats need these. slurmd runs the epilog, srun reads KillOnBadExit, and each
+    // Only stored formats need these. srun reads KillOnBadExit, and each
     // partition has the other two.
-    Set<String> storedOnly =
-        Set.of("hasEpilog", "killOnBadExit", "disableRootJobs", "defaultMaxTimeMinutes");
+    Set<String> storedOnly = Set.of("killOnBadExit", "disableRootJobs", "defaultMaxTimeMinutes");
     assertAllIn(
         Stream.of(ClusterConfig.class.getDeclaredFields())
             .filter(field -> !Modifier.isStatic(field.getModifiers()))

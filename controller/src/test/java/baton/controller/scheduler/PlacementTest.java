@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.BatchScriptCompleted;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
@@ -292,5 +294,26 @@ final class PlacementTest {
   void aPendingRangeShowsItsFewestNodesUnderBlocks() {
     use("26.05", BLOCKS);
     assertEquals(2, cluster.job(cluster.accepted(nodes(2).maxNodes(3))).trialNodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,", "false, n1"})
+  void noJobStartsBesideAnEpilog(boolean hasEpilog, String expected) {
+    cluster.configure(config -> config.hasEpilog(hasEpilog));
+    NodeName node = NodeName.of("n1");
+    JobId first = cluster.accepted(nodes(1));
+    assertEquals("n1", placed(first));
+    cluster.sendLaunch(first);
+    cluster.apply(
+        BatchScriptCompleted.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(first)
+            .node(node)
+            .build());
+    JobId second = cluster.accepted(nodes(1).excludedNodes("n[2-12]"));
+    assertEquals(expected, placed(second));
+    cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(first).node(node).build());
+    assertEquals("n1", placed(second));
   }
 }

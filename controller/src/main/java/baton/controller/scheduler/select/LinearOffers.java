@@ -31,6 +31,7 @@ final class LinearOffers {
     Node node = pool.nodes().at(place);
     NodeDefinition defined = node.definition();
     if (pool.isFenced(place)
+        || pool.runsEpilog(place)
         || !closed.isNothing()
         || !GresInventory.isTold(node)
         || !Feasibility.isLargeEnough(request, defined)) {

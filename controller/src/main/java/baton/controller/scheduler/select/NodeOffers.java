@@ -46,7 +46,9 @@ final class NodeOffers {
       Partition partition,
       boolean share,
       Resources closed) {
-    if (pool.isFenced(place) || pool.nodes().separation.keepsOff(pool, place, request, partition)) {
+    if (pool.isFenced(place)
+        || pool.runsEpilog(place)
+        || pool.nodes().separation.keepsOff(pool, place, request, partition)) {
       return null;
     }
     Node node = pool.nodes().at(place);

@@ -275,6 +275,15 @@ public final class NodePool {
     return nodes.isFenced(place) && !heldAt.isAfter(nodes.now());
   }
 
+  /** An Epilog may kill stray processes or drain its node, so no job starts there until it ends. */
+  boolean runsEpilog(int place) {
+    if (!nodes.hasEpilogs() || !beginsNow()) {
+      return false;
+    }
+    return nodes.occupationsOf(place).stream()
+        .anyMatch(one -> nodes.awaitsEpilog(one) && concerns(one));
+  }
+
   /** True if what somebody has of a node is not free here. */
   boolean concerns(Occupation occupation) {
     return occupation.concerns(heldAt, from, until) && !absent.has(occupation);

@@ -22,6 +22,7 @@ import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeExclusivity;
@@ -36,11 +37,13 @@ import baton.controller.scheduler.profile.ResourceProfile.Region;
 import baton.controller.scheduler.profile.Slots;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
+import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +66,7 @@ final class PlannedNodes {
   private final List<List<Occupation>> occupations;
   private final BitSet available = new BitSet();
   private final BitSet fenced = new BitSet();
+  private final Set<JobId> inEpilog = new HashSet<>();
   private final BitSet full = new BitSet();
   private final int[] kinds;
   private int cpusOfCore = 1;
@@ -204,6 +208,9 @@ final class PlannedNodes {
           job != null && !job.allocation().isEmpty() && job.allocation().get(0).oversubscribed();
       Resources taken = taken(holding, job, node.definition());
       found.add(new Occupation(holding, taken, shares, Instant.MIN, endOf(job)));
+      if (job != null && snapshot.config().hasEpilog() && JobLifecycle.isCompleting(job)) {
+        inEpilog.add(job.id());
+      }
     }
     return found;
   }
@@ -313,6 +320,15 @@ final class PlannedNodes {
   /** True if a node may still run what it was given up with. */
   boolean isFenced(int place) {
     return fenced.get(place);
+  }
+
+  boolean hasEpilogs() {
+    return !inEpilog.isEmpty();
+  }
+
+  /** True if the job has ended, and the node has yet to finish its Epilog. */
+  boolean awaitsEpilog(Occupation occupation) {
+    return inEpilog.contains(occupation.holding().jobId());
   }
 
   /** A number for nodes that are built alike. */
