@@ -31,9 +31,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Conservative backfill: every job that waits, in order of priority, is given the earliest place
- * that takes nothing from the jobs before it, as far as time limits tell. One whose place is free
- * now starts. Lives within one planning.
+ * Conservative backfill: every job that waits, in order of priority, is given the earliest place on
+ * nodes that are not reserved for the jobs before it, as far as time limits tell. One whose place
+ * is free now starts. Lives within one planning.
  */
 final class BackfillSchedule {
   /** After so many moments without a place, it pays to ask whether any moment can have one. */
@@ -113,15 +113,24 @@ final class BackfillSchedule {
     keep(job, partition, allocation, now);
   }
 
-  /** Keeps a place for a job. */
+  /** Keeps a place for a job. One that begins later takes whole nodes. */
   void keep(Job job, Partition partition, Allocation allocation, Instant start) {
     Instant end = start.plus(RequestShape.time(job, partition));
-    pool.promise(job, partition, allocation, start, end);
     changes.add(end);
     licenses.keep(job, start, Duration.between(start, end));
     if (start.isAfter(now)) {
+      pool.reserveNodes(job, partition, allocation, start, end);
       slots.merge(partition.name(), 1, Integer::sum);
+    } else {
+      pool.promise(job, partition, allocation, start, end);
     }
+  }
+
+  /** Keeps whole nodes for a component, from the moment at which it could start by itself. */
+  void reserveNodes(Job component, PlannedStart place) {
+    Instant end = place.start().plus(RequestShape.time(component, place.partition()));
+    pool.reserveNodes(component, place.partition(), place.allocation(), place.start(), end);
+    changes.add(end);
   }
 
   /** True if bf_licenses keeps a job from starting at that moment. */
@@ -212,6 +221,16 @@ final class BackfillSchedule {
       notBefore.put(shape, place == null ? Collections.max(List.of(from, beyond)) : place.start());
     }
     return place;
+  }
+
+  /** The same between two moments. */
+  PlannedStart placeBetween(Job job, Partition partition, Instant from, Instant last) {
+    RequestShape shape = RequestShape.of(job, partition);
+    PlannedStart place = place(job, partition, shape, last.isAfter(now));
+    if (place != null && place.start().isBefore(from)) {
+      place = search(job, partition, from, now.plus(window));
+    }
+    return place == null || place.start().isAfter(last) ? null : place;
   }
 
   private PlannedStart search(Job job, Partition partition, Instant from, Instant last) {

@@ -502,21 +502,37 @@ public final class NodePool {
     for (NodeAllocation share : allocation.nodes()) {
       // Any other job on the node would put off the reboot, and a stream of them would for ever.
       boolean alone = reboots.test(share.node());
-      Holding holding =
-          new Holding(
-              job.id(),
-              share.node(),
-              partition.name(),
-              job.request().userId(),
-              job.request().mcsLabel(),
-              NodeResources.heldBy(share),
-              alone ? 1 : allocation.wholeNode(),
-              false);
-      Occupation occupation =
-          new Occupation(
-              holding, holding.taken(), !alone && allocation.oversubscribed(), start, end);
-      nodes.occupy(occupation);
-      nodes.claims.add(ExclusiveBlocks.of(nodes.snapshot(), job.request(), partition), occupation);
+      Holding holding = holding(job, partition, share, alone ? 1 : allocation.wholeNode());
+      boolean shares = !alone && allocation.oversubscribed();
+      occupy(job, partition, new Occupation(holding, holding.taken(), shares, start, end));
     }
+  }
+
+  /** Closes the nodes of a backfill slot to all other jobs, whatever part it needs (ADR 0069). */
+  public void reserveNodes(
+      Job job, Partition partition, Allocation allocation, Instant start, Instant end) {
+    for (NodeAllocation share : allocation.nodes()) {
+      Resources all = Resources.ofCores(nodes.offeredBy(nodes.placeOf(share.node())).cores());
+      Holding holding = holding(job, partition, share, 1);
+      occupy(job, partition, new Occupation(holding, all, false, start, end, true));
+    }
+  }
+
+  private static Holding holding(
+      Job job, Partition partition, NodeAllocation share, int wholeNode) {
+    return new Holding(
+        job.id(),
+        share.node(),
+        partition.name(),
+        job.request().userId(),
+        job.request().mcsLabel(),
+        NodeResources.heldBy(share),
+        wholeNode,
+        false);
+  }
+
+  private void occupy(Job job, Partition partition, Occupation occupation) {
+    nodes.occupy(occupation);
+    nodes.claims.add(ExclusiveBlocks.of(nodes.snapshot(), job.request(), partition), occupation);
   }
 }

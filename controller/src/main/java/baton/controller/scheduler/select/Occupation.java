@@ -15,8 +15,14 @@ import java.util.List;
  * @param shares whether it lets others use its cores
  * @param from when that begins
  * @param until when it ends, by the time limit
+ * @param isSlot whether backfill keeps the whole node for a pending job
  */
-record Occupation(Holding holding, Resources taken, boolean shares, Instant from, Instant until) {
+record Occupation(
+    Holding holding, Resources taken, boolean shares, Instant from, Instant until, boolean isSlot) {
+
+  Occupation(Holding holding, Resources taken, boolean shares, Instant from, Instant until) {
+    this(holding, taken, shares, from, until, false);
+  }
 
   /** Its cores that fewer than {@code rows} of the others hold during its time. */
   BitString coresWithFreeRow(List<Occupation> others, int rows) {

@@ -22,7 +22,8 @@ record Overlap(CoreOverlap rules, CoreOverlap.Extent extent) {
     for (int i = 0; i < all.size(); i++) {
       Occupation one = all.get(i);
       Resources taken = left.get(i).taken().withMemory(one.taken().memoryMiB());
-      obstacles.add(new Occupation(left.get(i), taken, false, one.from(), one.until()));
+      obstacles.add(
+          one.isSlot() ? one : new Occupation(left.get(i), taken, false, one.from(), one.until()));
     }
     return obstacles;
   }
