@@ -18,7 +18,8 @@ public final class ArrayRun {
   private final ClusterState snapshot;
   private final Map<JobId, BitSet> pending = new HashMap<>();
   private final Map<JobId, Integer> started = new HashMap<>();
-  private final Map<JobId, JobReason> reasons = new HashMap<>();
+  private JobId lastRefused;
+  private JobReason lastReason;
 
   public ArrayRun(ClusterState snapshot) {
     this.snapshot = snapshot;
@@ -33,10 +34,13 @@ public final class ArrayRun {
     return snapshot.arrays().running(job.arrayJobId()) + more >= job.arrayThrottle();
   }
 
-  /** Notes why a record of an array waits; all of an array wait for the reason of the first. */
+  /** Records of an array take the reason of the first, unless another array stands between them. */
   public JobReason refused(Job job, JobReason reason) {
-    JobReason first = reasons.putIfAbsent(job.arrayJobId(), reason);
-    return first == null ? reason : first;
+    if (!job.arrayJobId().equals(lastRefused)) {
+      lastRefused = job.arrayJobId();
+      lastReason = reason;
+    }
+    return lastReason;
   }
 
   /** True if the record stands for another task to start. */

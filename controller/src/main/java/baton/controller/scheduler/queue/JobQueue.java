@@ -1,12 +1,14 @@
 package baton.controller.scheduler.queue;
 
 import baton.controller.fault.Failures;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.ExpeditedRequeue;
@@ -19,20 +21,22 @@ import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.select.ExpectedTimes;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
  * The order in which waiting jobs are looked at: expedited ones first, then those in reservations,
- * then partition tier, priority, id and task. A job for several partitions or with several QOS
- * stands there once for each, with its priority there, and once more for each reservation that
- * draws it in.
+ * then partition tier, priority, submit time, id and task. A job for several partitions or with
+ * several QOS stands there once for each, with its priority there, and once more for each
+ * reservation that draws it in.
  */
 public final class JobQueue {
   /** What is done for each job, as a failure names it. */
@@ -125,8 +129,25 @@ public final class JobQueue {
         failures.add(TASK, job.id(), job, cause);
       }
     }
-    waiting.sort(JobQueue::compare);
+    waiting.sort(isFifo(snapshot) ? oldestFirst(snapshot) : JobQueue::compare);
     return PreemptorsFirst.order(snapshot, waiting, now);
+  }
+
+  /** True if slurmctld goes through its job list unsorted, and so ignores even nice values. */
+  private static boolean isFifo(ClusterState snapshot) {
+    ClusterConfig config = snapshot.config();
+    return config.schedulerType().endsWith("builtin")
+        && !Multifactor.isConfigured(config)
+        && Behaviour.BUILTIN_SCHEDULER_MAY_BE_FIFO.in(EmulatedRelease.of(config))
+        && snapshot.partitions().values().stream().map(Partition::priorityTier).distinct().count()
+            == 1;
+  }
+
+  /** Ids above the next one were given out before the ids wrapped. */
+  private static Comparator<Entry> oldestFirst(ClusterState snapshot) {
+    JobId next = snapshot.facts().nextJobId();
+    return Comparator.comparing((Entry one) -> first(one.job()).compareTo(next) < 0)
+        .thenComparing(JobQueue::compareIds);
   }
 
   /** Written out, since every plan sorts the whole queue and chained comparators inline badly. */
@@ -137,7 +158,12 @@ public final class JobQueue {
     order = order != 0 ? order : Boolean.compare(one.isForAll(), other.isForAll());
     order = order != 0 ? order : Integer.compare(other.tier(), one.tier());
     order = order != 0 ? order : Long.compare(other.priority(), one.priority());
-    order = order != 0 ? order : first(one.job()).compareTo(first(other.job()));
+    order = order != 0 ? order : one.job().submitTime().compareTo(other.job().submitTime());
+    return order != 0 ? order : compareIds(one, other);
+  }
+
+  private static int compareIds(Entry one, Entry other) {
+    int order = first(one.job()).compareTo(first(other.job()));
     return order != 0 ? order : Long.compare(one.job().arrayTaskId(), other.job().arrayTaskId());
   }
 
@@ -151,8 +177,9 @@ public final class JobQueue {
     if (!Eligibility.isWaiting(job)) {
       return;
     }
-    // they are sorted by it
+    // they are sorted by these
     Objects.requireNonNull(first(job));
+    Objects.requireNonNull(job.submitTime());
     if (HetGroups.isComponent(job)) {
       ofComponent(snapshot, job).ifPresent(waiting::add);
       return;

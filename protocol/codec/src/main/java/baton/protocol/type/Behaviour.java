@@ -448,6 +448,10 @@ public enum Behaviour {
 
   // Scheduling, and the life of jobs and steps
 
+  /** With sched/builtin, priority/basic and equal tiers, jobs start in the order of their ids. */
+  BUILTIN_SCHEDULER_MAY_BE_FIFO(V22_05, V24_05),
+  /** A job that waits in a FLEX or ANY_NODES reservation blocks its partition (job_scheduler.c). */
+  FLEXIBLE_JOBS_BLOCK_PARTITIONS(V24_11),
   /** Backfill plans with free nodes before those that become free. */
   BACKFILL_PREFERS_FREE_NODES(V22_05, V24_05),
   /**

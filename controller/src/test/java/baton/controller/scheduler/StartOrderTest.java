@@ -1,0 +1,70 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
+import baton.controller.command.JobStart;
+import baton.controller.command.RequeueJob;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which job may overtake which, on two nodes of four cores. */
+final class StartOrderTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  @ParameterizedTest
+  @CsvSource({"30, RUNNING", "90, PENDING"})
+  void aSlotForOneCoreClosesTheWholeNode(int minutes, JobState expected) {
+    cluster.accepted(Fixture.batch().minCpus(4).maxNodes(1).timeLimitMinutes(60));
+    cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).timeLimitMinutes(60));
+    JobId small = cluster.accepted(Fixture.batch().timeLimitMinutes(minutes));
+    cluster.schedule();
+    assertEquals(expected, cluster.job(small).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, sched/builtin, true",
+    "24.11, sched/builtin, false",
+    "22.05, sched/backfill, false"
+  })
+  void theBuiltinSchedulerOnceIgnoredPriorities(String release, String scheduler, boolean fifo) {
+    cluster.configure(config -> config.release(release).schedulerType(scheduler));
+    JobId first = cluster.accepted(everything());
+    JobId second = cluster.accepted(everything());
+    cluster.update(first, JobChanges.builder().priority(5));
+    assertEquals(List.of(fifo ? first : second), starts());
+  }
+
+  @Test
+  void aRequeuedJobComesAfterOthersOfItsPriority() {
+    JobId requeued = cluster.accepted(Fixture.batch());
+    JobId other = cluster.accepted(everything());
+    cluster.schedule();
+    cluster.sendLaunch(requeued);
+    cluster.pass(10);
+    cluster.apply(
+        RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(requeued).build());
+    cluster.end(requeued, 0);
+    cluster.pass(1000);
+    cluster.update(requeued, JobChanges.builder().priority(5));
+    cluster.update(other, JobChanges.builder().priority(5));
+    assertEquals(List.of(other), starts());
+    assertEquals(JobReason.RESOURCES, cluster.job(requeued).reason());
+  }
+
+  private static JobRequest.Builder everything() {
+    return Fixture.batch().minNodes(2).minCpus(8);
+  }
+
+  private List<JobId> starts() {
+    return cluster.schedule().starts().stream().map(JobStart::jobId).toList();
+  }
+}
