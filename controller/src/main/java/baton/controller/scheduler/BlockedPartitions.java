@@ -9,9 +9,11 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.Reservations;
+import baton.protocol.type.Behaviour;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,7 +55,7 @@ final class BlockedPartitions {
   boolean overlaps(Partition partition) {
     return has(partition)
         || overlapping.computeIfAbsent(
-            partition.name(), name -> places(partition).anyMatch(blockedNodes::get));
+            partition.name(), name -> places(partition.members()).anyMatch(blockedNodes::get));
   }
 
   /** A job in front waits for nodes of the same reservation. */
@@ -89,9 +91,10 @@ final class BlockedPartitions {
     } else {
       reservations.add(request.reservation());
       if (mayBlockPartition
+          && Behaviour.FLEXIBLE_JOBS_BLOCK_PARTITIONS.in(EmulatedRelease.of(snapshot.config()))
           && Reservations.namedBy(snapshot.reservations(), request)
               .anyMatch(BlockedPartitions::reachesBeyond)) {
-        block(partition);
+        block(partition, reservedNodes());
       }
     }
   }
@@ -165,17 +168,25 @@ final class BlockedPartitions {
     return node != null && !promised && NodeLifecycle.isAvailable(snapshot, node);
   }
 
+  private BitSet reservedNodes() {
+    BitSet reserved = new BitSet();
+    snapshot.reservations().values().forEach(one -> places(one.nodes()).forEach(reserved::set));
+    return reserved;
+  }
+
   void block(Partition partition) {
+    block(partition, new BitSet());
+  }
+
+  private void block(Partition partition, BitSet spared) {
     if (blocked.add(partition.name())) {
-      places(partition).forEach(blockedNodes::set);
+      places(partition.members()).filter(place -> !spared.get(place)).forEach(blockedNodes::set);
       overlapping.clear();
       left.clear();
     }
   }
 
-  private IntStream places(Partition partition) {
-    return partition.members().stream()
-        .mapToInt(snapshot.order()::indexOf)
-        .filter(place -> place >= 0);
+  private IntStream places(List<NodeName> nodes) {
+    return nodes.stream().mapToInt(snapshot.order()::indexOf).filter(place -> place >= 0);
   }
 }

@@ -31,6 +31,7 @@ final class CycleContext {
   final PlannedStarts starts;
   final PlannedPreemptions preemptions;
   final PendingReport pendingReport = new PendingReport();
+  final BlockedPartitions blocked;
   final PendingReasons reasons;
   final HetBackfill hetTurns;
   final Failures failures = new Failures();
@@ -59,7 +60,8 @@ final class CycleContext {
     this.arrays = new ArrayRun(snapshot);
     this.starts = new PlannedStarts(snapshot, arrays, pool);
     this.preemptions = new PlannedPreemptions(snapshot, now, pool, schedule, limits, arrays);
-    this.reasons = new PendingReasons(snapshot, now, pool, partitionFilter, schedule, limits);
+    this.blocked = new BlockedPartitions(snapshot);
+    this.reasons = new PendingReasons(snapshot, now, pool, partitionFilter, schedule, blocked);
     this.hetTurns =
         new HetBackfill(
             now,

@@ -93,11 +93,7 @@ final class HetBackfill {
    * @return true if the job is due a turn in backfill
    */
   boolean first(
-      Job component,
-      BlockedPartitions blocked,
-      PendingReasons reasons,
-      PlannedPreemptions preemptions,
-      boolean backfill) {
+      Job component, BlockedPartitions blocked, PlannedPreemptions preemptions, boolean backfill) {
     if (!hadTurn.add(component.hetJobId())) {
       return false;
     }
@@ -113,7 +109,6 @@ final class HetBackfill {
       return true;
     }
     if (examined.open().isEmpty() || hasHeldComponent(examined)) {
-      reasons.mayBeExcluded(examined);
       tellObstacles(examined);
       return false;
     }
@@ -136,7 +131,6 @@ final class HetBackfill {
     if (limit == null) {
       if (limits.blocksPartition(component)) {
         blocked.block(answer);
-        reasons.waits(answer);
       }
     } else {
       heldTogether.put(demands(answer), limit);
@@ -255,8 +249,14 @@ final class HetBackfill {
       if (start(found.places())) {
         places.countStart();
       }
-    } else if ((preempts && preemptions.claimTogether(run, components)) || !reserves) {
+    } else if (preempts && preemptions.claimTogether(run, components)) {
       tell(answer);
+    } else if (!reserves) {
+      tell(answer);
+      if (!limits.blocksPartition(component)) {
+        // a low age or priority only rules out slots that begin later
+        reserveOneByOne(components, schedule, now);
+      }
     } else if (preempts) {
       // Places that depended on preemptable jobs would move into the room that others clear.
       BackfillSchedule view = preemptions.outlook(components, run::partitionsOf).orElse(schedule);
@@ -270,50 +270,57 @@ final class HetBackfill {
       HetPlacement.Attempt answer, BackfillSchedule.Together found, BackfillSchedule view) {
     if (found == null) {
       tell(answer);
-      keepPlacesInSight(answer.components(), view);
+      reserveOneByOne(answer.components(), view, Instant.MAX);
     } else {
-      keep(found, answer.reason());
+      keep(found, answer, view);
     }
   }
 
   /** Keeps later places, unless a limit forbids them. */
-  private void keep(BackfillSchedule.Together found, JobReason reason) {
+  private void keep(
+      BackfillSchedule.Together found, HetPlacement.Attempt answer, BackfillSchedule view) {
     JobReason limit = limits.refusalTogether(asStarts(found.places()));
     if (limit != null) {
       tellLimit(found.places(), limit);
       return;
     }
+    JobReason reason = answer.reason();
     for (HetPlacement.ComponentStart place : found.places()) {
-      schedule.keep(place.job(), place.partition(), place.allocation(), found.start());
       if (found.start().isAfter(now)) {
         tell(place.job(), reason, found.start(), PendingReport.nodes(place.allocation()));
       } else {
         tell(place.job(), reason, null, null); // it cannot preempt yet
       }
     }
+    reserveOneByOne(answer.components(), view, found.start().minusNanos(1));
+    for (HetPlacement.ComponentStart place : found.places()) {
+      schedule.keep(place.job(), place.partition(), place.allocation(), found.start());
+    }
   }
 
   /**
-   * If the job cannot start within the backfill window, components keep their own earliest places,
-   * by rank, up to the first that has none. Unlike with slurmctld, a job that idle nodes would not
-   * start keeps nothing.
+   * Like slurmctld, keeps each component's own earliest nodes, by rank, up to the first component
+   * that has none by {@code last}. Unlike there, a job that idle nodes would not start keeps
+   * nothing.
    */
-  private void keepPlacesInSight(List<Job> components, BackfillSchedule view) {
+  private void reserveOneByOne(List<Job> components, BackfillSchedule view, Instant last) {
     List<Job> ranked = new ArrayList<>(components);
     ranked.sort(Comparator.comparingInt(this::tier).thenComparingLong(Job::priority).reversed());
-    if (placeInSight(ranked.get(0), view) == null) {
+    if (ownPlace(ranked.get(0), view, now, last) == null) {
       return;
     }
     List<HetPlacement.ComponentStart> idle = onIdleNodes(components);
     if (idle.isEmpty() || limits.refusalTogether(asStarts(idle)) != null) {
       return;
     }
+    Instant from = now;
     for (Job job : ranked) {
-      BackfillSchedule.PlannedStart place = placeInSight(job, view);
+      BackfillSchedule.PlannedStart place = ownPlace(job, view, from, last);
       if (place == null) {
         return;
       }
-      schedule.keep(job, place.partition(), place.allocation(), place.start());
+      schedule.reserveNodes(job, place);
+      from = place.start();
     }
   }
 
@@ -321,11 +328,11 @@ final class HetBackfill {
     return run.partitionsOf(component).stream().mapToInt(Partition::priorityTier).max().orElse(0);
   }
 
-  private BackfillSchedule.PlannedStart placeInSight(Job component, BackfillSchedule view) {
+  private BackfillSchedule.PlannedStart ownPlace(
+      Job component, BackfillSchedule view, Instant from, Instant last) {
     for (Partition partition : run.partitionsOf(component)) {
       if (places.keepsLater(component, partition)) {
-        RequestShape shape = RequestShape.of(component, partition);
-        BackfillSchedule.PlannedStart place = view.place(component, partition, shape, true);
+        BackfillSchedule.PlannedStart place = view.placeBetween(component, partition, from, last);
         if (place != null) {
           return place;
         }

@@ -2,22 +2,24 @@ package baton.controller.scheduler;
 
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.model.Reservation;
-import baton.controller.model.ReservationName;
-import baton.controller.model.collection.OrderedTable;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.CycleContext.Held;
+import baton.controller.scheduler.PendingReasons.Stage;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.CompleteWait;
 import baton.controller.scheduler.queue.Eligibility;
@@ -47,6 +49,7 @@ final class MainScheduler {
   /** Tasks of one array that start at a time: the others are the next round's. */
   private static final int MOST_STARTS_OF_ARRAY = 2_000;
 
+  private final ClusterState snapshot;
   private final ClusterConfig config;
   private final Instant now;
   private final NodePool pool;
@@ -61,7 +64,6 @@ final class MainScheduler {
   private final HetBackfill hetTurns;
   private final Map<Held, JobReason> heldBack;
   private final PendingJobs waiting;
-  private final OrderedTable<ReservationName, Reservation> reservations;
   private final BlockedPartitions blocked;
   private final Set<PartitionName> paused;
   private final boolean backfill;
@@ -77,6 +79,7 @@ final class MainScheduler {
   private int tried;
 
   MainScheduler(CycleContext cycle, PendingJobs waiting) {
+    this.snapshot = cycle.snapshot;
     this.config = cycle.config;
     this.now = cycle.now;
     this.pool = cycle.pool;
@@ -91,8 +94,7 @@ final class MainScheduler {
     this.hetTurns = cycle.hetTurns;
     this.heldBack = cycle.heldBack;
     this.waiting = waiting;
-    this.reservations = cycle.snapshot.reservations();
-    this.blocked = new BlockedPartitions(cycle.snapshot);
+    this.blocked = cycle.blocked;
     this.backfill = SlotPolicy.hasBackfill(config);
     // Backfill alone would start the same jobs, so sched_interval=-1 matters only without it.
     this.paused =
@@ -135,9 +137,12 @@ final class MainScheduler {
     Job job = entry.job();
     if (HetGroups.isComponent(job)) {
       // slurmctld starts these only in backfill, which CompleteWait pauses everywhere
-      if (paused.isEmpty() && hetTurns.first(job, blocked, reasons, preemptions, backfill)) {
+      if (paused.isEmpty() && hetTurns.first(job, blocked, preemptions, backfill)) {
         inFront.add(job.id());
         open.add(entry);
+      }
+      if (backfill && !starts.has(job) && Eligibility.reason(job, now) == null) {
+        blockPartitionsOf(job);
       }
       return;
     }
@@ -151,7 +156,8 @@ final class MainScheduler {
       return;
     }
     if (isBeforeItsReservation(job)) {
-      awaitReservation(entry);
+      // until then, slurmctld checks neither partition nor limits, and plans no start
+      waiting.of(job).refused(entry, JobReason.RESERVATION, null);
     } else if (!paused.contains(entry.name())) {
       startAsManyAsCanBe(entry);
     }
@@ -165,6 +171,17 @@ final class MainScheduler {
     }
   }
 
+  /** Neither limits nor access lists keep a component from leaving later jobs to backfill. */
+  private void blockPartitionsOf(Job component) {
+    for (Partition partition : JobQueue.byTier(snapshot, component)) {
+      if (!blocked.has(partition)
+          && (partitionFilter.of(component, partition) == null
+              || partitionFilter.exclusion(component, partition) != null)) {
+        blocked.block(partition);
+      }
+    }
+  }
+
   private boolean isBehindOthers(JobQueue.Entry entry) {
     return entry.partition() != null
         && blocked.has(entry.partition())
@@ -174,17 +191,8 @@ final class MainScheduler {
 
   private boolean isBeforeItsReservation(Job job) {
     return job.request().reservation() != null
-        && !Reservations.haveBegun(reservations, job.request(), now)
+        && !Reservations.haveBegun(snapshot.reservations(), job.request(), now)
         && !arrays.isFull(job);
-  }
-
-  /** Until its reservation begins, slurmctld checks neither a job's partition nor its limits. */
-  private void awaitReservation(JobQueue.Entry entry) {
-    PendingJob known = waiting.of(entry.job());
-    known.refused(entry, JobReason.RESERVATION, null);
-    if (partitionFilter.of(entry.job(), entry.partition()) == null) {
-      known.reserved(entry);
-    }
   }
 
   /** Starts a job, or as many tasks of an array as can be. */
@@ -228,7 +236,7 @@ final class MainScheduler {
     Job job = entry.job();
     Partition partition = entry.partition();
     if (partitionFilter.of(job, partition) != null) {
-      waiting.showDenied(entry);
+      waitForPartition(entry);
       return false;
     }
     JobReason held = heldBack.isEmpty() ? null : heldBack.get(Held.of(entry));
@@ -236,60 +244,43 @@ final class MainScheduler {
       waitForLimit(entry, held);
       return false;
     }
-    boolean apart = job.request().reservation() != null;
-    if (apart && exceedsReservation(entry)) {
+    if (job.request().reservation() != null && exceedsReservation(entry)) {
+      pendingReport.withdrawStart(job);
       return false;
     }
-    if (apart ? blocked.hasReservationOf(job.request()) : blocked.has(partition)) {
-      waitForNodes(entry);
+    Stage stage = enter(entry);
+    if (stage == Stage.BEHIND_OTHERS || stage == Stage.TOO_FEW_NODES) {
+      waiting.show(entry, stage);
+      waiting.of(job).reserved(entry);
       return false;
     }
     if (awaitsMatchingExtra(entry)) {
       return false;
     }
-    boolean down = NodeSelector.misses(pool, entry.asked(), partition);
-    boolean tooFewNodes =
-        !apart && !down && job.request().minNodes() > blocked.nodesLeft(partition);
-    boolean holdsUp = true;
-    if (tooFewNodes) {
-      waitForNodes(entry);
-    } else if (!apart && blocked.overlaps(partition)) {
-      Allocation aside = besideBlocked(entry);
-      if (aside != null) {
-        return startsWith(entry, aside);
-      }
-      if (!backfill) {
-        preemptions.claim(entry, blocked.awaited());
-      }
-      holdsUp = !partitionFilter.neverFits(entry.asked(), partition);
-      if (!holdsUp && isImpossible(entry, JobReason.RESOURCES)) {
-        showImpossible(entry);
-      } else {
-        waitForNodes(entry);
-      }
-    } else {
-      NodeLimit reached = limits.nodeLimit(entry);
-      if (reached != null && !awaitsCountedNodes(entry, reached)) {
-        return startsWithin(entry, reached);
-      }
-      NodeSelector.Selected answer = choose(entry.asked(), partition);
-      if (answer.allocation() != null) {
-        return startsWith(entry, answer.allocation());
-      }
-      holdsUp = awaitsBusyNodes(entry, answer);
-      if (answer.reserved() && !apart && !entry.prefers()) {
-        blocked.blockNamed(job.request());
-      }
+    NodeLimit reached = limits.nodeLimit(entry);
+    if (reached != null && !awaitsCountedNodes(entry, reached)) {
+      return startsWithin(entry, reached);
     }
-    boolean looksAgain = entry.prefers() && preferringHoldsNobodyUp;
-    if (holdsUp && !looksAgain) {
-      blocked.block(job.request(), partition, limits.blocksPartition(job));
-      if (tooFewNodes) {
-        blocked.block(partition); // slurmctld makes no exception for --nodelist here
-      }
-      inFront.add(job.id());
+    NodeSelector.Selected answer = choose(entry.asked(), partition);
+    if (answer.allocation() != null) {
+      return startsWith(entry, answer.allocation());
+    }
+    if (isImpossible(entry, answer.reason())) {
+      showImpossible(entry);
+    } else {
+      waitForNodes(entry, stage, answer);
     }
     return false;
+  }
+
+  /** A job that finds too few nodes left blocks its partition, whatever else holds it. */
+  private Stage enter(JobQueue.Entry entry) {
+    Stage stage = reasons.stage(entry);
+    if (stage == Stage.TOO_FEW_NODES) {
+      blocked.block(entry.partition());
+      inFront.add(entry.job().id());
+    }
+    return stage;
   }
 
   /** If an earlier trial has counted too many nodes, slurmctld leaves the job's reason as it is. */
@@ -306,28 +297,62 @@ final class MainScheduler {
     return tooSmall || unfit != null;
   }
 
-  /** Records why the selection failed. True if the job can start once other jobs have ended. */
-  private boolean awaitsBusyNodes(JobQueue.Entry entry, NodeSelector.Selected answer) {
-    boolean never = isImpossible(entry, answer.reason());
-    if (never) {
-      showImpossible(entry);
-    } else {
-      waiting.show(entry, answer);
+  /** After a failed selection. Only a job that shows {@code Resources} blocks its partition. */
+  private void waitForNodes(JobQueue.Entry entry, Stage stage, NodeSelector.Selected answer) {
+    Job job = entry.job();
+    PendingReasons.Shown shown = reasons.of(entry, stage, answer);
+    waiting.of(job).refused(entry, shown.reason(), shown.text());
+    boolean awaitsRoom = answer.reason() == JobReason.RESOURCES || answer.reserved();
+    if (awaitsRoom || namesAwaitedNodes(entry)) {
+      waiting.of(job).reserved(entry);
     }
-    boolean lacksResources = !never && answer.reason() == JobReason.RESOURCES;
-    if (lacksResources || answer.reserved()) {
-      preemptions.claim(entry, blocked.named());
-      waiting.of(entry.job()).reserved(entry);
-    } else if (!never && namesAwaitedNodes(entry)) {
-      waiting.of(entry.job()).reserved(entry);
+    if (awaitsRoom && !(backfill && isBesideOthers(entry))) {
+      preemptions.claim(entry, blocked.awaited());
     }
     // a job with several partitions also shows Resources in one that it never fits
-    return lacksResources && !partitionFilter.neverFits(entry.asked(), entry.partition());
+    if (shown.reason() == JobReason.RESOURCES
+        && !partitionFilter.neverFits(entry.asked(), entry.partition())
+        && !(entry.prefers() && preferringHoldsNobodyUp)) {
+      block(entry);
+    } else {
+      keepNamedNodes(entry);
+    }
   }
 
-  /** True if its --nodelist is unavailable only because jobs in front name the same nodes. */
+  /** True if a job of an overlapping partition waits in front. */
+  private boolean isBesideOthers(JobQueue.Entry entry) {
+    return entry.job().request().reservation() == null && blocked.overlaps(entry.partition());
+  }
+
+  private void block(JobQueue.Entry entry) {
+    blocked.block(entry.job().request(), entry.partition(), limits.blocksPartition(entry.job()));
+    inFront.add(entry.job().id());
+  }
+
+  /**
+   * Whatever has failed its selection, a job keeps its --nodelist from later ones. Without
+   * backfill, a job with another turn would keep the nodes from itself for ever.
+   */
+  private void keepNamedNodes(JobQueue.Entry entry) {
+    if (entry.job().request().requiredNodes() != null
+        && (backfill || isOnlyTurn(entry))
+        && !NodeSelector.misses(
+            pool.without(blocked.awaited()), entry.asked(), entry.partition())) {
+      blocked.blockNamed(entry.job().request());
+    }
+  }
+
+  private boolean isOnlyTurn(JobQueue.Entry entry) {
+    JobRequest request = entry.job().request();
+    return !entry.prefers()
+        && request.partitions().size() == 1
+        && JobQos.choices(snapshot, request).isEmpty()
+        && MagneticReservations.of(request) == null;
+  }
+
+  /** True if its --nodelist is unavailable only because jobs in front await the same nodes. */
   private boolean namesAwaitedNodes(JobQueue.Entry entry) {
-    return NodeSelector.misses(pool.without(blocked.named()), entry.asked(), entry.partition())
+    return NodeSelector.misses(pool.without(blocked.awaited()), entry.asked(), entry.partition())
         && !NodeSelector.misses(pool, entry.asked(), entry.partition());
   }
 
@@ -382,14 +407,43 @@ final class MainScheduler {
     return isSpared ? JobReason.RESERVATION : JobReason.BAD_CONSTRAINTS;
   }
 
-  /** The job is due a turn in backfill, whatever reason it shows. */
-  private void waitForNodes(JobQueue.Entry entry) {
-    waiting.show(entry, null);
-    waiting.of(entry.job()).reserved(entry);
+  /**
+   * slurmctld reads access lists only when it selects nodes. Other denials cost the job its turn.
+   */
+  private void waitForPartition(JobQueue.Entry entry) {
+    waiting.add(entry.job());
+    if (partitionFilter.exclusion(entry.job(), entry.partition()) != null) {
+      Stage stage = enter(entry);
+      waiting.showExcluded(entry, stage);
+      if (stage == Stage.SELECTION) {
+        keepNamedNodes(entry);
+      }
+    }
   }
 
+  /** Limits on TRES and licenses also come late in a turn. */
   private void waitForLimit(JobQueue.Entry entry, JobReason limit) {
-    stayInLine(entry, limit, waiting.showUnconfirmed(entry, limit));
+    boolean comesLate = limit == JobReason.LICENSES || StartLimits.isOnTres(limit);
+    if (!comesLate || partitionFilter.of(entry.job(), entry.partition()) != null) {
+      waiting.showLimit(entry.job(), limit);
+      stayInLine(entry, limit, null);
+      return;
+    }
+    Stage stage = enter(entry);
+    stayInLine(entry, limit, waiting.showUnconfirmed(entry, stage, limit));
+    if (stage == Stage.SELECTION
+        && (limit != JobReason.LICENSES
+            || Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(config)))) {
+      keepNamedNodes(entry);
+    }
+  }
+
+  /** A limit forbids what the selection has found, and so it does for all jobs like this one. */
+  private void holdBack(JobQueue.Entry entry, JobReason limit) {
+    heldBack.put(Held.of(entry), limit);
+    waiting.showLimit(entry.job(), limit);
+    stayInLine(entry, limit, null);
+    keepNamedNodes(entry);
   }
 
   /**
@@ -412,37 +466,28 @@ final class MainScheduler {
     }
     if (limit == JobReason.LICENSES) {
       blocked.blockEverything();
-      reasons.waits(entry);
       inFront.add(job.id());
     } else if (StartLimits.isOnTres(limit)) {
-      blocked.block(job.request(), entry.partition(), limits.blocksPartition(job));
-      reasons.waits(entry);
-      inFront.add(job.id());
+      block(entry);
     }
-  }
-
-  /** What a job can have now of the nodes that no job in front waits for; null for nothing. */
-  private Allocation besideBlocked(JobQueue.Entry entry) {
-    BitSet closed = blocked.awaited();
-    NodeLimit reached = limits.nodeLimit(entry);
-    if (reached != null) {
-      closed.or(reached.others());
-    }
-    return schedule.findNow(entry.asked(), entry.partition(), closed);
   }
 
   /** True if it has room on the nodes that count against a limit. It holds up nobody otherwise. */
   private boolean startsWithin(JobQueue.Entry entry, NodeLimit reached) {
     BitSet closed = reached.others();
-    closed.or(blocked.named());
+    closed.or(blocked.awaited());
     Allocation allocation = schedule.findNow(entry.asked(), entry.partition(), closed);
-    if (allocation == null) {
-      heldBack.put(Held.of(entry), reached.reason());
-      waiting.showLimit(entry.job(), reached.reason());
-      stayInLine(entry, reached.reason(), null);
-      return false;
+    if (allocation != null) {
+      return startsWith(entry, allocation);
     }
-    return startsWith(entry, allocation);
+    if (isBesideOthers(entry)) {
+      // backfill may still find room on awaited nodes that count already
+      waiting.of(entry.job()).refused(entry, reached.reason(), null);
+      waiting.of(entry.job()).reserved(entry);
+    } else {
+      holdBack(entry, reached.reason());
+    }
+    return false;
   }
 
   /** True if limits let it have what it would get. */
@@ -451,9 +496,7 @@ final class MainScheduler {
     Partition partition = entry.partition();
     JobReason limit = limits.refusal(job, partition, allocation);
     if (limit != null) {
-      heldBack.put(Held.of(entry), limit);
-      waiting.showLimit(job, limit);
-      stayInLine(entry, limit, null);
+      holdBack(entry, limit);
       return false;
     }
     schedule.started(job, partition, allocation);
@@ -471,7 +514,7 @@ final class MainScheduler {
     }
     tried++;
     Instant end = now.plus(shape.time());
-    NodePool open = pool.during(now, end).without(blocked.named());
+    NodePool open = pool.during(now, end).without(blocked.awaited());
     NodeSelector.Selected answer = NodeSelector.choose(open, job, partition);
     if (answer.allocation() == null) {
       failed.put(shape, answer);

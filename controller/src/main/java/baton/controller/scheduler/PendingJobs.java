@@ -4,10 +4,10 @@ import baton.controller.fault.Failures;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.scheduler.PendingReasons.Stage;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.PendingReport;
-import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,22 +55,28 @@ final class PendingJobs {
     return waiting.get(job.id());
   }
 
+  /** Notes that the job waits, with the reason of the partitions that deny it. */
+  void add(Job job) {
+    waiting.computeIfAbsent(job.id(), id -> partitionFilter.waiting(job));
+  }
+
   PendingJob of(Job job) {
     return waiting.computeIfAbsent(job.id(), id -> partitionFilter.waiting(job));
   }
 
-  /** The turn of a job in a partition that denies it. It keeps no place and holds up nobody. */
-  void showDenied(JobQueue.Entry entry) {
+  /** The turn of a job in a partition whose access lists exclude it. It keeps no place. */
+  void showExcluded(JobQueue.Entry entry, Stage stage) {
     PendingJob known = of(entry.job());
     PendingReasons.Shown shown =
-        tellsReasons ? reasons.ofDenied(entry, known.reason(), backfill) : null;
+        tellsReasons ? reasons.ofDenied(entry, stage, known.reason(), backfill) : null;
     if (shown != null) {
       known.denied(shown.reason(), shown.text());
     }
   }
 
-  void show(JobQueue.Entry entry, NodeSelector.Selected found) {
-    PendingReasons.Shown shown = tellsReasons ? reasons.of(entry, found) : PendingReasons.RESOURCES;
+  void show(JobQueue.Entry entry, Stage stage) {
+    PendingReasons.Shown shown =
+        tellsReasons ? reasons.of(entry, stage, null) : PendingReasons.RESOURCES;
     of(entry.job()).refused(entry, shown.reason(), shown.text());
   }
 
@@ -85,9 +91,9 @@ final class PendingJobs {
   /**
    * Shows a limit, and returns what shows instead unless backfill confirms it; null for nothing.
    */
-  PendingReasons.Shown showUnconfirmed(JobQueue.Entry entry, JobReason limit) {
+  PendingReasons.Shown showUnconfirmed(JobQueue.Entry entry, Stage stage, JobReason limit) {
     showLimit(entry.job(), limit);
-    PendingReasons.Shown otherwise = tellsReasons ? reasons.insteadOf(entry, limit) : null;
+    PendingReasons.Shown otherwise = tellsReasons ? reasons.insteadOf(entry, stage, limit) : null;
     if (otherwise != null) {
       unconfirmed.add(new Limited(entry, limit, otherwise));
     }

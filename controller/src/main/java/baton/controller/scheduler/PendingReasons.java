@@ -3,14 +3,13 @@ package baton.controller.scheduler;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.limit.NodeLimit;
-import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.limit.SubmitLimits;
-import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
@@ -20,17 +19,14 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The reason that slurmctld's two schedulers leave on a job that does not start. It decides
- * nothing: a job that holds up nobody here may still keep its turn in the plan. Lives within one
+ * The reason that slurmctld's two schedulers leave on a job that does not start. Lives within one
  * planning.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c and node_scheduler.c.
@@ -41,6 +37,15 @@ final class PendingReasons {
 
   /** A reason and its text, which may be null. */
   record Shown(JobReason reason, String text) {}
+
+  /** How far a job's turn in the main scheduler gets. */
+  enum Stage {
+    BEHIND_OTHERS,
+    /** The job is known to miss a node of its --nodelist. */
+    SKIPPED,
+    TOO_FEW_NODES,
+    SELECTION
+  }
 
   static final Shown RESOURCES = new Shown(JobReason.RESOURCES, null);
   private static final Shown PRIORITY = new Shown(JobReason.PRIORITY, null);
@@ -53,15 +58,11 @@ final class PendingReasons {
   private final NodePool pool;
   private final PartitionFilter partitionFilter;
   private final BackfillSchedule schedule;
-  private final LimitsAndLicenses limits;
   private final boolean hasReservations;
-  private final boolean preferringHoldsNobodyUp;
+  private final BlockedPartitions blocked;
 
-  /** What the jobs that show {@code Resources} wait for. */
-  private final BlockedPartitions awaited;
-
-  /** Jobs for which an earlier turn has found too few nodes, and so replaced their reason. */
-  private final Set<JobId> withTooFewNodes = new HashSet<>();
+  /** Jobs whose reason an earlier turn has replaced. */
+  private final Set<JobId> restated = new HashSet<>();
 
   private final Map<PartitionName, String> missingNodes = new HashMap<>();
   private final Map<PartitionName, Shown> notLeft = new HashMap<>();
@@ -73,56 +74,39 @@ final class PendingReasons {
   private final Map<RequestShape, Boolean> placeable = new HashMap<>();
   private int searches;
 
+  /** Counted apart, so that plans with and without reasons block the same partitions. */
+  private int searchesInFront;
+
   PendingReasons(
       ClusterState snapshot,
       Instant now,
       NodePool pool,
       PartitionFilter partitionFilter,
       BackfillSchedule schedule,
-      LimitsAndLicenses limits) {
+      BlockedPartitions blocked) {
     this.snapshot = snapshot;
     this.now = now;
     this.pool = pool;
     this.partitionFilter = partitionFilter;
     this.schedule = schedule;
-    this.limits = limits;
     this.hasReservations = !snapshot.reservations().isEmpty();
-    this.preferringHoldsNobodyUp =
-        Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(EmulatedRelease.of(snapshot.config()));
-    this.awaited = new BlockedPartitions(snapshot);
+    this.blocked = blocked;
   }
 
-  /** A job waits in front of those that follow. */
-  void waits(JobQueue.Entry entry) {
-    awaited.block(entry.job().request(), entry.partition(), limits.blocksPartition(entry.job()));
-  }
-
-  /** A heterogeneous job waits in front of those that follow. */
-  void waits(HetPlacement.Attempt job) {
-    awaited.block(job);
-  }
-
-  /**
-   * So does one that access lists exclude: slurmctld's main scheduler does not read them for it.
-   */
-  void mayBeExcluded(HetPlacement.Attempt attempt) {
-    List<Partition> queued = new ArrayList<>();
-    boolean isExcluded = false;
-    for (Job job : attempt.components()) {
-      if (!Eligibility.isWaiting(job) || Eligibility.reason(job, now) != null) {
-        return;
-      }
-      for (Partition partition : JobQueue.byTier(snapshot, job)) {
-        boolean excludes = partitionFilter.exclusion(job, partition) != null;
-        isExcluded |= excludes;
-        if (excludes || partitionFilter.of(job, partition) == null) {
-          queued.add(partition);
-        }
-      }
+  Stage stage(JobQueue.Entry entry) {
+    JobRequest request = entry.job().request();
+    Partition partition = entry.partition();
+    if (request.reservation() == null
+        ? blocked.has(partition)
+        : blocked.hasReservationOf(request)) {
+      return Stage.BEHIND_OTHERS;
     }
-    if (isExcluded) {
-      queued.forEach(awaited::block);
+    if (awaitsNamedNodes(entry)) {
+      return Stage.SKIPPED;
     }
+    return request.minNodes() > blocked.nodesLeft(partition)
+        ? Stage.TOO_FEW_NODES
+        : Stage.SELECTION;
   }
 
   /**
@@ -130,54 +114,44 @@ final class PendingReasons {
    *
    * @param found what the plan's own search has answered; null if there was none
    */
-  Shown of(JobQueue.Entry entry, Selected found) {
-    Shown early = beforeSelection(entry);
+  Shown of(JobQueue.Entry entry, Stage stage, Selected found) {
+    Shown early = beforeSelection(entry, stage);
     if (early != null) {
       return early;
     }
-    if (entry.job().reason() == JobReason.NODE_NOT_AVAILABLE
-        && NodeSelector.misses(pool, entry.asked(), entry.partition())
-        && entry.job().stateDescription() != null) {
-      // slurmctld does not try the job again until its nodes are back
-      return new Shown(JobReason.NODE_NOT_AVAILABLE, entry.job().stateDescription());
+    Job job = entry.job();
+    if (stage == Stage.SKIPPED && !isNew(job) && job.stateDescription() != null) {
+      return new Shown(job.reason(), job.stateDescription());
     }
+    restated.add(job.id());
     RequestShape shape = RequestShape.of(entry.asked(), entry.partition());
     Shown shown = lackingInFront.get(shape);
     shown = shown == null ? select(entry, shape, found) : shown;
     if (shown.reason() != JobReason.RESOURCES
         || partitionFilter.neverFits(entry.asked(), entry.partition())) {
       lackingInFront.put(shape, shown);
-    } else if (!entry.prefers() || !preferringHoldsNobodyUp) {
-      waits(entry);
     }
     return shown;
   }
 
   /**
-   * What a job shows after its turn in a partition that denies it. slurmctld reads the access lists
-   * last, so whatever ends the turn sooner gives the reason.
+   * What a job shows after its turn in a partition that excludes it. slurmctld reads the access
+   * lists last, so whatever ends the turn sooner gives the reason.
    *
    * @param soFar the reason from the job's earlier turns
    * @return null if that reason stays
    */
-  Shown ofDenied(JobQueue.Entry entry, JobReason soFar, boolean backfill) {
+  Shown ofDenied(JobQueue.Entry entry, Stage stage, JobReason soFar, boolean backfill) {
     Job job = entry.job();
     Partition partition = entry.partition();
     PartitionFilter.Exclusion exclusion = partitionFilter.exclusion(job, partition);
-    if (exclusion == null) {
-      return null;
-    }
-    boolean apart = job.request().reservation() != null;
-    boolean restated = backfill && exclusion.isKnownToBackfill();
-    if (apart ? awaited.hasReservationOf(job.request()) : awaited.has(partition)) {
+    boolean stays = backfill && exclusion.isKnownToBackfill();
+    if (stage == Stage.BEHIND_OTHERS) {
       boolean general = soFar == exclusion.reason() || soFar == JobReason.RESOURCES;
-      return general && !restated && !isToldBehindOthers(entry, exclusion, backfill)
-          ? PRIORITY
-          : null;
+      return general && !stays && !isToldBehindOthers(entry, exclusion, backfill) ? PRIORITY : null;
     }
-    if (!apart && job.request().minNodes() > awaited.nodesLeft(partition)) {
-      awaited.block(partition);
-      return restated ? null : nodesNotLeft(partition);
+    if (stage == Stage.TOO_FEW_NODES) {
+      return stays ? null : nodesNotLeft(partition);
     }
     return exclusion.text() == null ? null : new Shown(exclusion.reason(), exclusion.text());
   }
@@ -198,13 +172,11 @@ final class PendingReasons {
    * What a job shows instead of a limit on TRES or licenses, unless {@link #backfillFinds} it.
    * slurmctld checks these only when it selects nodes. Null if the limit shows in any case.
    */
-  Shown insteadOf(JobQueue.Entry entry, JobReason limit) {
-    boolean comesLate = limit == JobReason.LICENSES || StartLimits.isOnTres(limit);
-    boolean hasOthers = entry.job().request().partitions().size() > 1;
-    if (!comesLate || hasOthers || partitionFilter.of(entry.job(), entry.partition()) != null) {
+  Shown insteadOf(JobQueue.Entry entry, Stage stage, JobReason limit) {
+    if (entry.job().request().partitions().size() > 1) {
       return null;
     }
-    Shown early = beforeSelection(entry);
+    Shown early = beforeSelection(entry, stage);
     Job job = entry.job();
     boolean stays = limit == JobReason.LICENSES ? job.reason() == limit : isTooWide(entry, limit);
     if (stays) {
@@ -212,10 +184,9 @@ final class PendingReasons {
     }
     // the scheduler skips such a job before it checks the limit
     boolean isSkipped =
-        early == null
+        stage == Stage.SKIPPED
             && limit != JobReason.LICENSES
-            && NodeSelector.misses(pool, entry.asked(), entry.partition())
-            && awaitsNamedNodes(entry);
+            && NodeSelector.misses(pool, entry.asked(), entry.partition());
     return isSkipped
         ? new Shown(JobReason.NODE_NOT_AVAILABLE, missingNodes(job, entry.partition()))
         : early;
@@ -238,22 +209,16 @@ final class PendingReasons {
   }
 
   /** Null if slurmctld goes on to select nodes for the job. */
-  private Shown beforeSelection(JobQueue.Entry entry) {
-    Job job = entry.job();
-    Partition partition = entry.partition();
-    if (job.request().reservation() != null) {
-      if (awaited.hasReservationOf(job.request())) {
-        return PRIORITY;
+  private Shown beforeSelection(JobQueue.Entry entry, Stage stage) {
+    return switch (stage) {
+      case BEHIND_OTHERS ->
+          entry.job().request().reservation() == null ? behindOthers(entry) : PRIORITY;
+      case TOO_FEW_NODES -> {
+        restated.add(entry.job().id());
+        yield nodesNotLeft(entry.partition());
       }
-    } else if (awaited.has(partition)) {
-      return behindOthers(entry);
-    }
-    if (job.request().minNodes() <= awaited.nodesLeft(partition) || awaitsNamedNodes(entry)) {
-      return null;
-    }
-    awaited.block(partition);
-    withTooFewNodes.add(job.id());
-    return nodesNotLeft(partition);
+      case SKIPPED, SELECTION -> null;
+    };
   }
 
   private Shown nodesNotLeft(Partition partition) {
@@ -278,16 +243,16 @@ final class PendingReasons {
   private boolean awaitsNamedNodes(JobQueue.Entry entry) {
     Job job = entry.job();
     if (job.reason() == JobReason.NODE_NOT_AVAILABLE) {
-      return NodeSelector.misses(pool.without(awaited.awaited()), entry.asked(), entry.partition());
+      return NodeSelector.misses(pool.without(blocked.awaited()), entry.asked(), entry.partition());
     }
     return isNew(job) && NodeSelector.misses(pool, entry.asked(), entry.partition());
   }
 
   private Shown select(JobQueue.Entry entry, RequestShape shape, Selected found) {
-    BitSet closed = awaited.awaited();
-    boolean isPlain = found != null && found.reason() == JobReason.RESOURCES && closed.isEmpty();
-    if (isPlain || !maySearch()) {
-      return found == null ? RESOURCES : new Shown(found.reason(), found.text());
+    BitSet closed = blocked.awaited();
+    boolean isPlain = found.reason() == JobReason.RESOURCES && closed.isEmpty();
+    if (isPlain || searchesInFront++ >= MOST_SEARCHES) {
+      return new Shown(found.reason(), found.text());
     }
     return search(entry, shape, closed);
   }
@@ -300,31 +265,31 @@ final class PendingReasons {
 
   /**
    * slurmctld tries each job at its submission. If that finds nodes missing, {@code Priority} never
-   * replaces the reason. Here it does, once the job no longer lacks those nodes.
+   * replaces the reason.
    */
   private Shown behindOthers(JobQueue.Entry entry) {
     Job job = entry.job();
     boolean wasMissing = job.reason() == JobReason.NODE_NOT_AVAILABLE;
     if (!(wasMissing || isNew(job))
         || job.request().partitions().size() > 1
-        || withTooFewNodes.contains(job.id())) {
+        || restated.contains(job.id())) {
       return PRIORITY;
     }
-    if (partitionFilter.needsUnavailableNodes(job, entry.partition())) {
-      return new Shown(JobReason.NODE_NOT_AVAILABLE, missingNodes(job, entry.partition()));
+    if (wasMissing) {
+      return new Shown(job.reason(), job.stateDescription());
     }
-    if (!hasReservations) {
+    boolean lacksNodes = partitionFilter.needsUnavailableNodes(job, entry.partition());
+    if (!lacksNodes && !hasReservations) {
       return PRIORITY;
     }
-    Shown before = wasMissing ? new Shown(job.reason(), job.stateDescription()) : null;
     Shown tried =
         alone.computeIfAbsent(
             RequestShape.of(entry.asked(), entry.partition()),
             shape -> maySearch() ? search(entry, shape, new BitSet()) : null);
-    if (tried != null && tried.reason() != JobReason.NODE_NOT_AVAILABLE) {
-      return PRIORITY;
+    if (tried == null && lacksNodes) {
+      return new Shown(JobReason.NODE_NOT_AVAILABLE, missingNodes(job, entry.partition()));
     }
-    return before != null ? before : tried != null ? tried : PRIORITY;
+    return tried != null && tried.reason() == JobReason.NODE_NOT_AVAILABLE ? tried : PRIORITY;
   }
 
   /** True for a job that no plan has seen since its submission. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.command.JobChanges;
+import baton.controller.command.JobStart;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
@@ -101,7 +102,7 @@ final class PartitionQueueTest {
 
   @ParameterizedTest
   @CsvSource({"22.05, UnavailableNodes:n1", "26.05, May be reserved for other job"})
-  void jobsThatNeedNodesOfAJobInFrontSaySoAndKeepTheirTurn(String release, String text) {
+  void jobsThatNeedNodesOfAJobInFrontSaySoAndBlockNobody(String release, String text) {
     cluster.configure(config -> config.release(release));
     fill();
     cluster.accepted(asking(20, "urgent"));
@@ -116,7 +117,7 @@ final class PartitionQueueTest {
 
     end(JobId.of(2));
     Plan inOrder = Scheduler.quickPlan(cluster.state(), cluster.now(), Budget.unlimited());
-    assertEquals(List.of(), inOrder.starts());
+    assertEquals(List.of(anywhere), inOrder.starts().stream().map(JobStart::jobId).toList());
   }
 
   @Test

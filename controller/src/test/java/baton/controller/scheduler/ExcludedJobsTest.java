@@ -71,15 +71,15 @@ final class ExcludedJobsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"sched/backfill", "sched/builtin"})
-  void anExcludedJobKeepsNobodyFromStarting(String scheduler) {
+  @CsvSource({"sched/backfill, RUNNING", "sched/builtin, PENDING"})
+  void anExcludedJobWithTooFewNodesLeavesOthersToBackfill(String scheduler, JobState expected) {
     cluster.configure(
         config -> config.release("24.11").schedulerType(scheduler).accountingStorageEnforce(0));
     limited.partition(main -> main.allowGroups("staff"));
     cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
     scheduled(everything());
     JobId behind = scheduledForRoot(Fixture.batch());
-    assertEquals(JobState.RUNNING, cluster.job(behind).state());
+    assertEquals(expected, cluster.job(behind).state());
   }
 
   @Test

@@ -2,9 +2,11 @@ package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
@@ -111,7 +113,7 @@ class HetBackfillTest {
   void itStartsInAGapThatDelaysNobody() {
     started(wholeNodes("main", 1, 60));
     cluster.accepted(wholeNodes("main", 4, 60));
-    List<JobId> tooLong = submitted(wholeNodes("main", 1, 10), wholeNodes("main", 1, 90));
+    List<JobId> tooLong = submitted(wholeNodes("main", 1, 90), wholeNodes("main", 1, 10));
     List<JobId> fits = submitted(wholeNodes("main", 1, 10), wholeNodes("main", 1, 10));
     JobId plain = cluster.accepted(wholeNodes("main", 1, 10));
     cluster.schedule();
@@ -166,6 +168,7 @@ class HetBackfillTest {
 
   @Test
   void aFlexibleJobWaitsForAndGetsMoreNodesThanAreReserved() {
+    cluster.configure(config -> config.release("24.11"));
     reserve(ReservationFlag.FLEXIBLE.bit());
     JobId first = started(wholeNodes("main", 1, 10));
     JobId wide = cluster.accepted(wholeNodes("main", 4, 10).reservation("r"));
@@ -188,9 +191,8 @@ class HetBackfillTest {
         submitted(
             wholeNodes("main", 2, 10).licenses("a:1"), wholeNodes("main", 2, 10).licenses(second));
     JobId later = cluster.accepted(wholeNodes("main", 1, 60));
-    Plan inOrder = Scheduler.quickPlan(cluster.state(), cluster.now(), Budget.unlimited());
-    assertEquals(List.of(later), inOrder.starts().stream().map(JobStart::jobId).toList());
-    cluster.schedule();
+    assertEquals(
+        List.of(later), cluster.schedule().starts().stream().map(JobStart::jobId).toList());
     assertEquals(List.of(ofLeader, JobReason.LICENSES), each(het).map(Job::reason).toList());
   }
 
@@ -214,6 +216,40 @@ class HetBackfillTest {
     assertEquals(JobReason.RESOURCES, cluster.job(het.get(0)).reason());
     assertEquals(
         "ReqNodeNotAvail, UnavailableNodes:n5", cluster.job(het.get(1)).stateDescription());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bf_min_age_reserve=0", "bf_min_age_reserve=3600"})
+  void aLeadingComponentKeepsItsFreeNodesFromNowOn(String option) {
+    cluster.configure(config -> config.schedulerParameters(option));
+    started(wholeNodes("side", 2, 60));
+    submitted(wholeNodes("main", 4, 10).minCpus(4), wholeNodes("side", 1, 10));
+    JobId brief = cluster.accepted(wholeNodes("main", 1, 5).minCpus(1));
+    cluster.schedule();
+    assertEquals(JobReason.PRIORITY, cluster.job(brief).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, RUNNING", "24.11, PENDING"})
+  void aFlexibleJobBlocksItsPartitionInLaterReleases(String release, JobState expected) {
+    cluster.configure(config -> config.release(release));
+    reserve(ReservationFlag.FLEXIBLE.bit());
+    started(wholeNodes("main", 1, 10));
+    cluster.accepted(wholeNodes("main", 4, 10).reservation("r"));
+    JobId later = cluster.accepted(wholeNodes("main", 1, 20));
+    cluster.schedule();
+    assertEquals(expected, cluster.job(later).state());
+  }
+
+  @Test
+  void aJobThatMovesToTooSmallAReservationLosesItsSlot() {
+    reserve(0);
+    JobId wide = cluster.accepted(wholeNodes("main", 3, 10));
+    cluster.schedule();
+    assertEquals("n[1-3]", cluster.job(wide).expectedNodes());
+    assertEquals(Reply.ACCEPTED, cluster.update(wide, JobChanges.builder().reservation("r")));
+    cluster.schedule();
+    assertNull(cluster.job(wide).expectedNodes());
   }
 
   private void reserve(long flags) {

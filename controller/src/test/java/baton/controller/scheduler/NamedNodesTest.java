@@ -11,6 +11,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -86,5 +87,15 @@ final class NamedNodesTest {
     assertEquals(1, blocked.nodesLeft(main));
     blocked.block(Fixture.batch().requiredNodes("n1,n3").minNodes(2).build(), main, true);
     assertEquals(1, blocked.nodesLeft(main));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sched/backfill, RUNNING", "sched/builtin, PENDING"})
+  void aJobBeyondMaxNodesLeavesItsNodesToBackfill(String scheduler, JobState expected) {
+    Partition narrow = cluster.state().config().partitions().get(0).toBuilder().maxNodes(1).build();
+    cluster.configure(config -> config.schedulerType(scheduler).partitions(List.of(narrow)));
+    JobId wide = cluster.accepted(Fixture.batch().requiredNodes("n[1-2]").minNodes(2).minCpus(2));
+    assertEquals(expected, onFirstNode(1, 10).state());
+    assertEquals(JobReason.PARTITION_NODE_LIMIT, cluster.job(wide).reason());
   }
 }

@@ -7,7 +7,6 @@ import baton.controller.apply.TestTopologies;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
 import baton.controller.model.ClusterConfig;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.SelectTypeParameter;
@@ -101,13 +100,8 @@ class SchedulerShortcutsTest {
         part = part.sequel().goOn(Budget.ofJobs(2));
         starts.addAll(part.starts());
       }
-      ClusterState state = fixture.state();
-      ClusterConfig builtin = state.config().toBuilder().schedulerType("sched/builtin").build();
-      assertEquals(
-          Scheduler.plan(
-                  state.toBuilder().config(builtin).build(), fixture.now(), Budget.unlimited())
-              .starts(),
-          starts);
+      Plan full = Scheduler.plan(fixture.state(), fixture.now(), Budget.unlimited());
+      assertEquals(full.starts().subList(0, full.starts().size() - full.backfilled()), starts);
       fixture.schedule();
     }
   }

@@ -67,4 +67,20 @@ final class UnavailableNodesTest {
     cluster.schedule();
     assertEquals(JobReason.PRIORITY, cluster.job(wide).reason());
   }
+
+  @Test
+  void theTextStaysWhileTheJobIsBehindOthers() {
+    drain();
+    JobId wide = scheduled(Fixture.batch().minNodes(2).minCpus(2));
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    cluster.schedule();
+    assertEquals("ReqNodeNotAvail, UnavailableNodes:n2", cluster.job(wide).stateDescription());
+  }
+
+  @Test
+  void anExclusiveJobBlamesTheBusyNodeFirst() {
+    drain();
+    JobId wide = scheduled(Fixture.batch().minNodes(2).minCpus(2).shareMode(0));
+    assertEquals(JobReason.PRIORITY, cluster.job(wide).reason());
+  }
 }

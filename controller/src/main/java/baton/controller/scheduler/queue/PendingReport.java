@@ -39,6 +39,13 @@ public final class PendingReport {
     return told.isEmpty();
   }
 
+  /** Withdraws the expected start of a job that keeps its reason. */
+  public void withdrawStart(Job job) {
+    if (!told.containsKey(job.id())) {
+      put(job, job.reason(), job.stateDescription());
+    }
+  }
+
   /** A job that waits without an expectation. */
   public void put(Job job, JobReason reason, String text) {
     put(job, reason, text, null, null, null);
