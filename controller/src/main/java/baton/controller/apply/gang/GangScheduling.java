@@ -30,8 +30,7 @@ public final class GangScheduling {
       return;
     }
     if (!Gang.isOn(change.state())) {
-      change.each(
-          TASK, waiting(change.state()), Job::id, job -> Turns.run(change, job, GangRole.NONE));
+      change.each(TASK, waiting(change.state()), Job::id, job -> resumeUnlessHeld(change, job));
       return;
     }
     GangPass pass = GangPass.withinSlice(change);
@@ -45,6 +44,12 @@ public final class GangScheduling {
     pass.run();
     if (waiting(change.before()).isEmpty() && !waiting(change.state()).isEmpty()) {
       change.put(change.facts().toBuilder().sliceStart(change.now()));
+    }
+  }
+
+  private static void resumeUnlessHeld(Change change, Job job) {
+    if (job.priority() != 0) {
+      Turns.run(change, job, GangRole.NONE);
     }
   }
 

@@ -274,6 +274,18 @@ class GangSchedulingTest {
   }
 
   @Test
+  void switchingGangOffKeepsTheManualSuspensionOfAWaitingJob() {
+    site(1, 2, PreemptMode.SUSPEND);
+    submit("low", 4);
+    JobId waiting = submit("low", 4);
+    byHand(waiting, false);
+    cluster.configure(config -> config.preemptMode(0));
+    assertEquals("RS", states());
+    byHand(waiting, true);
+    assertEquals("RR", states());
+  }
+
+  @Test
   void waitingJobThatIsSuspendedByHandGetsNoTurn() {
     site(1, 2, PreemptMode.SUSPEND);
     JobId first = submit("low", 4);
