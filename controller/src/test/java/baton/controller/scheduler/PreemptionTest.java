@@ -11,10 +11,12 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateReservation;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CronSchedule;
@@ -317,6 +319,37 @@ class PreemptionTest {
     assertEquals(JobState.PENDING, stateOf(again));
     assertEquals(1, cluster.job(again).restartCount());
     assertEquals(List.of(once), preempted());
+  }
+
+  @Test
+  void aGraceTimeOutlastsTheVictimsReservation() {
+    configure(PreemptMode.REQUEUE.bit(), 100);
+    ReservationChanges minute =
+        ReservationChanges.builder()
+            .name("r")
+            .nodes("n[1-2]")
+            .accounts("lab")
+            .start(cluster.now())
+            .durationMinutes(1)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(minute)
+            .build());
+    JobId low = planned(job("low", 8).account("lab").reservation("r"));
+    Job.Builder victim =
+        cluster.job(low).toBuilder()
+            .preemptTime(cluster.now())
+            .endTime(cluster.now().plusSeconds(100));
+    cluster.show(state -> state.with(victim.build()));
+    pass(99);
+    assertEquals(JobState.RUNNING, stateOf(low));
+    pass(1);
+    assertEquals(JobState.PENDING, stateOf(low));
+    assertTrue(cluster.state().reservations().isEmpty());
   }
 
   @Test

@@ -23,6 +23,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.Settings;
@@ -261,9 +262,14 @@ public final class ReservationTimes {
     return state.index().reserved().running(one.name()).stream().map(state.jobs()::require);
   }
 
-  /** No time passes for it. The reservation stays, so that it can be made longer. */
+  /**
+   * No time passes for it, or preemption will end or requeue it. The reservation stays, so that it
+   * can be made longer.
+   */
   private static boolean isSpared(ClusterState state, Job job) {
-    return (JobLifecycle.isSuspended(job) || JobLifecycle.isConfiguring(job))
+    return (JobLifecycle.isSuspended(job)
+            || JobLifecycle.isConfiguring(job)
+            || PreemptionPolicy.isInGraceTime(state, job))
         && JobRule.SUSPENDED_JOBS_LOSE_NOTHING.holdsIn(state);
   }
 

@@ -2,7 +2,6 @@ package baton.controller.rules.limit;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.HashMap;
@@ -46,7 +45,7 @@ public final class MinutesWatch {
     Instant first = Instant.MAX;
     Map<JobId, Known> found = new HashMap<>();
     for (Job job : state.index().subsets().timed().values()) {
-      if (JobLifecycle.isRunning(job)) {
+      if (SpentLimits.applyTo(job)) {
         Known known = before.get(job.id());
         if (known == null || known.job() != job) {
           known = new Known(job, limits.ownEnd(job));

@@ -101,7 +101,12 @@ public final class SpentLimits {
 
   /** True if a job runs and has used up what it had. */
   public boolean areSpent(Job job, Instant now) {
-    return JobLifecycle.isRunning(job) && (areSpentByAll(job) || !ownEnd(job).isAfter(now));
+    return applyTo(job) && (areSpentByAll(job) || !ownEnd(job).isAfter(now));
+  }
+
+  /** A timeout would cost a preempted job its grace time and its requeue. */
+  static boolean applyTo(Job job) {
+    return JobLifecycle.isRunning(job) && job.preemptTime() == null;
   }
 
   /** True if what it had together with others is used up. */

@@ -1,13 +1,17 @@
 package baton.controller.rules.limit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.TimePassed;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rules.preemption.PreemptMode;
 import java.util.List;
@@ -74,6 +78,26 @@ class PreemptionUnderLimitsTest {
   void aLimitThatTheVictimsFillIsNoReasonToPreempt() {
     site.account(account -> account.groupJobs(8));
     assertReplaced(0);
+  }
+
+  @Test
+  void aSpentLimitDoesNotEndAGraceTime() {
+    Qos.Builder low = cluster.state().accounting().qos().require(LOW).toBuilder();
+    change(low.graceSeconds(100));
+    cluster.schedule();
+    change(low.groupWallMinutes(0));
+    cluster.pass(99);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(4, count(LOW, JobState.TIMEOUT));
+    assertFalse(new MinutesWatch().areSpent(cluster.state(), cluster.now()));
+    cluster.pass(1);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(4, count(LOW, JobState.PREEMPTED));
+  }
+
+  private void change(Qos.Builder qos) {
+    cluster.apply(
+        AccountingChanged.builder().time(cluster.now()).qos(List.of(qos.build())).build());
   }
 
   @Test
