@@ -60,7 +60,7 @@ final class Configuration {
     if (!OutdatedConf.is(change, asked)) {
       config =
           change.follows(NodeRule.DYNAMIC_NODES_STAY)
-              ? DynamicNodes.with(asked.config(), DynamicNodes.of(before))
+              ? DynamicNodes.with(asked.config(), dynamicNodes(change, asked))
               : asked.config();
       OutdatedConf.replace(change, asked.digest());
       OutdatedConf.forgetAgentsFile(change, asked);
@@ -103,6 +103,19 @@ final class Configuration {
       BadConstraintsHold.releaseAll(change);
     }
     return Reply.ACCEPTED;
+  }
+
+  /** No file defines these nodes, so a reconfigure finds their NodeSets by current features. */
+  private static List<NodeDefinition> dynamicNodes(Change change, Configure command) {
+    return DynamicNodes.of(change.config()).stream()
+        .map(
+            definition -> {
+              Node node = change.node(definition.name());
+              return node == null || keepsManualChanges(command)
+                  ? definition
+                  : definition.toBuilder().features(node.featuresAvailable()).build();
+            })
+        .toList();
   }
 
   /** An agent reloads whenever a machine changes. That must not end a maintenance window. */

@@ -11,6 +11,7 @@ import baton.controller.command.ClaimFutureNode;
 import baton.controller.command.CreateNodes;
 import baton.controller.command.DeleteNodes;
 import baton.controller.command.NodeRegistered;
+import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -123,6 +124,28 @@ class NodeCreationTest {
       cluster.configure(config -> written.toBuilder());
     }
     assertEquals(SlurmError.ESLURM_NODE_TABLE_FULL, error(join("a3", "")));
+  }
+
+  @Test
+  void aReconfigureSortsNodesIntoSetsByTheirCurrentFeatures() {
+    join("a1", "Feature=slow");
+    join("a2", "Feature=fast");
+    setFeatures("a1", "fast");
+    setFeatures("a2", "slow");
+    assertEquals("[a2]", members("fast"));
+    cluster.configure(config -> written.toBuilder());
+    assertEquals("[a1]", members("fast"));
+  }
+
+  private void setFeatures(String node, String features) {
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of(node)))
+            .features(features)
+            .featuresActive(features)
+            .build());
   }
 
   @Test

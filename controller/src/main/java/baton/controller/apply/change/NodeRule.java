@@ -112,6 +112,9 @@ public enum NodeRule implements FormatRule {
   /** PowerDownOnIdle marks the nodes of a starting job; it was ignored. */
   PARTITIONS_POWER_DOWN_ON_IDLE(Format.V5),
 
+  /** A power-down resets a node's active features; it kept them. */
+  POWER_DOWN_RESETS_FEATURES(Format.V5),
+
   /** ResumeRate is 300 by default, as in slurmctld; it was 60. */
   RESUME_RATE_DEFAULTS_TO_300(Format.V5),
 

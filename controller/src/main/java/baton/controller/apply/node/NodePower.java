@@ -204,6 +204,7 @@ public final class NodePower {
             & ~(NodeFlag.POWERING_DOWN.bit() | NodeFlag.INVALID_REGISTRATION.bit() | silent);
     Node off =
         NodeAddresses.poweredDown(change, node).toBuilder()
+            .featuresActive(ReportedFeatures.activeWhileOff(change, node))
             .flags(flags | NodeFlag.POWERED_DOWN.bit())
             .lastBusy(null)
             .powerTime(null)
@@ -218,6 +219,7 @@ public final class NodePower {
             & ~(NodeFlag.DRAIN.bit() | NodeFlag.POWER_DOWN.bit() | NodeFlag.POWERING_UP.bit());
     change.put(
         NodeAddresses.withoutInstance(change, node).toBuilder()
+            .featuresActive(ReportedFeatures.activeWhileOff(change, node))
             .flags(flags | NodeFlag.POWERED_DOWN.bit())
             .reason(null)
             .lastBusy(null)

@@ -1,5 +1,7 @@
 package baton.controller.apply.node;
 
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
@@ -36,6 +38,14 @@ public final class ReportedFeatures {
     next.featuresActive(
         ChangeableFeatures.replaced(config, next.featuresActive(), said.featuresActive()));
     return null;
+  }
+
+  /** The node may boot in any mode. Expecting its last one would make its registration invalid. */
+  static String activeWhileOff(Change change, Node node) {
+    return change.follows(NodeRule.POWER_DOWN_RESETS_FEATURES)
+            && Behaviour.POWER_DOWN_RESETS_FEATURES.in(EmulatedRelease.of(change.config()))
+        ? ChangeableFeatures.fixedOf(change.config(), node.featuresAvailable())
+        : node.featuresActive();
   }
 
   /**

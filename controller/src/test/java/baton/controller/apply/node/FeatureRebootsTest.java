@@ -257,6 +257,36 @@ class FeatureRebootsTest {
   }
 
   @Test
+  void aPoweredDownNodeMayBootInAnyMode() {
+    savePower();
+    pass(1000);
+    pass(31);
+    JobId job = scheduled(Fixture.batch().requiredNodes("n1").requeue(false));
+    register(N1, "b", cluster.now());
+    assertTrue(JobLifecycle.isRunning(cluster.job(job)));
+    assertTrue(NodeLifecycle.isAvailable(cluster.state().nodes().require(N1)));
+  }
+
+  @Test
+  void aPoweredDownNodeIsToldItsLastModeAgain() {
+    savePower();
+    pass(1000);
+    pass(31);
+    scheduled(Fixture.batch().features("a"));
+    assertEquals(List.of(List.of("n1", "a")), orders().stream().map(Effect::arguments).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, b", "23.02,"})
+  void aNodeThatMissesResumeTimeoutLosesItsMode(String release, String active) {
+    savePower();
+    cluster.configure(config -> config.release(release));
+    scheduled(modeB());
+    pass(61);
+    assertEquals(active, cluster.state().nodes().require(N1).featuresActive());
+  }
+
+  @Test
   void withPowerSavingResumeProgramReboots() {
     savePower();
     JobId job = scheduled(modeB());

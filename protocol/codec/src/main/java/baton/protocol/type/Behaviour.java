@@ -420,6 +420,8 @@ public enum Behaviour {
   CHANGEABLE_FEATURES_ALLOW_OR(V23_02),
   /** A node that registers without an expected active feature is invalid (slurmctld/node_mgr.c). */
   ACTIVE_FEATURES_ARE_VALIDATED(V23_02),
+  /** Only its fixed features are active on a powered-down node (slurmctld/power_save.c). */
+  POWER_DOWN_RESETS_FEATURES(V23_02),
   /**
    * A reboot for a job shows as REBOOT_ISSUED, and does not use ResumeProgram
    * (slurmctld/job_scheduler.c).
