@@ -5,7 +5,9 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.Settings;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Uid;
 import java.util.Objects;
 import java.util.Set;
@@ -20,7 +22,14 @@ public final class McsPrivacy {
   private McsPrivacy() {}
 
   public static boolean applies(ClusterConfig config) {
-    return PrivateDataFlag.JOBS.isIn(config.privateData()) && Settings.MCS_PRIVATE_DATA.in(config);
+    return PrivateDataFlag.JOBS.isIn(config.privateData())
+        && Settings.MCS_PRIVATE_DATA.in(config)
+        && !(plugin(config).equals("mcs/none")
+            && Behaviour.MCS_PRIVACY_NEEDS_A_PLUGIN.in(EmulatedRelease.of(config)));
+  }
+
+  private static String plugin(ClusterConfig config) {
+    return Objects.requireNonNullElse(config.mcsPlugin(), "mcs/none");
   }
 
   /** True if {@link #shows} needs the user's groups. */
@@ -34,7 +43,7 @@ public final class McsPrivacy {
     if (label == null || job.userId().equals(user)) {
       return true;
     }
-    return switch (Objects.requireNonNullElse(state.config().mcsPlugin(), "mcs/none")) {
+    return switch (plugin(state.config())) {
       case "mcs/user" -> false;
       case "mcs/group" -> groups.contains(label);
       case "mcs/account" ->

@@ -3,15 +3,33 @@ package baton.controller.rules.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Parameter;
+import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.protocol.type.Uid;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class McsPrivacyTest {
   /** Alice is in the account lab and the group staff, and looks at another user's job. */
+  @ParameterizedTest
+  @CsvSource({"23.02, mcs/none, true", "23.11, mcs/none, false", "23.11, mcs/user, true"})
+  void labelsShowPrivateJobsOnlyWithAPlugin(String release, String plugin, boolean applies) {
+    ClusterConfig config =
+        ClusterConfig.builder()
+            .release(release)
+            .mcsPlugin(plugin)
+            .privateData(PrivateDataFlag.JOBS.bit())
+            .parameters(
+                List.of(Parameter.builder().name("MCSParameters").value("privatedata").build()))
+            .build();
+    assertEquals(applies, McsPrivacy.applies(config));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "account, lab, true",

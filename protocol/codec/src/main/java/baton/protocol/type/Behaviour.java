@@ -250,6 +250,8 @@ public enum Behaviour {
   SAME_NODE_LIST_IS_NO_RESIZE(V23_02),
   /** An update can change a pending job's MCS label. */
   MCS_LABELS_CAN_CHANGE(V25_05),
+  /** MCSParameters=privatedata has no effect with mcs/none (interfaces/mcs.c). */
+  MCS_PRIVACY_NEEDS_A_PLUGIN(V23_11),
   /** A step is of the user who asks for it; before, root might name another. */
   STEPS_ARE_THE_CALLERS(V23_02),
   /** So is an allocation; before, root and SlurmUser might name another. */
