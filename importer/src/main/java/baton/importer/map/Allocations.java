@@ -67,7 +67,9 @@ final class Allocations {
             .wholeNode(SharingFacts.wholeNode(held.wholeNode(), saved.details()))
             .memoryPerCpu((saved.details().originalMinMemoryPerNode() & MemoryFlag.PER_CPU) != 0)
             .startProtocolVersion(saved.startProtocolVersion())
-            .oversubscribed(held.nodeRequirement() == OPEN_TO_OTHERS)
+            // FORCE:1 also calls the nodes of an exclusive job open, and so does a later FORCE
+            .oversubscribed(
+                held.nodeRequirement() == OPEN_TO_OTHERS && saved.details().shareResources() != 0)
             .build());
   }
 

@@ -1,9 +1,13 @@
 package baton.importer.map;
 
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.fit.LinearFit;
+import baton.controller.rules.gang.Gang;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -84,6 +88,30 @@ final class SharingFacts {
     return held.oversubscribed() && held.wholeNode() != WHOLE
         ? saved.toBuilder().shareResources(ShareMode.SHARED).build()
         : saved.toBuilder().shareResources(0).wholeNode(WHOLE).build();
+  }
+
+  /**
+   * The same for select/cons_tres. slurmctld decides at a job's start whether FORCE overrides its
+   * wish to be alone, and afterwards reads only this mark.
+   */
+  static SavedJobDetails savedWithCores(ClusterState state, Job job, SavedJobDetails saved) {
+    if (job.allocation().isEmpty()) {
+      return saved;
+    }
+    Allocation held = job.allocation().get(0);
+    int maxShare = state.partitions().get(job.partition()).map(Partition::maxShare).orElse(1);
+    boolean takesTurns =
+        Gang.isOn(state)
+            && OverSubscribeFlag.FORCE.isIn(maxShare)
+            && OverSubscribeFlag.jobCount(maxShare) > 1;
+    if (held.oversubscribed() || takesTurns) {
+      return saved.shareResources() == 0
+          ? saved.toBuilder().shareResources(ShareMode.SHARED).build()
+          : saved;
+    }
+    return held.wholeNode() == WHOLE && saved.shareResources() == ShareMode.SHARED
+        ? saved.toBuilder().shareResources(0).build()
+        : saved;
   }
 
   static void write(SavedJobDetails.Builder saved, int mode) {

@@ -19,6 +19,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
@@ -26,6 +27,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.LaunchState;
 import baton.controller.model.job.Sluid;
 import baton.protocol.buffer.WireReader;
@@ -49,6 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What slurmctld is to load of a cluster that went on under Baton. */
@@ -112,6 +115,39 @@ class StateExportTest {
     SavedStep batch = saved.steps().get(0);
     assertEquals(StepId.BATCH.value(), batch.stepId());
     assertEquals("n3", batch.layout().nodeList());
+  }
+
+  /** A job that started before its partition got OverSubscribe=FORCE does not share. */
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, true",
+    "22.05, false",
+    "24.11, true",
+    "24.11, false",
+    "26.05, true",
+    "26.05, false"
+  })
+  void anExclusiveJobUnderForceKeepsItsSharingBothWays(String release, boolean shares) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job plain = started(fixture.job("later"), fixture.state().facts().now(), NodeName.of("n3"));
+    Allocation whole =
+        plain.allocation().get(0).toBuilder().wholeNode(1).oversubscribed(shares).build();
+    Job runs =
+        plain.toBuilder()
+            .request(plain.request().toBuilder().shareMode(ShareMode.ALONE).build())
+            .allocation(List.of(whole))
+            .build();
+    ClusterState state = with(fixture.state(), runs);
+    Partition forced =
+        state.partitions().require(runs.partition()).toBuilder().maxShare(0x8002).build();
+    state = state.toBuilder().partitions(state.partitions().with(forced.name(), forced)).build();
+
+    SavedJob saved = saved(fixture, state, runs).get(0);
+    assertEquals(shares ? 1 : 0, saved.details().shareResources());
+    assertEquals(ShareMode.ALONE, SharingFacts.mode(saved.details()));
+    Allocation back = Allocations.of(saved, state.order(), new SavedGres(state.config())).get(0);
+    assertEquals(1, back.wholeNode());
+    assertEquals(shares, back.oversubscribed());
   }
 
   /** slurmctld ends a job whose record does not agree with slurm.conf about its nodes' cores. */

@@ -47,9 +47,7 @@ final class OversubscriptionGuard {
     for (Holding other : held) {
       boolean isWhole = other.wholeNode() == 1 || start.allocation().wholeNode() == 1;
       boolean bothShare = sharesCores(change, start, other);
-      if (isWhole
-          && !other.suspended()
-          && !(bothShare && change.follows(JobRule.FORCE_OVERRIDES_EXCLUSIVE))) {
+      if (isWhole && !other.suspended() && !(bothShare && mayShareWholeNode(change, start))) {
         return false;
       }
       Resources taken = other.taken();
@@ -67,6 +65,16 @@ final class OversubscriptionGuard {
         SelectTypeParameter.CR_MEMORY.isIn(change.config().selectTypeParameters());
     return (memoryCounts ? amounts : amounts.withMemory(0)).fitsIn(NodeResources.of(node))
         && !wanted.cores().intersects(SharedCores.full(shared, rows));
+  }
+
+  /**
+   * Only FORCE lets a job take a whole node beside others. A job that started in that way still
+   * shares after its partition has changed, as in slurmctld.
+   */
+  private static boolean mayShareWholeNode(Change change, JobStart start) {
+    return change.follows(JobRule.FORCE_OVERRIDES_EXCLUSIVE)
+        && (start.allocation().wholeNode() != 1
+            || OverSubscribeFlag.FORCE.isIn(change.partition(start.partition()).maxShare()));
   }
 
   /** True if both jobs let others of their partition use their cores. */

@@ -19,6 +19,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nothing is given out beyond what its mode of sharing allows (I3), whatever a plan says. */
 final class OversubscriptionGuardTest {
@@ -112,6 +114,44 @@ final class OversubscriptionGuardTest {
         JobState.PENDING,
         start(1, 1, 100, OversubscriptionGuardTest::oversubscribed),
         "that is alone");
+  }
+
+  /** Only the last start is wrong. W takes the node, c one core, and + marks a job as sharing. */
+  @ParameterizedTest
+  @CsvSource({
+    "0x8002, 100, W+ W+ W+",
+    "0x8002, 100, W+ W+ c+",
+    "0x8002, 100, W+ c+ c+",
+    "0x8002, 100, c+ W+ W+",
+    "0x8002, 100, c+ c+ W+",
+    "0x8002, 100, W+ c",
+    "0x8002, 100, W+ W",
+    "0x8002, 100, W c+",
+    "0x8002, 100, c W+",
+    "0x8002, 600, W+ W+",
+    "0x8001, 100, W+ c+",
+    "1, 100, W+ c+",
+    "2, 100, c+ W+",
+    "2, 100, W+ W+"
+  })
+  void wholeNodesAreSharedOnlyAsForced(int maxShare, long memoryMiB, String jobs) {
+    cluster.configure(
+        config ->
+            config.partitions(
+                List.of(
+                    config.build().partitions().get(0).toBuilder().maxShare(maxShare).build())));
+    String[] starts = jobs.split(" ", -1);
+    for (int i = 0; i < starts.length; i++) {
+      boolean whole = starts[i].startsWith("W");
+      boolean shares = starts[i].endsWith("+");
+      assertEquals(
+          i < starts.length - 1 ? JobState.RUNNING : JobState.PENDING,
+          start(
+              0,
+              whole ? CORES - 1 : 0,
+              memoryMiB,
+              next -> next.wholeNode(whole ? 1 : 0).oversubscribed(shares)));
+    }
   }
 
   @Test
