@@ -132,6 +132,17 @@ public final class AvailabilitySearch {
     return free;
   }
 
+  /** The same among some nodes, without a look at most others. */
+  public BitSet freeAmong(BitSet nodes, int from, int until) {
+    long[] found = Arrays.copyOf(nodes.toLongArray(), among.length);
+    for (int word = 0; word < found.length; word++) {
+      if (found[word] != 0) {
+        found[word] &= free(from, until, word);
+      }
+    }
+    return BitSet.valueOf(found);
+  }
+
   /** The first of those nodes: so many, and up to 63 more. */
   public BitSet firstFree(int from, int until, int nodes) {
     long[] found = new long[among.length];

@@ -1,6 +1,7 @@
 package baton.controller.scheduler.profile;
 
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,6 +18,9 @@ public final class GroupSearch {
   private final NodeDemand need;
   private final long totalCores;
   private final List<Group> groups;
+
+  /** Each group's bound for lengths that are powers of two. These rule out most groups cheaply. */
+  private final Map<Integer, int[]> coarseBounds = new HashMap<>();
 
   /**
    * @param bounds the slot before which a job finds nothing, by the job's least length in slots
@@ -42,12 +46,40 @@ public final class GroupSearch {
   /** The first slot in which a job of this length may begin; above {@code last} for none. */
   public int next(int from, int last, int length) {
     int best = last + 1;
-    for (int i = 0; i < groups.size() && best > from; i++) {
-      Group group = groups.get(i);
-      int first = earliest(group, best, length);
-      best = Math.min(best, first < from ? search(group, from, best, length) : first);
+    int[] coarse = coarseBounds(length);
+    for (int i = 0; i < coarse.length && best > from; i++) {
+      if (coarse[i] < best) {
+        best = Math.min(best, nextIn(i, coarse, from, best, length));
+      }
     }
     return best;
+  }
+
+  /** The nodes of all groups in which a job of this length may begin in this slot. */
+  public BitSet candidates(int slot, int length) {
+    BitSet nodes = new BitSet();
+    int[] coarse = coarseBounds(length);
+    for (int i = 0; i < coarse.length; i++) {
+      if (coarse[i] <= slot && nextIn(i, coarse, slot, slot + 1, length) == slot) {
+        for (int node : groups.get(i).nodes()) {
+          nodes.set(node);
+        }
+      }
+    }
+    return nodes;
+  }
+
+  private int[] coarseBounds(int length) {
+    return coarseBounds.computeIfAbsent(
+        Integer.highestOneBit(length), any -> new int[groups.size()]);
+  }
+
+  /** One group's first slot; {@code end} or more for none. It also raises the group's bounds. */
+  private int nextIn(int index, int[] coarse, int from, int end, int length) {
+    Group group = groups.get(index);
+    coarse[index] = earliest(group, end, Integer.highestOneBit(length));
+    int first = coarse[index] < end ? earliest(group, end, length) : end;
+    return first < from ? search(group, from, end, length) : first;
   }
 
   private int earliest(Group group, int end, int length) {
@@ -79,9 +111,9 @@ public final class GroupSearch {
           cores += usable;
           next = Math.min(next, profile.endOf(step));
         }
-      }
-      if (nodes >= need.nodes() && cores >= totalCores) {
-        break;
+        if (nodes >= need.nodes() && cores >= totalCores) {
+          return start;
+        }
       }
       start = next;
     }

@@ -2,15 +2,20 @@ package baton.controller.scheduler.select;
 
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.topology.BlockLayout;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.placement.SegmentPlacement;
+import baton.controller.rules.topology.Topologies;
 import baton.controller.scheduler.profile.GroupSearch;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
+import baton.controller.scheduler.profile.Slots;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -48,6 +53,45 @@ final class GroupSearches {
     ResourceProfile.Region region = nodes.region(request, partition);
     return profile.inOneOf(
         () -> groups(placement, size, region.nodes()), region, need.withNodes(size), cores);
+  }
+
+  /**
+   * The nodes of the blocks that may hold a job at a later time. Most free nodes of a busy cluster
+   * are in other blocks, and need no offer.
+   *
+   * @return null if other nodes may affect the selection, or the reason why the job waits now
+   */
+  static BitSet blocksWithRoom(
+      PlannedNodes nodes,
+      ResourceProfile profile,
+      JobRequest request,
+      Partition partition,
+      Instant from,
+      Instant until) {
+    if (!from.isAfter(nodes.now())
+        || !(Topologies.of(nodes.snapshot(), partition) instanceof BlockLayout layout)
+        || request.requiredNodes() != null
+        || request.overcommit()
+        || !GresRequest.asksForNothing(request)) {
+      return null;
+    }
+    NodeDemand need = NodeSelector.need(nodes, request, partition);
+    GroupSearch groups =
+        mayDropSmallNodes(request, need) ? null : of(nodes, profile, request, partition, need);
+    if (groups == null) {
+      return null;
+    }
+    Slots slots = profile.slots();
+    BitSet found = groups.candidates(slots.at(from), slots.within(Duration.between(from, until)));
+    // a job runs outside the topology only if no block offers anything
+    return found.stream().anyMatch(node -> layout.index().unitsOf(node).length == 0) ? null : found;
+  }
+
+  /** For a job of several nodes, a retry without small nodes depends on the number of offers. */
+  private static boolean mayDropSmallNodes(JobRequest request, NodeDemand need) {
+    long count = Math.max(need.nodes(), NodeCapacity.nodesForTasks(request));
+    long cpusOfEach = NodeCapacity.tasksHere(request) * NodeCapacity.cpusPerTask(request);
+    return count > 1 && request.minCpus() > count * cpusOfEach;
   }
 
   private static boolean hasOneSize(JobRequest request) {

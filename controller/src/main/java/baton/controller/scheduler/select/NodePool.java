@@ -298,7 +298,12 @@ public final class NodePool {
     BitSet open = region.nodes();
     if (ahead != null) {
       Slots slots = ahead.slots();
-      open = ahead.outlook(region, need).free(slots.at(from), slots.from(until));
+      AvailabilitySearch search = ahead.outlook(region, need);
+      BitSet blocks = GroupSearches.blocksWithRoom(nodes, ahead, request, partition, from, until);
+      open =
+          blocks == null
+              ? search.free(slots.at(from), slots.from(until))
+              : search.freeAmong(blocks, slots.at(from), slots.from(until));
     }
     BitSet rest = (BitSet) open.clone();
     rest.andNot(closed);
@@ -412,7 +417,7 @@ public final class NodePool {
       if (open == slot) {
         Instant end = moment.plus(time);
         // where many nodes are idle, the first few decide
-        if (moment.equals(nodes.now())
+        if ((groups != null || moment.equals(nodes.now()))
             && moment.equals(
                 earliest(
                     availability.firstFree(slot, slots.from(end), need.nodes()),
