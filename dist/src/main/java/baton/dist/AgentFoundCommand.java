@@ -81,7 +81,8 @@ final class AgentFoundCommand implements Callable<Integer> {
   @Option(
       names = "--conf-lines",
       paramLabel = "FILE",
-      description = "Extra lines for slurm.conf. They override Baton's defaults.")
+      description =
+          "Extra lines for slurm.conf; - for standard input. They override Baton's defaults.")
   private Path lines;
 
   @Option(
@@ -136,7 +137,10 @@ final class AgentFoundCommand implements Callable<Integer> {
       settings.put(MachineWire.SOURCE, "site");
     } else {
       String own =
-          lines == null ? null : AgentCommand.confLines(spec, AgentCommand.fileText(spec, lines));
+          lines == null
+              ? null
+              : AgentCommand.confLines(
+                  spec, AgentCommand.text(spec, lines, "For no extra lines, omit --conf-lines"));
       MachineSettings known =
           MachineSettings.builder()
               .clusterName(cluster)

@@ -27,6 +27,7 @@ public final class SiteFiles {
       "the files exceed 15 KiB when compressed. Use ranges such as n[1-100], or install them on every machine yourself";
 
   private static final int MAX_TEXT_BYTES = 1 << 20;
+  private static final int FIRST_BUFFER_BYTES = 4 << 10;
 
   private SiteFiles() {}
 
@@ -52,8 +53,12 @@ public final class SiteFiles {
     Inflater inflater = new Inflater();
     try {
       inflater.setInput(Base64.getDecoder().decode(packed));
-      byte[] plain = new byte[MAX_TEXT_BYTES];
+      byte[] plain = new byte[FIRST_BUFFER_BYTES];
       int length = inflater.inflate(plain);
+      while (!inflater.finished() && length == plain.length && length < MAX_TEXT_BYTES) {
+        plain = Arrays.copyOf(plain, Math.min(MAX_TEXT_BYTES, 2 * length));
+        length += inflater.inflate(plain, length, plain.length - length);
+      }
       return inflater.finished()
           ? Optional.of(new String(plain, 0, length, StandardCharsets.UTF_8))
           : Optional.empty();
