@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by `preemption`: jobs that log when their processes run, and checks of those logs. Each node has one core.
+# Sourced by `preemption` and `sharing`: jobs that log when their processes run, and checks of those logs.
 # A run is named JOB.RESTARTS, with a + on its second node. The functions use the caller's home, and moving-jobs.sh.
 # shellcheck disable=SC2154
 
