@@ -64,6 +64,7 @@ import baton.controller.rpc.handler.MemberGate;
 import baton.controller.rpc.handler.RateLimitGate;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.job.StepHandlers;
+import baton.controller.rpc.job.SubmitThrottleGate;
 import baton.controller.rpc.node.SlurmdHandlers;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.startup.Configurator;
@@ -542,7 +543,8 @@ public final class Controller implements AutoCloseable {
             workers.clock()::isRecoveringFromPause,
             configuration::controllers,
             executor);
-    return new RateLimitGate(() -> log.state().config(), time, member);
+    Gate throttle = new SubmitThrottleGate(() -> log.state().config(), time, member);
+    return new RateLimitGate(() -> log.state().config(), time, throttle);
   }
 
   /**

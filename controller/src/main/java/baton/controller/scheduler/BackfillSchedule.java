@@ -11,6 +11,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.topology.Fragmentation;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
@@ -48,6 +49,7 @@ final class BackfillSchedule {
   private final NodePool pool;
   private final LicenseSchedule licenses;
   private final QosStops qosStops;
+  private final Fragmentation fragmentation;
   private final Map<PartitionName, Integer> slots;
   private final Instant now;
   private final Duration window;
@@ -77,6 +79,7 @@ final class BackfillSchedule {
     this.window = window;
     this.licenses = new LicenseSchedule(snapshot, now);
     this.qosStops = new QosStops(snapshot);
+    this.fragmentation = new Fragmentation(snapshot);
     this.slots = new HashMap<>();
     this.freeNodesFirst =
         Behaviour.BACKFILL_PREFERS_FREE_NODES.in(EmulatedRelease.of(snapshot.config()));
@@ -100,6 +103,7 @@ final class BackfillSchedule {
     this.changes = whole.changes;
     this.licenses = whole.licenses;
     this.qosStops = whole.qosStops;
+    this.fragmentation = whole.fragmentation;
     this.slots = whole.slots;
   }
 
@@ -220,7 +224,25 @@ final class BackfillSchedule {
       Instant beyond = later ? last.plus(window) : now.plusNanos(1);
       notBefore.put(shape, place == null ? Collections.max(List.of(from, beyond)) : place.start());
     }
-    return place;
+    return place == null ? null : leastFragmenting(job, place, last);
+  }
+
+  /** With bf_topopt_enable, one of the next starts wins if it breaks less of the topology. */
+  private PlannedStart leastFragmenting(Job job, PlannedStart earliest, Instant last) {
+    Partition partition = earliest.partition();
+    PlannedStart best = earliest;
+    PlannedStart next = earliest;
+    for (long left = fragmentation.startsToCompare(partition) - 1;
+        left > 0 && next != null;
+        left--) {
+      next = search(job, partition, changes.higher(next.start()), last);
+      if (next != null
+          && fragmentation.of(next.allocation(), partition)
+              < fragmentation.of(best.allocation(), partition)) {
+        best = next;
+      }
+    }
+    return best;
   }
 
   /** The same between two moments. */

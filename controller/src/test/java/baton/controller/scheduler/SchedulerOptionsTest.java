@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
@@ -24,6 +25,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.topology.Fragmentation;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -74,6 +76,44 @@ final class SchedulerOptionsTest {
     scheduled(nodes(2, 30));
     cluster.pass(60);
     assertEquals(overtakes, runs(scheduled(nodes(1, 60))));
+  }
+
+  /** Four CPUs are free on two nodes after 10 minutes, and on one node after 30. */
+  @ParameterizedTest
+  @CsvSource({
+    "'', 26.05, 10",
+    "bf_topopt_enable, 26.05, 30",
+    "bf_topopt_enable, 24.05, 10",
+    "'bf_topopt_enable,bf_topopt_iterations=2', 26.05, 10"
+  })
+  void aLaterSlotWinsIfItFragmentsLess(String options, String release, long minutes) {
+    configure(options);
+    cluster.configure(
+        config -> config.release(release).topologies(List.of(TestTopologies.blocks(4, 2))));
+    scheduled(side(2, 20));
+    for (String node : List.of("n1", "n2")) {
+      for (int limit : List.of(10, 30)) {
+        assertTrue(
+            runs(
+                scheduled(Fixture.batch().minCpus(2).requiredNodes(node).timeLimitMinutes(limit))));
+      }
+    }
+    assertEquals(minutes, minutesUntil(scheduled(Fixture.batch().minCpus(4).timeLimitMinutes(60))));
+  }
+
+  /** One node breaks blocks of 2 and 4 and counts itself, or breaks boxes of 1, 2, 2 and 4. */
+  @ParameterizedTest
+  @CsvSource({"true, 7", "false, 9"})
+  void fragmentationSumsWhatAJobBreaks(boolean blocks, long expected) {
+    configure("");
+    cluster.configure(
+        config ->
+            config.topologies(
+                List.of(blocks ? TestTopologies.blocks(4, 2) : TestTopologies.torus(2, 2))));
+    JobId id = scheduled(nodes(1, 10));
+    Partition main = cluster.state().config().partitions().get(0);
+    assertEquals(
+        expected, new Fragmentation(cluster.state()).of(cluster.job(id).allocation().get(0), main));
   }
 
   @ParameterizedTest

@@ -201,12 +201,13 @@ public final class ConfTable implements ConfReader.Sink {
               + where
               + ": Baton ignores it, but slurmctld and slurmd do not start with it");
     } else if (key.get().status() == ConfKey.Status.NOT_YET) {
+      String note = key.get().note().isEmpty() ? "" : " (" + key.get().note() + ")";
       problems.key(
           Severity.NOTE,
           line,
           section,
           pair.key(),
-          key.get().name() + where + " is not honoured by Baton yet");
+          key.get().name() + where + " is not honoured by Baton yet" + note);
     }
     return key;
   }

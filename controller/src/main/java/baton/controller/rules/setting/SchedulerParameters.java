@@ -31,6 +31,10 @@ public final class SchedulerParameters {
   // Node selection
   public static final Setting<Boolean> BF_BUSY_NODES =
       Setting.optionSubstring(KEY, "bf_busy_nodes");
+  public static final Setting<Boolean> BF_TOPOPT_ENABLE =
+      Setting.optionFlag(KEY, "bf_topopt_enable");
+  public static final Setting<Long> BF_TOPOPT_ITERATIONS =
+      Setting.optionNumber(KEY, "bf_topopt_iterations", 10, 2, 30);
   public static final Setting<Boolean> PACK_SERIAL_AT_END =
       Setting.optionSubstring(KEY, "pack_serial_at_end");
 
@@ -74,6 +78,8 @@ public final class SchedulerParameters {
   public static final Setting<Boolean> DEFER_BATCH = Setting.optionSubstring(KEY, "defer_batch");
   public static final Setting<Boolean> IGNORE_PREFER_VALIDATION =
       Setting.optionSubstring(KEY, "ignore_prefer_validation");
+  public static final Setting<Long> JOBS_PER_USER_PER_HOUR =
+      Setting.optionNumber(KEY, "jobs_per_user_per_hour", 0, 0, Integer.MAX_VALUE);
   public static final Setting<Long> MAX_ARRAY_TASKS =
       Setting.optionNumber(KEY, "max_array_tasks", Integer.MAX_VALUE);
   public static final Setting<Long> MAX_SCRIPT_SIZE =

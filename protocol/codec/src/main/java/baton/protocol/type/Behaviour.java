@@ -304,6 +304,8 @@ public enum Behaviour {
   KNOWS_TIME_MIN_AS_SOFT_LIMIT(V23_11),
   /** SchedulerParameters=bf_allow_magnetic_slot. */
   KNOWS_BF_ALLOW_MAGNETIC_SLOT(V24_11),
+  /** SchedulerParameters=bf_topopt_enable. */
+  KNOWS_BF_TOPOPT(V24_11),
   /** SchedulerParameters=ignore_constraint_validation. */
   KNOWS_IGNORE_CONSTRAINT_VALIDATION(V24_11),
   /** SchedulerParameters=requeue_delay. */
