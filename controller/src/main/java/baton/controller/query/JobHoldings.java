@@ -14,6 +14,7 @@ import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLists;
@@ -191,14 +192,21 @@ public final class JobHoldings {
     return Math.min(all, Math.max(nodes * perNode, request.minCpus()));
   }
 
-  /** How the nodes are shared is the partition's matter: whole nodes have nobody else anyway. */
+  /**
+   * How the job shares its nodes. One that started before its partition forced sharing stays in one
+   * row. After a handback to 26.05, only this keeps other jobs off its cores.
+   */
   private static long requirement(ClusterState state, Job job, Allocation allocation) {
     int maxShare =
         state.partitions().get(job.partition()).map(partition -> partition.maxShare()).orElse(1);
     if (maxShare == 0) {
       return RESERVED;
     }
-    return allocation.oversubscribed() || OverSubscribeFlag.FORCE.isIn(maxShare) ? SHARED : ONE_ROW;
+    // with one row or gang scheduling, the allocation does not show that FORCE applied
+    boolean forced =
+        OverSubscribeFlag.FORCE.isIn(maxShare)
+            && (OverSubscribeFlag.jobCount(maxShare) == 1 || Gang.isOn(state));
+    return allocation.oversubscribed() || forced ? SHARED : ONE_ROW;
   }
 
   private static int selectType(ClusterState state, Job job) {

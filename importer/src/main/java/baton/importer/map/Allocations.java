@@ -67,7 +67,7 @@ final class Allocations {
             .wholeNode(SharingFacts.wholeNode(held.wholeNode(), saved.details()))
             .memoryPerCpu((saved.details().originalMinMemoryPerNode() & MemoryFlag.PER_CPU) != 0)
             .startProtocolVersion(saved.startProtocolVersion())
-            // FORCE:1 also calls the nodes of an exclusive job open, and so does a later FORCE
+            // FORCE:1 also calls the nodes of an exclusive job open
             .oversubscribed(
                 held.nodeRequirement() == OPEN_TO_OTHERS && saved.details().shareResources() != 0)
             .build());

@@ -144,6 +144,7 @@ class StateExportTest {
 
     SavedJob saved = saved(fixture, state, runs).get(0);
     assertEquals(shares ? 1 : 0, saved.details().shareResources());
+    assertEquals(shares ? 0 : 1, saved.resources().nodeRequirement());
     assertEquals(ShareMode.ALONE, SharingFacts.mode(saved.details()));
     Allocation back = Allocations.of(saved, state.order(), new SavedGres(state.config())).get(0);
     assertEquals(1, back.wholeNode());
