@@ -9,6 +9,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.job.BadConstraintsHold;
+import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.NodeDevices;
@@ -72,6 +73,7 @@ final class Configuration {
     ConfiguredPartitions.configure(change, command, before);
     TopologyUpdates.reconfigured(change, keepsManualChanges(command));
     DerivedTimeLimits.partitionsChanged(change, partitions);
+    PartitionOrder.reconfigured(change);
     if (command.start()) {
       WaitingClients.listenAnew(change);
     } else {

@@ -248,6 +248,15 @@ public record ClusterState(
         && groups.partitions().get(partition).filter(one -> one.places().get(place)).isPresent();
   }
 
+  /** True if two existing partitions have a node in common. */
+  public boolean overlap(PartitionName one, PartitionName other) {
+    return groups
+        .partitions()
+        .require(one)
+        .places()
+        .intersects(groups.partitions().require(other).places());
+  }
+
   /** What the nodes of a partition have together, as they are defined now. */
   public NodeTotals totalsOf(PartitionName partition) {
     return groups

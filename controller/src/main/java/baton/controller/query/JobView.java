@@ -22,6 +22,7 @@ import baton.controller.rules.job.MailAddress;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.ShownSharing;
+import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.priority.Multifactor;
 import baton.protocol.message.JobInfo;
@@ -92,7 +93,7 @@ public final class JobView {
 
   /** The partition to which a pending job's request is fitted for showing; null for none. */
   public static Partition lastPartition(ClusterState state, Job job) {
-    List<PartitionName> names = job.request().partitions();
+    List<PartitionName> names = TierOrder.tried(job);
     return JobLifecycle.isPending(job) && !names.isEmpty()
         ? state.partitions().get(names.get(names.size() - 1)).orElse(null)
         : null;

@@ -94,7 +94,7 @@ public final class PriorityAnswers {
     if (!isAsked(asked, job)) {
       return;
     }
-    List<PartitionName> names = job.request().partitions();
+    List<PartitionName> names = TierOrder.tried(job);
     if (factors == null || names.size() < 2 || !JobLifecycle.isPending(job)) {
       names = List.of(job.partition());
     } else {

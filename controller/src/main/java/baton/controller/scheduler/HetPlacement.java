@@ -11,6 +11,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.limit.WallLimits;
+import baton.controller.rules.partition.TierOrder;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
@@ -132,7 +133,7 @@ final class HetPlacement {
   /** The partitions that admit a component. Of several, only those that can run it, if any can. */
   List<Partition> partitionsOf(Job job) {
     List<Partition> admitting =
-        job.request().partitions().stream()
+        TierOrder.tried(job).stream()
             .map(name -> JobQueue.partition(snapshot, job, name))
             .filter(partition -> partitionFilter.of(job, partition) == null)
             .toList();

@@ -1,19 +1,23 @@
 package baton.controller.scheduler;
 
 import baton.controller.command.JobStart;
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.attempt.FirstAttempt;
+import baton.controller.rules.attempt.NodeTrial;
+import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.placement.Misfit;
 import baton.controller.rules.reservation.Reservations;
-import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
@@ -21,22 +25,33 @@ import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Selects free nodes for one new allocation. */
 final class ImmediateSelection implements FirstAttempt.Selection {
   private final ClusterState snapshot;
   private final Instant now;
-  private final PartitionFilter partitionFilter;
-  private final NodePool pool;
   private final StartLimits limits;
   private JobStart start;
 
-  ImmediateSelection(ClusterState snapshot, Instant now, PartitionFilter partitionFilter) {
+  /** Reads every node and running job, so only a job that may start builds it. */
+  private NodePool pool;
+
+  ImmediateSelection(ClusterState snapshot, Instant now) {
     this.snapshot = snapshot;
     this.now = now;
-    this.partitionFilter = partitionFilter;
-    this.pool = new NodePool(snapshot, now);
-    this.limits = new StartLimits(snapshot, now, new IdleClusterFit(pool));
+    this.limits = new StartLimits(snapshot, now, this::onIdleNodes);
+  }
+
+  private NodePool pool() {
+    if (pool == null) {
+      pool = new NodePool(snapshot, now);
+    }
+    return pool;
+  }
+
+  private Optional<Allocation> onIdleNodes(Job job, Partition partition) {
+    return Optional.ofNullable(NodeSelector.find(pool().idle(), job, partition));
   }
 
   /** What the job gets; null for nothing. */
@@ -56,35 +71,40 @@ final class ImmediateSelection implements FirstAttempt.Selection {
 
   @Override
   public SlurmError select(Job job, Partition partition, boolean mayStart) {
-    if (!Reservations.haveBegun(snapshot.reservations(), job.request(), now)) {
+    if (!Reservations.areUsable(snapshot.reservations(), job.request(), now)) {
       return SlurmError.ESLURM_RESERVATION_NOT_USABLE;
     }
     Job asked =
         new ExtraFilter(snapshot)
             .narrowed(job.request().prefer() != null ? JobQueue.preferring(job) : job);
-    if (hasOthers(job) && partitionFilter.suitsNoNode(asked, partition)) {
-      return SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+    Feasibility.Infeasible unfit =
+        asked.request().reservation() == null
+            ? new Feasibility(snapshot).check(asked.request(), partition)
+            : new ReservationFit(snapshot, now).ofNew(asked, partition);
+    if (unfit != null
+        && (unfit.nowhere() || NodeTrial.namesWrongNode(snapshot, asked.request(), partition))) {
+      return unfit.error();
     }
-    NodePool open = pool.during(now, now.plus(RequestShape.time(job, partition)));
-    if (mayStart) {
-      return allocate(job, asked, partition, open);
-    }
-    if (SubmitLimits.allowFewerNodes(snapshot, job, partition.name(), now)) {
+    if (mayStart
+        ? limits.of(job, partition.name()) != null
+        : SubmitLimits.allowFewerNodes(snapshot, job, partition.name(), now)) {
       return SlurmError.ESLURM_ACCOUNTING_POLICY;
     }
-    SlurmError error = error(asked, partition, open, NodeSelector.choose(open, asked, partition));
-    return error == SlurmError.ESLURM_NODES_BUSY ? SlurmError.SLURM_SUCCESS : error;
+    if (NodeTrial.hasNoNodeCount(asked.request(), partition)) {
+      return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
+    }
+    NodeTrial trial = new NodeTrial(snapshot, asked, partition, now);
+    if (unfit != null && !trial.missesNamedNode()) {
+      return unfit.error();
+    }
+    return mayStart ? allocate(job, asked, partition, trial) : trial.result();
   }
 
-  private SlurmError allocate(Job job, Job asked, Partition partition, NodePool open) {
-    if (limits.of(job, partition.name()) != null) {
-      return SlurmError.ESLURM_ACCOUNTING_POLICY;
-    }
+  private SlurmError allocate(Job job, Job asked, Partition partition, NodeTrial trial) {
     if (!hasLicenses(snapshot, job, partition, now)) {
-      return NodeSelector.misses(open, asked, partition)
-          ? SlurmError.ESLURM_NODE_NOT_AVAIL
-          : SlurmError.ESLURM_LICENSES_UNAVAILABLE;
+      return trial.missesNamedNode() ? trial.failure() : SlurmError.ESLURM_LICENSES_UNAVAILABLE;
     }
+    NodePool open = pool().during(now, now.plus(RequestShape.time(job, partition)));
     NodeLimit reached = limits.onNodes(job, partition);
     NodeSelector.Selected answer =
         NodeSelector.choose(
@@ -92,10 +112,11 @@ final class ImmediateSelection implements FirstAttempt.Selection {
     if (answer.allocation() == null) {
       boolean isLimited =
           (reached != null && !NodeSelector.awaitsCountedNodes(open, asked, partition, reached))
-              || limits.holdsWithoutNodes(job, partition);
+              || limits.holdsWithoutNodes(job, partition)
+              || (!trial.missesNamedNode() && exceedsLimitOnWholeNodes(job, asked, partition));
       return isLimited
           ? SlurmError.ESLURM_ACCOUNTING_POLICY
-          : error(asked, partition, open, answer);
+          : Misfit.errorOf(answer.text()).orElseGet(trial::failure);
     }
     if (limits.of(job, partition, answer.allocation()) != null) {
       return SlurmError.ESLURM_ACCOUNTING_POLICY;
@@ -116,34 +137,10 @@ final class ImmediateSelection implements FirstAttempt.Selection {
     return SlurmError.SLURM_SUCCESS;
   }
 
-  private SlurmError error(
-      Job asked, Partition partition, NodePool open, NodeSelector.Selected answer) {
-    if (answer.allocation() != null) {
-      return SlurmError.SLURM_SUCCESS;
-    }
-    if (answer.reason() == JobReason.PARTITION_NODE_LIMIT) {
-      return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
-    }
-    if (ReservedNodes.MAINTENANCE.equals(answer.text()) && asked.request().reservation() == null) {
-      return SlurmError.ESLURM_RESERVATION_BUSY;
-    }
-    if (hasOthers(asked) && partitionFilter.neverFits(asked, partition)) {
-      return SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
-    }
-    if (answer.reason() == JobReason.RESOURCES) {
-      return Misfit.errorOf(answer.text()).orElse(SlurmError.ESLURM_NODES_BUSY);
-    }
-    if ((answer.reserved() && NodeSelector.lacksOnlyReservedCores(open, asked, partition))
-        || NodeSelector.explain(open, asked, partition).reason() == JobReason.RESOURCES) {
-      return SlurmError.ESLURM_NODES_BUSY;
-    }
-    return answer.reason() == JobReason.NODE_NOT_AVAILABLE
-        ? SlurmError.ESLURM_NODE_NOT_AVAIL
-        : SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
-  }
-
-  /** With one partition, the submission has already checked that the job fits it. */
-  private static boolean hasOthers(Job job) {
-    return job.request().partitions().size() > 1;
+  /** select/linear counts the CPUs that a job would get, even while their nodes are busy. */
+  private boolean exceedsLimitOnWholeNodes(Job job, Job asked, Partition partition) {
+    return SelectPlugin.isLinear(snapshot.config())
+        && AccountingSettings.enforcesLimits(snapshot.config())
+        && onIdleNodes(asked, partition).map(nodes -> limits.of(job, partition, nodes)).isPresent();
   }
 }

@@ -4,9 +4,7 @@ import baton.controller.command.JobStart;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
-import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.fit.Constraints;
@@ -22,8 +20,6 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Uid;
 import java.time.Instant;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -53,7 +49,7 @@ public final class ImmediateStart {
    * What came of it.
    *
    * @param start what it gets; null if it cannot start at once
-   * @param hindrance why it cannot; null if it can
+   * @param hindrance why it cannot; null if it can, and SLURM_SUCCESS if only a trial was made
    */
   public record Decision(JobStart start, SlurmError hindrance) {}
 
@@ -73,19 +69,21 @@ public final class ImmediateStart {
     if (notNext != null && !mayWait) {
       return hindered(notNext);
     }
-    ImmediateSelection selection = new ImmediateSelection(snapshot, now, partitionFilter);
+    ImmediateSelection selection = new ImmediateSelection(snapshot, now);
     FirstAttempt.Result result =
-        new FirstAttempt(snapshot, now, selection)
-            .of(job, notNext == null && !needsPlan(snapshot, job));
+        new FirstAttempt(snapshot, selection).of(job, notNext == null && !needsPlan(snapshot, job));
     if (result.error() != SlurmError.SLURM_SUCCESS) {
       return hindered(result.error());
     }
     if (selection.start() != null) {
       return new Decision(selection.start(), null);
     }
+    if (mayWait) {
+      return hindered(SlurmError.SLURM_SUCCESS);
+    }
     // only a trial has succeeded, for which slurmctld grants an allocation without nodes
     return hindered(
-        result.isBarred() && !mayWait
+        result.isBarred()
             ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE
             : SlurmError.ESLURM_NODES_BUSY);
   }
@@ -121,7 +119,7 @@ public final class ImmediateStart {
   private static SlurmError whyNotNext(
       ClusterState snapshot, PartitionFilter partitionFilter, Job job, Instant now) {
     if (Eligibility.reason(job, now) != null
-        || !Reservations.haveBegun(snapshot.reservations(), job.request(), now)) {
+        || !Reservations.areUsable(snapshot.reservations(), job.request(), now)) {
       return SlurmError.ESLURM_DEPENDENCY;
     }
     Partition own = snapshot.partitions().get(job.partition()).orElse(null);
@@ -159,50 +157,21 @@ public final class ImmediateStart {
     return SchedulerParameters.DEFER.in(snapshot.config()) && !batchAlone;
   }
 
-  /**
-   * False if a waiting job goes first, in this partition or in one that has nodes in common. Before
-   * 24.11, only priorities decide that, whatever the partitions.
-   */
+  /** False if a waiting job goes first. */
   private static boolean isFirst(
       ClusterState snapshot, PartitionFilter partitionFilter, Job job, Partition own, Instant now) {
-    boolean strict =
-        Behaviour.ALLOCATIONS_KEEP_QUEUE_ORDER.in(EmulatedRelease.of(snapshot.config()));
-    List<Partition> wanted = strict ? JobQueue.byTier(snapshot, job) : List.of(own);
-    Partition lowest = wanted.get(wanted.size() - 1);
-    Set<PartitionName> higher = new HashSet<>();
-    Set<PartitionName> equal = new HashSet<>(Set.of(lowest.name()));
-    Set<NodeName> nodes = new HashSet<>();
-    for (Partition other : snapshot.partitions().values()) {
-      int tiersAbove = other.priorityTier() - lowest.priorityTier();
-      if (!strict || tiersAbove < 0 || other.name().equals(lowest.name())) {
-        continue;
-      }
-      if (nodes.isEmpty()) {
-        wanted.forEach(partition -> nodes.addAll(partition.members()));
-      }
-      if (other.members().stream().anyMatch(nodes::contains)) {
-        (tiersAbove > 0 ? higher : equal).add(other.name());
-      }
-    }
+    Precedence precedence = new Precedence(snapshot, job, own);
     ArrayRun arrays = new ArrayRun(snapshot);
     for (Job other : snapshot.pendingJobs()) {
       if (PreemptionPolicy.awaitsRoom(other)
+          && Objects.equals(other.request().reservation(), job.request().reservation())
           && JobQueue.byTier(snapshot, job).stream()
               .anyMatch(one -> clearsNodesOf(snapshot, other, one))
           && isRival(snapshot, partitionFilter, other, job, now)) {
         return false;
       }
-      // there may be very many, and this is enough to pass over most of them
-      boolean first =
-          other.priority() > job.priority() || (strict && other.priority() == job.priority());
-      if ((!first && higher.isEmpty()) || !Eligibility.isWaiting(other)) {
-        continue;
-      }
-      boolean competes = !strict;
-      for (PartitionName name : other.request().partitions()) {
-        competes |= higher.contains(name) || (first && equal.contains(name));
-      }
-      if (!competes
+      if (!precedence.isAhead(other)
+          || !Eligibility.isWaiting(other)
           || arrays.isFull(other)
           || !isRival(snapshot, partitionFilter, other, job, now)) {
         continue;
@@ -219,14 +188,14 @@ public final class ImmediateStart {
   }
 
   /**
-   * True if another job wants the same nodes and is not kept back. As with slurmctld, a job counts
-   * even if its partition refuses its account, QOS, CPUs or memory.
+   * True if another job could start and is not kept back. As with slurmctld, a job counts even if
+   * its partition refuses its account, QOS, CPUs or memory.
    */
   private static boolean isRival(
       ClusterState snapshot, PartitionFilter partitionFilter, Job other, Job job, Instant now) {
     return !other.id().equals(job.id())
         && snapshot.partitions().get(other.partition()).isPresent()
-        && Objects.equals(other.request().reservation(), job.request().reservation())
+        && Reservations.areUsable(snapshot.reservations(), other.request(), now)
         && Eligibility.reason(other, now) == null
         && SlotPolicy.isOldEnough(snapshot.config(), other, now)
         && !isKeptBack(snapshot, other.reason())

@@ -258,7 +258,7 @@ final class PartitionFilter {
   PendingJob waiting(Job job) {
     PendingJob pending = new PendingJob(job);
     List<Partition> partitions = new ArrayList<>();
-    for (PartitionName name : job.request().partitions()) {
+    for (PartitionName name : TierOrder.tried(job)) {
       partitions.add(JobQueue.partition(snapshot, job, name));
     }
     partitions.sort(TierOrder.PARTITIONS);

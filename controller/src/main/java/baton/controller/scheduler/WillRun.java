@@ -32,8 +32,6 @@ import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
-import baton.protocol.type.NoVal;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.Collection;
@@ -100,11 +98,29 @@ public final class WillRun {
    * @return empty if none of the times that are tried suits
    */
   public static Optional<Expectation> of(ClusterState snapshot, Job wanted, Instant now) {
+    Partition first = JobQueue.partition(snapshot, wanted, wanted.partition());
     return JobQueue.byTier(snapshot, wanted).stream()
         .filter(partition -> PartitionStateFlag.SUBMIT.isIn(partition.stateUp()))
-        .map(partition -> new WillRun(snapshot, wanted, partition, now))
+        .map(
+            partition ->
+                new WillRun(snapshot, wanted, asEstimated(snapshot, partition, first), now))
         .flatMap(estimate -> estimate.opening().flatMap(estimate::predict).stream())
         .findFirst();
+  }
+
+  /** Each partition gives its nodes, but the first one gives some of the settings. */
+  private static Partition asEstimated(ClusterState state, Partition partition, Partition first) {
+    Partition.Builder mixed =
+        partition.toBuilder()
+            .defaultMemoryMiB(first.defaultMemoryMiB())
+            .defaultMemoryPerCpu(first.defaultMemoryPerCpu());
+    if (!Behaviour.ESTIMATES_FOLLOW_EACH_PARTITION.in(EmulatedRelease.of(state.config()))) {
+      mixed
+          .maxShare(first.maxShare())
+          .maxCpusPerNode(first.maxCpusPerNode())
+          .maxTimeMinutes(first.maxTimeMinutes());
+    }
+    return mixed.build();
   }
 
   private JobRequest simplified(JobRequest request) {
@@ -161,12 +177,7 @@ public final class WillRun {
 
   /** A job waits for a reservation only if that takes the partition, or a whole node it names. */
   private Optional<Opening> openingAt(Instant time) {
-    long minutes =
-        job.timeLimitMinutes() == NoVal.NO_VAL
-            ? partition.maxTimeMinutes()
-            : job.timeLimitMinutes();
-    ReservedNodes reserved =
-        ReservedNodes.of(state, job, partition, now, time, time.plus(Duration.ofMinutes(minutes)));
+    ReservedNodes reserved = ReservedNodes.forTimeLimit(state, job, partition, now, time);
     boolean awaitsNode =
         job.request().shareMode() == 0
             && job.request().reservation() == null

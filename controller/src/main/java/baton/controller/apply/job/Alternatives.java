@@ -11,7 +11,6 @@ import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -66,9 +65,7 @@ final class Alternatives {
     if (names.size() < 2) {
       return next.build();
     }
-    List<PartitionName> ordered = new ArrayList<>(List.of(name));
-    names.stream().filter(one -> !one.equals(name)).forEach(ordered::add);
-    next.request(job.request().toBuilder().partitions(ordered).build());
+    PartitionOrder.showCurrentFirst(change, next);
     return next.priority(Priorities.now(change, next.build())).build();
   }
 }

@@ -1,49 +1,69 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.attempt.FirstAttempt;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.partition.TierOrder;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.List;
 
-/** In which order a job's partitions are named and tried where it does not matter otherwise. */
+/** The order in which a job tries its partitions, and the one that clients see. */
 public final class PartitionOrder {
   private PartitionOrder() {}
 
   /**
-   * Orders a pending job's partitions by tier. From 24.05 the last becomes its current partition.
+   * Shows a pending job's partitions by tier. From 24.05 the last becomes its current partition.
    * Before, the current one moves to the front.
    */
   public static void sort(Change change, Job.Builder job) {
     if (job.request().partitions().size() < 2) {
       return;
     }
-    List<PartitionName> ordered = byTier(change, job.request().partitions());
     if (Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
-      job.partition(ordered.get(ordered.size() - 1));
-    } else if (!wouldPassItsEqual(change, ordered, job.partition())) {
-      ordered.remove(job.partition());
-      ordered.add(0, job.partition());
+      List<PartitionName> tried = TierOrder.tried(job.build());
+      job.partition(tried.get(tried.size() - 1))
+          .request(job.request().toBuilder().partitions(tried).build());
+    } else {
+      showCurrentFirst(change, job);
     }
-    job.request(job.request().toBuilder().partitions(ordered).build());
   }
 
-  /**
-   * Under EnforcePartLimits=ALL, a trial ends in the last partition although all of them fit.
-   * slurmctld then reorders only what it shows. Here the order also decides where the job runs.
-   */
-  private static boolean wouldPassItsEqual(
-      Change change, List<PartitionName> ordered, PartitionName current) {
-    int index = ordered.indexOf(current);
-    return FirstAttempt.needsAllPartitions(change.config())
-        && index > 0
-        && change.partition(ordered.get(index - 1)).priorityTier()
-            == change.partition(current).priorityTier();
+  /** Fixes the order in which a new job tries its partitions. */
+  public static void submitted(Change change, Job.Builder job) {
+    if (job.request().partitions().size() > 1) {
+      job.triedPartitions(byTier(change, job.request().partitions()));
+    }
+  }
+
+  /** With slurm.conf, slurmctld reads each job's partitions again from the list that it shows. */
+  public static void reconfigured(Change change) {
+    if (!change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)) {
+      return;
+    }
+    for (Job job : change.state().pendingJobs()) {
+      List<PartitionName> shown = job.request().partitions();
+      boolean differs =
+          shown.size() > 1
+              && !(shown.get(0).equals(job.partition()) && shown.equals(TierOrder.tried(job)));
+      if (differs && !JobLifecycle.isCompleting(job) && change.partition(shown.get(0)) != null) {
+        change.put(job.toBuilder().partition(shown.get(0)).triedPartitions(List.of()));
+      }
+    }
+  }
+
+  static void showCurrentFirst(Change change, Job.Builder job) {
+    List<PartitionName> tried = TierOrder.tried(job.build());
+    List<PartitionName> shown = new ArrayList<>(List.of(job.partition()));
+    tried.stream().filter(name -> !name.equals(job.partition())).forEach(shown::add);
+    job.request(job.request().toBuilder().partitions(shown).build());
+    if (change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)) {
+      job.triedPartitions(tried);
+    }
   }
 
   /** The order before format 5: by tier, but first the one whose nodes could run the job. */

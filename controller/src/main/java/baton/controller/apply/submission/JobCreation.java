@@ -20,7 +20,6 @@ import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.node.NodeCapacity;
-import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
@@ -66,18 +65,15 @@ final class JobCreation {
     ClusterFacts facts = change.facts();
     int count = Math.max(1, tasks.cardinality());
     change.put(facts.toBuilder().submitted(facts.submitted() + count));
-    CountedFor whose = new CountedFor(standing.association(), standing.qos());
-    PartitionAdmission.Denial denial = RunnableCheck.denial(change, request, whose);
-    JobReason limit = denial == null || denial.isForOthers() ? null : denial.reason();
     TrialSelection.Verdict verdict =
         change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
             ? TrialSelection.of(change, job)
-            : RunnableCheck.ofAllPartitions(change, job, limit);
+            : RunnableCheck.ofAllPartitions(change, job);
     if (verdict.refusal() != null) {
       return failed(change, job, verdict.refusal(), verdict.text());
     }
     job.stateDescription(held ? null : RunnableCheck.allowGroupsText(change, request));
-    waiting(change, job, held, limit, dependency);
+    waiting(change, job, held, verdict.limit(), dependency);
     return new Reply.JobAccepted(id, verdict.note());
   }
 

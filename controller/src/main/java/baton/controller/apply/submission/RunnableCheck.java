@@ -83,15 +83,14 @@ final class RunnableCheck {
     return last;
   }
 
-  /**
-   * The verdict before {@link JobRule#NEW_JOBS_TRY_EACH_PARTITION}.
-   *
-   * @param limit what keeps the job out of all its partitions; null for nothing
-   */
-  static TrialSelection.Verdict ofAllPartitions(Change change, Job.Builder job, JobReason limit) {
+  /** The verdict before {@link JobRule#NEW_JOBS_TRY_EACH_PARTITION}. */
+  static TrialSelection.Verdict ofAllPartitions(Change change, Job.Builder job) {
     JobRequest request = job.request();
+    PartitionAdmission.Denial denial =
+        denial(change, request, new CountedFor(job.associationId(), job.qosId()));
+    JobReason limit = denial == null || denial.isForOthers() ? null : denial.reason();
     if (request.priorityAsked() == 0) {
-      return new TrialSelection.Verdict(null, null, SlurmError.ESLURM_JOB_HELD);
+      return TrialSelection.Verdict.queued(SlurmError.ESLURM_JOB_HELD, denial);
     }
     job.request(
         request.toBuilder()
@@ -105,12 +104,11 @@ final class RunnableCheck {
             : verdict(change, request, job.build());
     if (unfit != null
         && (unfit.text() != null || !isWiderThanAllowed(change, request, job.qosId()))) {
-      return new TrialSelection.Verdict(unfit.error(), unfit.text(), null);
+      return TrialSelection.Verdict.refused(unfit.error(), unfit.text());
     }
-    return new TrialSelection.Verdict(
-        null,
-        null,
-        isOutsider || isBarred ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null);
+    return TrialSelection.Verdict.queued(
+        isOutsider || isBarred ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null,
+        denial);
   }
 
   private static boolean isJudged(Change change, JobReason limit) {
@@ -170,7 +168,8 @@ final class RunnableCheck {
   }
 
   /** What keeps the job out of all its partitions; null if one of them takes it. */
-  static PartitionAdmission.Denial denial(Change change, JobRequest request, CountedFor whose) {
+  private static PartitionAdmission.Denial denial(
+      Change change, JobRequest request, CountedFor whose) {
     boolean hasUsableQos =
         JobQos.choices(change.state(), request).stream()
             .anyMatch(

@@ -8,6 +8,7 @@ import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobStarts;
+import baton.controller.apply.job.PartitionOrder;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
@@ -83,7 +84,7 @@ public final class Submission {
     }
     refusal = SubmissionCheck.guest(change, standing, choice.names());
     if (refusal == null) {
-      refusal = WidestLimits.ofDefaultTime(change, asked, standing.qos(), choice.names().get(0));
+      refusal = WidestLimits.ofDefaultTime(change, asked, standing.qos(), choice.names());
     }
     if (refusal != null) {
       return Reply.rejected(refusal);
@@ -105,16 +106,15 @@ public final class Submission {
     boolean hasTasks = given.taskCount() != NoVal.NO_VAL;
     JobRequest open =
         Defaults.completed(change, caller, standing.request(), choice.names(), hasTasks);
-    if (RequestedNodeCounts.exceedTasks(change, open, standing.qos())) {
-      return Reply.rejected(SlurmError.ESLURM_BAD_TASK_COUNT);
-    }
+    boolean lacksTasks = RequestedNodeCounts.exceedTasks(change, open, standing.qos());
     open = RequestedNodeCounts.raised(change, open, standing.qos());
     JobRequest full = withinWallLimits(change, open, standing);
-    if (!RunnableCheck.mayHaveMemory(change, full)) {
-      return Reply.rejected(SlurmError.ESLURM_INVALID_TASK_MEMORY);
+    SlurmError refusal = SubmissionCheck.completed(change, full);
+    if (refusal != null) {
+      return Reply.rejected(refusal);
     }
     JobRequest shaped = RunnableCheck.shaped(change, full, whose);
-    SlurmError refusal = SubmissionCheck.after(change, shaped);
+    refusal = SubmissionCheck.after(change, shaped);
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
@@ -124,6 +124,9 @@ public final class Submission {
             JobCreation.refuse(
                 change, withinMinuteLimits(change, shaped, whose, isOpen), standing, error);
     refusal = SubmissionCheck.excludedNodes(change, shaped);
+    if (refusal == null && lacksTasks) {
+      refusal = SlurmError.ESLURM_BAD_TASK_COUNT;
+    }
     if (refusal != null) {
       return refuse.apply(refusal);
     }
@@ -184,7 +187,12 @@ public final class Submission {
           : new Reply.Outrun();
     }
     SlurmError hindrance = hindrance(command);
-    if (command.immediate()) {
+    boolean triesEach = change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION);
+    boolean isDenied =
+        triesEach
+            && hindrance == SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE
+            && FirstAttempt.needsAllPartitions(change.config());
+    if (command.immediate() || isDenied) {
       if (JobLifecycle.isPending(job)) { // else its dependency has killed it already
         change.put(
             job.toBuilder()
@@ -198,8 +206,13 @@ public final class Submission {
       SlurmError error = hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance;
       return new Reply.JobFailed(job.id(), error, null);
     }
-    if (hindrance != null && change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)) {
+    if (triesEach && hindrance != null) {
       return new Reply.JobAccepted(job.id(), FirstAttempt.note(hindrance));
+    }
+    if (triesEach && accepted.note() == null && job.request().partitions().size() > 1) {
+      Job.Builder sorted = job.toBuilder();
+      PartitionOrder.sort(change, sorted);
+      change.put(sorted);
     }
     boolean worthTelling =
         hindrance == SlurmError.ESLURM_NODE_NOT_AVAIL

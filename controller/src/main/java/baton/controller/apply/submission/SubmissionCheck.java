@@ -147,7 +147,14 @@ public final class SubmissionCheck {
     boolean all = change.config().enforcePartLimits() == ALL_LIMITS;
     boolean together = change.follows(JobRule.PARTITIONS_ADMIT_ALIKE);
     // With several partitions one that does not let the job in keeps it waiting there only.
-    boolean tolerant = names.size() > 1 && !enforced;
+    boolean tolerant =
+        !enforced
+            && (names.size() > 1
+                || (together && request.partitions().stream().distinct().count() > 1));
+    boolean hidesError =
+        together
+            && !all
+            && !Behaviour.DENYING_PARTITIONS_GIVE_THE_ERROR.in(EmulatedRelease.of(change.config()));
     List<QosId> choices = enforced ? JobQos.choices(change.state(), request) : List.of();
     SlurmError last = null;
     boolean any = false;
@@ -162,7 +169,7 @@ public final class SubmissionCheck {
         refusal = null;
       }
       if (isBarred(change, refusal) && !tolerant) {
-        return together && any && !all ? SlurmError.ESLURM_PARTITION_NOT_AVAIL : refusal;
+        return any && hidesError ? SlurmError.ESLURM_PARTITION_NOT_AVAIL : refusal;
       }
       if (refusal != null && all) {
         return refusal;
@@ -222,6 +229,19 @@ public final class SubmissionCheck {
     return refused ? last : null;
   }
 
+  /** Checks that come once the request has its defaults. */
+  static SlurmError completed(Change change, JobRequest request) {
+    if (KillFlag.RESERVATION.isIn(request.warnFlags())
+        && change.follows(JobRule.YIELDING_JOBS_WANT_PREEMPTION)
+        && Behaviour.YIELDING_JOBS_WANT_PREEMPTION.in(EmulatedRelease.of(change.config()))
+        && change.config().preemptMode() == 0) {
+      return SlurmError.ESLURM_PREEMPTION_REQUIRED;
+    }
+    return RunnableCheck.mayHaveMemory(change, request)
+        ? null
+        : SlurmError.ESLURM_INVALID_TASK_MEMORY;
+  }
+
   /** Checks that come once the partitions are known. */
   static SlurmError after(Change change, JobRequest request) {
     if (request.batch() && request.script() == null) {
@@ -235,13 +255,6 @@ public final class SubmissionCheck {
         && (!change.follows(JobRule.LICENSES_ARE_COUNTED)
             || ClusterLicenses.asked(change.state(), request.licenses(), !mayExceed).isEmpty())) {
       return SlurmError.ESLURM_INVALID_LICENSES;
-    }
-    boolean yields = KillFlag.RESERVATION.isIn(request.warnFlags());
-    if (yields
-        && change.follows(JobRule.YIELDING_JOBS_WANT_PREEMPTION)
-        && Behaviour.YIELDING_JOBS_WANT_PREEMPTION.in(EmulatedRelease.of(change.config()))
-        && change.config().preemptMode() == 0) {
-      return SlurmError.ESLURM_PREEMPTION_REQUIRED;
     }
     if (SamplingIntervals.areTooLong(change.config(), request)) {
       return SlurmError.ESLURMD_INVALID_ACCT_FREQ;

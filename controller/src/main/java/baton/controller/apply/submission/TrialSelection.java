@@ -4,18 +4,24 @@ import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.attempt.FirstAttempt;
+import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.limit.SubmitLimits;
+import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import java.util.List;
 
 /** Tries a new job on idle nodes, to refuse it if it could never run. */
 final class TrialSelection implements FirstAttempt.Selection {
+  /** In a larger partition, a submission cannot afford to search for open nodes. */
+  private static final int MOST_SEARCHED_NODES = 256;
+
   private final Change change;
   private boolean checksLimits;
   private String text;
@@ -27,8 +33,18 @@ final class TrialSelection implements FirstAttempt.Selection {
    * @param refusal why it is recorded as failed; null if it is queued
    * @param text the refusal's detail; null for none
    * @param note what the client of a queued job is told; null for nothing
+   * @param limit what keeps a queued job out of all its partitions; null for nothing
    */
-  record Verdict(SlurmError refusal, String text, SlurmError note) {}
+  record Verdict(SlurmError refusal, String text, SlurmError note, JobReason limit) {
+    static Verdict refused(SlurmError error, String text) {
+      return new Verdict(error, text, null, null);
+    }
+
+    static Verdict queued(SlurmError note, PartitionAdmission.Denial denial) {
+      return new Verdict(
+          null, null, note, denial == null || denial.isForOthers() ? null : denial.reason());
+    }
+  }
 
   private TrialSelection(Change change) {
     this.change = change;
@@ -36,6 +52,7 @@ final class TrialSelection implements FirstAttempt.Selection {
 
   /** Also stores in the job what the trial leaves behind, such as its current partition. */
   static Verdict of(Change change, Job.Builder job) {
+    PartitionOrder.submitted(change, job);
     TrialSelection trial = new TrialSelection(change);
     FirstAttempt.Result result = trial.run(job.build());
     job.partition(result.partition());
@@ -45,7 +62,7 @@ final class TrialSelection implements FirstAttempt.Selection {
               change.state(), change.partition(result.partition()), job.request()));
     }
     if (result.isFatal(change.config())) {
-      return new Verdict(result.error(), trial.text, null);
+      return Verdict.refused(result.error(), trial.text);
     }
     if (trial.hasFoundNodes) {
       StoredCounts.tried(change, job);
@@ -53,16 +70,16 @@ final class TrialSelection implements FirstAttempt.Selection {
         job.switchWaitStart(change.now());
       }
     }
-    if (result.error() == SlurmError.SLURM_SUCCESS) {
+    if (result.error() == SlurmError.SLURM_SUCCESS && job.request().batch()) {
       PartitionOrder.sort(change, job);
     }
     boolean isSilent = job.request().batch() && result.error() == SlurmError.ESLURM_PARTITION_DOWN;
-    return new Verdict(null, null, isSilent ? null : FirstAttempt.note(result.error()));
+    return Verdict.queued(isSilent ? null : FirstAttempt.note(result.error()), result.denial());
   }
 
   /** For most batch jobs, limits matter only if they avert a refusal. Checking them is costly. */
   private FirstAttempt.Result run(Job job) {
-    FirstAttempt attempt = new FirstAttempt(change.state(), change.now(), this);
+    FirstAttempt attempt = new FirstAttempt(change.state(), this);
     JobRequest request = job.request();
     long mostNodes = request.maxNodes() == 0 ? request.minCpus() : request.maxNodes();
     if (request.batch() && request.partitions().size() == 1 && mostNodes <= 1) {
@@ -72,7 +89,10 @@ final class TrialSelection implements FirstAttempt.Selection {
       }
     }
     checksLimits = true;
-    return attempt.of(job, false);
+    // An allocation may start before it meets a partition that would refuse it.
+    boolean isEligible =
+        job.priority() != 0 && job.dependencySatisfied() && request.beginTime() == null;
+    return attempt.of(job, !request.batch() && isEligible);
   }
 
   @Override
@@ -91,22 +111,28 @@ final class TrialSelection implements FirstAttempt.Selection {
       return unfit.error();
     }
     text = null;
+    if (!Reservations.areUsable(change.reservations(), request, change.now())) {
+      return unfit == null ? SlurmError.ESLURM_RESERVATION_NOT_USABLE : unfit.error();
+    }
+    Job judged = there.toBuilder().request(RunnableCheck.judgedFor(request)).build();
+    if (unfit != null && NodeTrial.namesWrongNode(change.state(), judged.request(), partition)) {
+      return unfit.error();
+    }
     if (checksLimits
         && SubmitLimits.allowFewerNodes(change.state(), job, partition.name(), change.now())) {
       return SlurmError.ESLURM_ACCOUNTING_POLICY;
     }
-    long most =
-        request.maxNodes() == 0
-            ? partition.maxNodes()
-            : Math.min(request.maxNodes(), partition.maxNodes());
-    if (most < Math.max(request.minNodes(), partition.minNodes())) {
+    if (NodeTrial.hasNoNodeCount(request, partition)) {
       return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
     }
     if (unfit == null) {
-      hasFoundNodes = Reservations.haveBegun(change.reservations(), request, change.now());
-      return SlurmError.SLURM_SUCCESS;
+      hasFoundNodes = true;
+      // With one partition, the job is queued in the same way whatever its nodes do now.
+      return job.request().partitions().size() > 1
+              && partition.members().size() <= MOST_SEARCHED_NODES
+          ? new NodeTrial(change.state(), judged, partition, change.now()).result()
+          : SlurmError.SLURM_SUCCESS;
     }
-    Job judged = there.toBuilder().request(RunnableCheck.judgedFor(request)).build();
     return change.feasibility().awaitsNamedNode(judged, partition, change.now())
         ? SlurmError.ESLURM_NODE_NOT_AVAIL
         : unfit.error();

@@ -61,21 +61,16 @@ final class WidestLimits {
     return request.deadline() == null ? null : deadline(change, request);
   }
 
-  /** Checks --time-min and --deadline of a job that gets the DefaultTime of its first partition. */
+  /** Repeats the checks for a job that gets the DefaultTime of its first partition. */
   static SlurmError ofDefaultTime(
-      Change change, JobRequest request, QosId qos, PartitionName first) {
-    long minutes = change.partition(first).defaultTimeMinutes();
+      Change change, JobRequest request, QosId qos, List<PartitionName> names) {
+    long minutes = change.partition(names.get(0)).defaultTimeMinutes();
     if (request.timeLimitMinutes() != NoVal.NO_VAL
         || minutes == NoVal.NO_VAL
         || !change.follows(JobRule.DEFAULT_TIMES_ARE_CHECKED)) {
       return null;
     }
-    if (request.timeMinMinutes() > minutes && !liftsTime(change, qos)) {
-      return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
-    }
-    return request.deadline() == null
-        ? null
-        : deadline(change, request.toBuilder().timeLimitMinutes(minutes).build());
+    return refusal(change, request.toBuilder().timeLimitMinutes(minutes).build(), qos, names);
   }
 
   private static boolean liftsTime(Change change, QosId qos) {

@@ -22,6 +22,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
+import baton.controller.rules.partition.TierOrder;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -72,6 +73,7 @@ final class NewPartitions {
       }
     }
     request.partitions(ordered).partitionGiven(true);
+    next.triedPartitions(List.of());
     // Ordering them leaves slurmctld at the last, whose defaults the job shows.
     boolean endsAtLast =
         change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
@@ -142,14 +144,14 @@ final class NewPartitions {
    * schedulers visit all in which the job is queued.
    */
   private static PartitionName judging(Change change, Job before, Job job) {
-    List<PartitionName> names = job.request().partitions();
+    List<PartitionName> names = TierOrder.tried(job);
     Instant begin = before.request().beginTime();
     boolean isQueued =
         JobLifecycle.isPending(job)
             && before.priority() != 0
             && before.dependencySatisfied()
             && (begin == null || !begin.isAfter(change.now()));
-    if (names.size() < 2 || !isQueued || !names.equals(before.request().partitions())) {
+    if (names.size() < 2 || !isQueued || !names.equals(TierOrder.tried(before))) {
       return job.partition();
     }
     return names.stream()

@@ -5,7 +5,9 @@ import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.WillRunAnswers;
@@ -88,14 +90,25 @@ public final class WillRunHandlers {
               open, JobQos.each(open, outcome.next().jobs().require(failed.jobId())));
       return Answer.returnCode(bar == null ? SlurmError.ESLURM_RESERVATION_INVALID : bar);
     }
+    List<PartitionName> asked = submission.request().partitions();
     return recorded(outcome.reply())
         .flatMap(outcome.next().jobs()::get)
+        .map(job -> inFirstOf(asked, job))
         .flatMap(job -> WillRun.of(open, job, free.time()))
         .map(
             start ->
                 Answer.of(
                     MessageType.RESPONSE_JOB_WILL_RUN, WillRunAnswers.of(state, start, release)))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
+  }
+
+  /** The trial may have moved the job on, but slurmctld makes none for an estimate. */
+  private static Job inFirstOf(List<PartitionName> asked, Job job) {
+    return asked.stream()
+        .filter(job.request().partitions()::contains)
+        .findFirst()
+        .map(first -> job.toBuilder().partition(first).build())
+        .orElse(job);
   }
 
   /** A job that fits no nodes may still fit the simpler rules of an estimate. */
@@ -120,6 +133,7 @@ public final class WillRunHandlers {
             .allMatch(
                 one ->
                     !Reservations.has(one, ReservationFlag.FLEXIBLE)
-                        && Reservations.span(one, now).start().isAfter(begin));
+                        && (Reservations.isEmpty(one)
+                            || Reservations.span(one, now).start().isAfter(begin)));
   }
 }

@@ -12,11 +12,9 @@ import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.TierOrder;
-import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -56,7 +54,7 @@ public final class FirstAttempt {
     /**
      * Looks for nodes, and returns SLURM_SUCCESS if there are enough.
      *
-     * @param mayStart false for a trial, which ignores what other jobs use
+     * @param mayStart false for a trial, which ignores the cores that other jobs use
      */
     SlurmError select(Job job, Partition partition, boolean mayStart);
   }
@@ -66,8 +64,13 @@ public final class FirstAttempt {
    *
    * @param partition the one that was tried last
    * @param isBarred whether that partition's limits or state keep the job waiting
+   * @param denial what keeps the job out of all its partitions; null if one takes it
    */
-  public record Result(SlurmError error, PartitionName partition, boolean isBarred) {
+  public record Result(
+      SlurmError error,
+      PartitionName partition,
+      boolean isBarred,
+      PartitionAdmission.Denial denial) {
     /** True if the job is refused even without --immediate. */
     public boolean isFatal(ClusterConfig config) {
       return error == DENIED
@@ -76,17 +79,17 @@ public final class FirstAttempt {
     }
   }
 
-  private record Turn(Job job, Partition partition) {}
+  private record Turn(Job job, Partition partition, PartitionAdmission.Denial denial) {}
 
   private final ClusterState state;
-  private final Instant now;
+
   private final Selection selection;
   private final PartitionAdmission admission;
   private final Release release;
 
-  public FirstAttempt(ClusterState state, Instant now, Selection selection) {
+  public FirstAttempt(ClusterState state, Selection selection) {
     this.state = state;
-    this.now = now;
+
     this.selection = selection;
     this.admission = new PartitionAdmission(state);
     this.release = EmulatedRelease.of(state.config());
@@ -116,16 +119,21 @@ public final class FirstAttempt {
     JobReason bar = bar(only);
     SlurmError error =
         bar == null || bar == JobReason.PARTITION_DOWN ? answer(only, bar, mayStart) : DENIED;
-    return new Result(error, only.partition().name(), bar != null);
+    return new Result(error, only.partition().name(), bar != null, only.denial());
   }
 
   private List<Turn> turns(Job job) {
     List<Turn> turns = new ArrayList<>();
     for (PartitionName name :
-        job.request().partitions().stream().sorted(TierOrder.names(state)).toList()) {
+        TierOrder.tried(job).stream().sorted(TierOrder.names(state)).toList()) {
       for (Job choice : JobQos.each(state, job)) {
         Job one = WallLimits.under(state, job, choice.qosId(), name);
-        turns.add(new Turn(one, JobsPartition.of(state, one, state.partitions().require(name))));
+        Partition partition = JobsPartition.of(state, one, state.partitions().require(name));
+        turns.add(
+            new Turn(
+                one,
+                partition,
+                admission.denial(PartitionAdmission.Candidate.of(state, one), partition)));
       }
     }
     return turns;
@@ -133,6 +141,9 @@ public final class FirstAttempt {
 
   private Result best(List<Turn> turns, boolean mayStart) {
     boolean needsAll = needsAllPartitions(state.config());
+    boolean busySuffices = !needsAll || Behaviour.BUSY_PARTITIONS_ALWAYS_SUFFICE.in(release);
+    PartitionAdmission.Denial denial =
+        turns.stream().allMatch(turn -> turn.denial() != null) ? turns.get(0).denial() : null;
     SlurmError kept = null;
     SlurmError latest = DENIED;
     Result result = null;
@@ -142,7 +153,7 @@ public final class FirstAttempt {
       boolean isTried = isTriedDespite(bar);
       latest = isTried ? answer(turn, bar, mayStart) : latest;
       if (needsAll && (!isTried || latest == DENIED)) {
-        return new Result(DENIED, turn.partition().name(), true);
+        return new Result(DENIED, turn.partition().name(), true, denial);
       }
       boolean isLast = false;
       if (CONCLUSIVE.contains(latest)) {
@@ -150,13 +161,12 @@ public final class FirstAttempt {
         isLast = !needsAll || (mayStart && bar == null);
       } else if (needsAll && isDown) {
         kept = DOWN;
-      } else if (BUSY.contains(latest) && kept == null) {
-        kept = latest;
+      } else if (BUSY.contains(latest) && kept == null && busySuffices) {
+        kept = mayStart ? latest : null;
         isLast = !mayStart;
       }
-      result =
-          new Result(
-              kept != null ? kept : isDown ? DOWN : latest, turn.partition().name(), bar != null);
+      SlurmError last = isDown ? DOWN : latest;
+      result = new Result(kept == null ? last : kept, turn.partition().name(), bar != null, denial);
       if (isLast) {
         break;
       }
@@ -176,7 +186,7 @@ public final class FirstAttempt {
   /** What keeps the job out of the partition's queue; null for nothing. */
   private JobReason bar(Turn turn) {
     PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(state, turn.job());
-    PartitionAdmission.Denial denial = admission.denial(candidate, turn.partition());
+    PartitionAdmission.Denial denial = turn.denial();
     if (denial == null || admission.isFoundLate(denial)) {
       return null;
     }
@@ -198,9 +208,6 @@ public final class FirstAttempt {
       return SlurmError.ESLURM_JOB_HELD;
     }
     SlurmError error = selection.select(job, turn.partition(), mayStart && bar == null);
-    if (error == FITS && !Reservations.haveBegun(state.reservations(), job.request(), now)) {
-      return SlurmError.ESLURM_RESERVATION_NOT_USABLE;
-    }
     return error == FITS && bar == JobReason.PARTITION_DOWN ? DOWN : error;
   }
 }

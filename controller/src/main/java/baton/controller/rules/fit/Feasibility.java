@@ -32,7 +32,6 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -174,13 +173,7 @@ public record Feasibility(ClusterState state) {
     }
     JobRequest request =
         PartitionMemory.in(state, partition, RequiredNodes.covered(state, job.request()));
-    // DefaultTime is copied at submission; slurmctld ignores a later one against reservations
-    long minutes =
-        job.timeLimitMinutes() == NoVal.NO_VAL
-            ? partition.maxTimeMinutes()
-            : job.timeLimitMinutes();
-    ReservedNodes reserved =
-        ReservedNodes.of(state, job, partition, now, now, now.plus(Duration.ofMinutes(minutes)));
+    ReservedNodes reserved = ReservedNodes.forTimeLimit(state, job, partition, now, now);
     FeatureRequest features = FeatureRequest.of(state.config(), request);
     boolean awaits = reserved.hindrance() == JobReason.NODE_NOT_AVAILABLE;
     List<String> named = RequiredNodes.of(request).all().hosts();

@@ -15,7 +15,6 @@ import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
-import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
 
@@ -37,12 +36,7 @@ public record ReservationFit(ClusterState state, Instant now) {
     if (Reservations.namesOf(job.request()).size() != 1) {
       return check(job.request(), partition, ReservedNodes.NONE);
     }
-    long minutes =
-        job.timeLimitMinutes() == NoVal.NO_VAL
-            ? partition.maxTimeMinutes()
-            : job.timeLimitMinutes();
-    ReservedNodes left =
-        ReservedNodes.of(state, job, partition, now, now, now.plusSeconds(60 * minutes));
+    ReservedNodes left = ReservedNodes.forTimeLimit(state, job, partition, now, now);
     Infeasible unfit = check(job.request(), partition, left);
     boolean awaitsOthers = left.hindrance() == JobReason.NODE_NOT_AVAILABLE;
     return awaitsOthers && !OUTSIDE.equals(unfit) ? null : unfit;

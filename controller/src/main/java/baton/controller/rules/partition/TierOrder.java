@@ -1,9 +1,11 @@
 package baton.controller.rules.partition;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import java.util.Comparator;
+import java.util.List;
 
 /** The order in which a job tries its partitions: the highest PriorityTier first. */
 public final class TierOrder {
@@ -15,5 +17,12 @@ public final class TierOrder {
 
   public static Comparator<PartitionName> names(ClusterState state) {
     return Comparator.comparing(name -> state.partitions().get(name).orElse(null), PARTITIONS);
+  }
+
+  /** A job's partitions in the order that breaks ties between them. Clients may see another. */
+  public static List<PartitionName> tried(Job job) {
+    List<PartitionName> shown = job.request().partitions();
+    // a copy of the job may be narrowed to one partition
+    return job.triedPartitions().size() == shown.size() ? job.triedPartitions() : shown;
   }
 }

@@ -23,7 +23,7 @@ public final class Borrowing {
   }
 
   /** True if a job that has not named a reservation may run on its nodes. */
-  static boolean mayBorrow(ClusterState state, Job job, Reservation reservation) {
+  public static boolean mayBorrow(ClusterState state, Job job, Reservation reservation) {
     return reservation.maxStartDelaySeconds() != 0
         && job.request().warnTimeSeconds() <= reservation.maxStartDelaySeconds()
         && yieldsToReservations(state, job);

@@ -241,6 +241,20 @@ public final class Reservations {
             .anyMatch(one -> has(one, ReservationFlag.FLEXIBLE) || isActive(one, now));
   }
 
+  /** The same, but a reservation must also have nodes for its jobs. */
+  public static boolean areUsable(
+      OrderedTable<ReservationName, Reservation> reservations, JobRequest request, Instant now) {
+    return namesOf(request).isEmpty()
+        || namedBy(reservations, request)
+            .anyMatch(
+                one -> has(one, ReservationFlag.FLEXIBLE) || (isActive(one, now) && !isEmpty(one)));
+  }
+
+  /** True if it has no nodes, and lacks ANY_NODES. */
+  public static boolean isEmpty(Reservation reservation) {
+    return reservation.nodes().isEmpty() && !has(reservation, ReservationFlag.ANY_NODES);
+  }
+
   /**
    * True if the owner of a job may use it.
    *

@@ -21,7 +21,9 @@ import baton.controller.rules.gang.Gang;
 import baton.controller.rules.reservation.Reservations.Span;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -77,6 +79,16 @@ public final class ReservedNodes {
     return chosen(state, job, partition, from)
         .map(mine -> inside(state, mine, now, from, until))
         .orElseGet(() -> new ReservedNodes(JobReason.RESERVATION, null));
+  }
+
+  /** The same for the job's time limit, or MaxTime. A later DefaultTime does not count here. */
+  public static ReservedNodes forTimeLimit(
+      ClusterState state, Job job, Partition partition, Instant now, Instant from) {
+    long minutes =
+        job.timeLimitMinutes() == NoVal.NO_VAL
+            ? partition.maxTimeMinutes()
+            : job.timeLimitMinutes();
+    return of(state, job, partition, now, from, from.plus(Duration.ofMinutes(minutes)));
   }
 
   /** With changeable features, a node must have time to reboot before its reservation begins. */

@@ -184,7 +184,7 @@ public final class JobQueue {
       ofComponent(snapshot, job).ifPresent(waiting::add);
       return;
     }
-    List<PartitionName> names = withItsNodes(snapshot, job.request());
+    List<PartitionName> names = withItsNodes(snapshot, job);
     List<Job> each = JobQos.each(snapshot, job);
     boolean differ = job.request().partitions().size() * each.size() > 1 && factors != null;
     boolean fixed = job.priority() == 0 || job.prioritySetByAdmin();
@@ -212,8 +212,9 @@ public final class JobQueue {
    * Those of a job's partitions that have all nodes that it names; all if none has. In another it
    * would wait for these nodes, and so keep them from itself.
    */
-  private static List<PartitionName> withItsNodes(ClusterState snapshot, JobRequest request) {
-    List<PartitionName> all = request.partitions();
+  private static List<PartitionName> withItsNodes(ClusterState snapshot, Job job) {
+    JobRequest request = job.request();
+    List<PartitionName> all = TierOrder.tried(job);
     if (all.size() < 2 || request.requiredNodes() == null) {
       return all;
     }
@@ -289,7 +290,7 @@ public final class JobQueue {
   /** Partitions in the order in which one job tries them; those that are gone are left out. */
   public static List<Partition> byTier(ClusterState snapshot, Job job) {
     List<Partition> partitions = new ArrayList<>();
-    for (PartitionName name : job.request().partitions()) {
+    for (PartitionName name : TierOrder.tried(job)) {
       Partition partition = partition(snapshot, job, name);
       if (partition != null) {
         partitions.add(partition);
@@ -307,7 +308,7 @@ public final class JobQueue {
   /** A component has its turn with the partition of the highest tier. */
   private static Optional<Entry> ofComponent(ClusterState snapshot, Job job) {
     Entry best = null;
-    for (PartitionName name : job.request().partitions()) {
+    for (PartitionName name : TierOrder.tried(job)) {
       Partition partition = partition(snapshot, job, name);
       Entry entry = new Entry(job, job, false, name, partition, job.priority());
       best = best == null || entry.tier() > best.tier() ? entry : best;

@@ -579,6 +579,18 @@ class StartLimitsTest {
         ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
   }
 
+  @Test
+  void linearCountsTheCpusOfBusyNodesAgainstAnAllocation() {
+    cluster.configure(config -> config.selectType("select/linear"));
+    cluster.accepted(Fixture.batch().requiredNodes("n1"));
+    cluster.schedule();
+    limited.alice(one -> one.maxTresPerJob(ONE));
+    Job job = cluster.job(cluster.accepted(Fixture.batch().requiredNodes("n1")));
+    assertEquals(
+        SlurmError.ESLURM_ACCOUNTING_POLICY,
+        ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
+  }
+
   private void limitMemoryThatIsNotAllocated() {
     limited.configure(config -> config.selectTypeParameters(SelectTypeParameter.CR_CPU.bit()));
     limited.alice(one -> one.maxTresPerJob(TresAmounts.of("2=100")));

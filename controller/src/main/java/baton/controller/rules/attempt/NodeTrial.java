@@ -1,0 +1,149 @@
+package baton.controller.rules.attempt;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.fit.LinearFit;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.node.NodeExclusivity;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.reservation.ReservedNodes;
+import baton.protocol.error.SlurmError;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Tells busy nodes from unavailable ones, for a new job that fits its idle partition. It counts
+ * whole nodes and selects no cores, so it needs no copy of the cluster.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/node_scheduler.c, _pick_best_nodes().
+ */
+public final class NodeTrial {
+  /** Most jobs fit the first few nodes, and the others need not be read. */
+  private static final int FIRST_NODES = 64;
+
+  private final ClusterState state;
+  private final JobRequest request;
+  private final Partition partition;
+  private final ReservedNodes reserved;
+  private final List<NodeName> named;
+  private final NodeExclusivity exclusivity;
+  private final boolean mayPreempt;
+
+  public NodeTrial(ClusterState state, Job job, Partition partition, Instant now) {
+    this.state = state;
+    this.request = job.request();
+    this.partition = partition;
+    this.reserved = ReservedNodes.forTimeLimit(state, job, partition, now, now);
+    this.named = namedBy(state, request);
+    this.exclusivity = new NodeExclusivity(state);
+    this.mayPreempt = PreemptionPolicy.of(state).isEnabled();
+  }
+
+  private static List<NodeName> namedBy(ClusterState state, JobRequest request) {
+    return RequiredNodes.of(RequiredNodes.covered(state, request)).all().hosts().stream()
+        .map(NodeName::of)
+        .toList();
+  }
+
+  /** True if a required node is outside the partition, too small, or lacks a feature. */
+  public static boolean namesWrongNode(
+      ClusterState state, JobRequest request, Partition partition) {
+    return namedBy(state, request).stream()
+        .anyMatch(
+            node ->
+                !state.has(partition.name(), node)
+                    || !anySuits(state, request, partition, List.of(node)));
+  }
+
+  private static boolean anySuits(
+      ClusterState state, JobRequest request, Partition partition, List<NodeName> nodes) {
+    Feasibility.Infeasible unfit = new Feasibility(state).check(request, partition, nodes);
+    return unfit == null || !unfit.nowhere();
+  }
+
+  /** True if no number of nodes satisfies both the request and the partition. */
+  public static boolean hasNoNodeCount(JobRequest request, Partition partition) {
+    long asked = request.maxNodes() == 0 ? Long.MAX_VALUE : request.maxNodes();
+    return Math.min(asked, partition.maxNodes())
+        < Math.max(request.minNodes(), partition.minNodes());
+  }
+
+  /** SLURM_SUCCESS if enough nodes are open to the job, however few of their cores are free. */
+  public SlurmError result() {
+    return fits(node -> isAvailable(node) && !isBusy(node)) ? SlurmError.SLURM_SUCCESS : failure();
+  }
+
+  /** The error for a job that has found no nodes. */
+  public SlurmError failure() {
+    if (reserved.hindrance() != null) {
+      return SlurmError.ESLURM_RESERVATION_BUSY;
+    }
+    boolean isBusy = !missesNamedNode() && (fits(this::isAvailable) || meetsBusyNode());
+    return isBusy ? SlurmError.ESLURM_NODES_BUSY : SlurmError.ESLURM_NODE_NOT_AVAIL;
+  }
+
+  /** True if a required node is down, drained or reserved. */
+  public boolean missesNamedNode() {
+    return !named.stream().allMatch(this::isAvailable);
+  }
+
+  /** One busy node decides the error, even if the available nodes can never be enough. */
+  private boolean meetsBusyNode() {
+    return anySuits(
+        state,
+        request,
+        partition,
+        partition.members().stream().filter(node -> isAvailable(node) && isBusy(node)).toList());
+  }
+
+  private boolean fits(Predicate<NodeName> isOpen) {
+    Feasibility feasibility = new Feasibility(state);
+    List<NodeName> first = partition.members().stream().filter(isOpen).limit(FIRST_NODES).toList();
+    return feasibility.check(request, partition, first) == null
+        || (first.size() == FIRST_NODES
+            && feasibility.check(
+                    request, partition, partition.members().stream().filter(isOpen).toList())
+                == null);
+  }
+
+  private boolean isAvailable(NodeName name) {
+    boolean needsAllCores = request.shareMode() == 0 && request.reservation() == null;
+    return reserved.hindrance() == null
+        && reserved.isOpen(name)
+        && (!needsAllCores || reserved.closedPart(name).isNothing())
+        && state
+            .nodes()
+            .get(name)
+            .filter(node -> NodeLifecycle.isAvailable(state, node))
+            .isPresent();
+  }
+
+  private boolean isBusy(NodeName name) {
+    return !mayPreempt && state.holdingsOn(name).stream().anyMatch(this::closesNode);
+  }
+
+  private boolean closesNode(Holding other) {
+    return exclusivity.separates(other, request, partition)
+        || (!other.suspended() && (!sharesNodes() || isExclusive(other)));
+  }
+
+  private boolean isExclusive(Holding other) {
+    return other.wholeNode() == 1
+        && !state.jobs().require(other.jobId()).allocation().get(0).oversubscribed();
+  }
+
+  private boolean sharesNodes() {
+    return LinearFit.jobsPerNode(request, partition) > 1
+        || !(SelectPlugin.isLinear(state.config())
+            || partition.maxShare() == 0
+            || request.shareMode() == 0);
+  }
+}
