@@ -28,6 +28,11 @@ reset_cluster() {
     cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"
     event_reconfigure
   fi
+  # slurmctld leaves an MCS label on the nodes that a job gives up, until they go down.
+  if [[ $played =~ NumNodes=|\ NodeList= ]] && grep -q '^MCSPlugin=' "$dir/conf/slurm.conf"; then
+    quietly 'scontrol update NodeName=ALL State=DOWN Reason=reset'
+    reset_nodes
+  fi
   [[ ! $played =~ NodeName|reboot|fail-|event ]] || reset_nodes
 }
 

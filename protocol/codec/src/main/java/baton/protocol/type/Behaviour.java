@@ -326,6 +326,12 @@ public enum Behaviour {
   HELD_BACK_JOBS_ARE_JUDGED(V24_11),
   /** But not of what asks for more nodes or CPUs than the partition has. */
   TOO_LARGE_JOBS_ARE_NOT_JUDGED(V25_11),
+  /** Under EnforcePartLimits=ALL too, busy nodes in one partition keep a job from being refused. */
+  BUSY_PARTITIONS_ALWAYS_SUFFICE(V24_05),
+  /** Under EnforcePartLimits=ANY, a partition that denies access always gives its own error. */
+  DENYING_PARTITIONS_GIVE_THE_ERROR(V25_05),
+  /** --test-only uses each partition's sharing and limits, not those of the job's first one. */
+  ESTIMATES_FOLLOW_EACH_PARTITION(V25_11),
   /** There may be MaxJobCount jobs, and not one fewer. */
   MAX_JOB_COUNT_IS_REACHED(V25_05),
   /** A job beyond MaxJobCount gets an error of its own instead of EAGAIN. */
