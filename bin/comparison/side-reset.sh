@@ -63,7 +63,7 @@ reset_nodes() {
   done <"$dir/conf/slurm.conf"
   quietly 'for node in $(sinfo -a -h -o %n); do scontrol update NodeName=$node State=RESUME; done'
   within 30 all_nodes_idle || die "nodes do not become idle with ${controller##*/}: $(as_root sinfo -a -N)"
-  [ "$release" = 22.05 ] || has_accounting || clear_node_reasons
+  [[ $release < 23.11 || $release > 25.05 ]] || has_accounting || clear_node_reasons
 }
 
 # Without accounting, 23.11 to 25.05 keep a node's reason and its author until a job starts there.
