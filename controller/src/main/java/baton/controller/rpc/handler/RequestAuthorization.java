@@ -16,7 +16,11 @@ public final class RequestAuthorization {
 
   /** The caller of a command, with what slurmdbd lets him do. */
   public static Caller caller(Request request, ClusterState state) {
-    Uid uid = request.caller().uid();
+    return caller(request, request.caller().uid(), state);
+  }
+
+  /** The same for a request that is made with this user's rights. */
+  public static Caller caller(Request request, Uid uid, ClusterState state) {
     Access access = Access.of(state, uid);
     return Caller.builder()
         .uid(uid)

@@ -19,7 +19,7 @@ final class DescriptionCheck {
 
   /** The description with its owner named, whom a client may leave to its credential. */
   static JobDescription owned(Request request, JobDescription asked) {
-    long left = Behaviour.UNNAMED_OWNERS_ARE_NOBODY.in(request.release()) ? NOBODY : NoVal.NO_VAL;
+    long left = unnamed(request);
     JobDescription.Builder owned = asked.toBuilder();
     if (asked.userId().value() == left) {
       owned.userId(request.caller().uid());
@@ -28,6 +28,16 @@ final class DescriptionCheck {
       owned.groupId(request.caller().gid());
     }
     return owned.build();
+  }
+
+  /** Whether an update names a user, as {@code scontrol --uid} does. */
+  static boolean namesUser(Request request, JobDescription update) {
+    long uid = update.userId().value();
+    return uid != NoVal.NO_VAL && uid != unnamed(request);
+  }
+
+  private static long unnamed(Request request) {
+    return Behaviour.UNNAMED_OWNERS_ARE_NOBODY.in(request.release()) ? NOBODY : NoVal.NO_VAL;
   }
 
   /** An allocation is its caller's, whoever is named, where slurmctld has it so. */

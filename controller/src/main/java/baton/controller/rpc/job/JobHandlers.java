@@ -33,6 +33,7 @@ import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -162,6 +163,11 @@ public final class JobHandlers {
   private CompletionStage<Answer> update(Request request) {
     ClusterState state = context.snapshots().current();
     JobDescription asked = JobDescriptions.withNodeNames((JobDescription) request.body(), state);
+    boolean namesUser = DescriptionCheck.namesUser(request, asked);
+    if (namesUser && !context.access(request).may(Permission.ADMINISTER_JOBS)) {
+      return Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
+    }
+    Uid user = namesUser ? asked.userId() : request.caller().uid();
     Optional<JobTarget> target = JobTarget.of(state, asked.jobId(), asked.jobIdString());
     if (target.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
@@ -173,7 +179,7 @@ public final class JobHandlers {
     UpdateJob command =
         UpdateJob.builder()
             .time(context.now())
-            .caller(RequestAuthorization.caller(request, state))
+            .caller(RequestAuthorization.caller(request, user, state))
             .jobId(target.get().jobId())
             .arrayTasks(target.get().arrayTasks())
             .alone(target.get().alone())
@@ -182,7 +188,7 @@ public final class JobHandlers {
     if (asked.mcsLabel() != null
         && Behaviour.MCS_LABELS_CAN_CHANGE.in(EmulatedRelease.of(state.config()))) {
       return updateWithLabel(
-          context.access(request), target.get().records(state), command, asked.mcsLabel());
+          Access.of(state, user), target.get().records(state), command, asked.mcsLabel());
     }
     return context.commands().submit(command).thenApply(Replies::done);
   }

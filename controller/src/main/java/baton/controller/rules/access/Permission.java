@@ -36,7 +36,7 @@ public enum Permission {
       PermissionHolders.from(OPERATOR).orOwner().since(Behaviour.OWNERS_SUSPEND).inOldCommands()),
   /** To give a job what its owner could not: a higher priority, more time, any QOS. */
   FAVOUR_JOBS(PermissionHolders.from(OPERATOR)),
-  /** To write a job's admin comment, and to have nodes reboot for it. */
+  /** To write a job's admin comment, have nodes reboot for it, or update it as another user. */
   ADMINISTER_JOBS(PermissionHolders.from(ADMINISTRATOR)),
   /** To say that an allocation is over. */
   END_ALLOCATION(
