@@ -42,6 +42,10 @@ public final class WallLimits {
       for (PartitionName other : request.partitions()) {
         minutes = Math.min(minutes, tightest(state, other, association, qos));
       }
+      if (minutes == 0) {
+        // With a time limit of 0, the job would pass the limit, start and time out at once.
+        return NoVal.NO_VAL;
+      }
       // it waits as one that asked for so much, and is not ended before its --time-min
       minutes = Math.max(minutes, request.timeMinMinutes());
     }

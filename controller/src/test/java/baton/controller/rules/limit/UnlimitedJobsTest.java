@@ -267,6 +267,17 @@ class UnlimitedJobsTest {
     assertEquals(30, cluster.job(job).timeLimitMinutes(), "less is needed now");
   }
 
+  @Test
+  void aWallLimitOfZeroKeepsThemWaiting() {
+    limited.qos(one -> one.maxWallMinutesPerJob(0));
+    JobId job = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(job).state());
+    assertEquals(JobReason.QOS_MAX_WALL_PER_JOB, limited.reason(job));
+    limited.qos(one -> one.maxWallMinutesPerJob(30));
+    assertEquals(30, cluster.job(job).timeLimitMinutes());
+  }
+
   /** A job under a MaxWall of an hour, beside a QOS "ofmain" that allows half of that. */
   private JobId givenAnHour() {
     limited.qos(one -> one.maxWallMinutesPerJob(60));
