@@ -229,7 +229,7 @@ final class BackfillScheduler {
             && !preemptions.hasClaim(job)
             && !starts.has(job)
             && !StartDeadline.isMissed(job, now)
-            && Eligibility.reason(job, now) == null
+            && Eligibility.reason(config, job, now) == null
             && partitionFilter.of(job, entry.partition()) == null
             && limits.refusal(entry) == null;
     if (ready) {

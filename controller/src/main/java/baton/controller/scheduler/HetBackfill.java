@@ -393,7 +393,7 @@ final class HetBackfill {
 
   /** A component that only waits for another shows Resources, as with slurmctld. */
   private void tellObstacle(Job job) {
-    JobReason notYet = Eligibility.reason(job, now);
+    JobReason notYet = Eligibility.reason(run.config(), job, now);
     if (notYet != null) {
       boolean isHeld = job.priority() == 0 && notYet == job.reason();
       pendingReport.put(job, notYet, isHeld ? job.stateDescription() : null);

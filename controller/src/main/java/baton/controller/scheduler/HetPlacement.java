@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -70,6 +71,10 @@ final class HetPlacement {
     this.partitionFilter = partitionFilter;
   }
 
+  ClusterConfig config() {
+    return snapshot.config();
+  }
+
   /** Finds the components and the partitions that admit them, without looking at nodes. */
   Attempt examine(Job component) {
     List<Job> components =
@@ -81,7 +86,10 @@ final class HetPlacement {
       return new Attempt(List.of(), components, JobReason.NONE, List.of());
     }
     for (Job job : components) {
-      JobReason notYet = Eligibility.isWaiting(job) ? Eligibility.reason(job, now) : JobReason.NONE;
+      JobReason notYet =
+          Eligibility.isWaiting(job)
+              ? Eligibility.reason(snapshot.config(), job, now)
+              : JobReason.NONE;
       if (notYet != null) {
         return new Attempt(List.of(), components, notYet, List.of());
       }

@@ -118,7 +118,7 @@ public final class ImmediateStart {
 
   private static SlurmError whyNotNext(
       ClusterState snapshot, PartitionFilter partitionFilter, Job job, Instant now) {
-    if (Eligibility.reason(job, now) != null
+    if (Eligibility.reason(snapshot.config(), job, now) != null
         || !Reservations.areUsable(snapshot.reservations(), job.request(), now)) {
       return SlurmError.ESLURM_DEPENDENCY;
     }
@@ -196,7 +196,7 @@ public final class ImmediateStart {
     return !other.id().equals(job.id())
         && snapshot.partitions().get(other.partition()).isPresent()
         && Reservations.areUsable(snapshot.reservations(), other.request(), now)
-        && Eligibility.reason(other, now) == null
+        && Eligibility.reason(snapshot.config(), other, now) == null
         && SlotPolicy.isOldEnough(snapshot.config(), other, now)
         && !isKeptBack(snapshot, other.reason())
         && (other.request().partitions().size() > 1

@@ -141,7 +141,7 @@ final class MainScheduler {
         inFront.add(job.id());
         open.add(entry);
       }
-      if (backfill && !starts.has(job) && Eligibility.reason(job, now) == null) {
+      if (backfill && !starts.has(job) && Eligibility.reason(snapshot.config(), job, now) == null) {
         blockPartitionsOf(job);
       }
       return;
@@ -149,7 +149,7 @@ final class MainScheduler {
     if (StartDeadline.isMissed(job, now) || starts.has(job) || preemptions.hasClaim(job)) {
       return;
     }
-    JobReason notYet = Eligibility.reason(job, now);
+    JobReason notYet = Eligibility.reason(config, job, now);
     if (notYet != null) {
       // what was said about a hold stays
       pendingReport.put(job, notYet, notYet == job.reason() ? job.stateDescription() : null);

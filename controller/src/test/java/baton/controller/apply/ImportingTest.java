@@ -352,6 +352,7 @@ class ImportingTest {
    */
   @Test
   void whoAsksForWhatIsNotCountedHereWaits() {
+    cluster.configure(config -> config.burstBufferType("burst_buffer/lua"));
     take(
         0,
         jobs(
@@ -369,6 +370,14 @@ class ImportingTest {
             JobReason.NONE),
         cluster.state().jobs().values().stream().map(Job::reason).toList());
     assertEquals(JobState.RUNNING, cluster.job(JobId.of(9)).state());
+  }
+
+  @Test
+  void aBurstBufferIsIgnoredWhereTheSiteHasNone() {
+    take(0, jobs(asking(8, request -> request.burstBuffer("#BB"))));
+    take(1, last());
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(JobId.of(8)).state());
   }
 
   private static Job.Builder asking(int id, UnaryOperator<JobRequest.Builder> wish) {

@@ -1,5 +1,6 @@
 package baton.controller.scheduler.queue;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -17,7 +18,7 @@ public final class Eligibility {
   }
 
   /** Why a job may not be considered yet; null if it may. */
-  public static JobReason reason(Job job, Instant now) {
+  public static JobReason reason(ClusterConfig config, Job job, Instant now) {
     if (job.priority() == 0) {
       boolean says =
           job.reason() == JobReason.HELD_BY_USER
@@ -36,14 +37,17 @@ public final class Eligibility {
     Instant begin = job.request().beginTime();
     return job.cronDue() || (begin != null && begin.isAfter(now))
         ? JobReason.BEGIN_TIME
-        : uncounted(job.request());
+        : burstBuffer(config, job.request());
   }
 
   /**
-   * Why a job waits that asks for what is not counted here. No such job is accepted; one that came
-   * from slurmctld must not start without what it needs, and waits until it goes back.
+   * Baton stages no data, so a job that needs a burst buffer waits for a handback. Without a
+   * plugin, slurmctld ignores the request.
    */
-  private static JobReason uncounted(JobRequest request) {
-    return request.burstBuffer() == null ? null : JobReason.BURST_BUFFER_RESOURCES;
+  private static JobReason burstBuffer(ClusterConfig config, JobRequest request) {
+    String plugin = config.burstBufferType();
+    return request.burstBuffer() == null || plugin == null || plugin.endsWith("none")
+        ? null
+        : JobReason.BURST_BUFFER_RESOURCES;
   }
 }

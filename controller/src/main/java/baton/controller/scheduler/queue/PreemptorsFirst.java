@@ -1,5 +1,6 @@
 package baton.controller.scheduler.queue;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.rules.PreemptType;
@@ -48,7 +49,8 @@ final class PreemptorsFirst {
     }
     List<Entry> queue = sorted;
     for (int pass = 0; pass < MAX_PASSES; pass++) {
-      Optional<List<Entry>> next = new PreemptorsFirst(policy, queue).reordered(now);
+      Optional<List<Entry>> next =
+          new PreemptorsFirst(policy, queue).reordered(snapshot.config(), now);
       if (next.isEmpty()) {
         break;
       }
@@ -58,12 +60,12 @@ final class PreemptorsFirst {
   }
 
   /** Walks the queue from its end. Empty if no job has to move. */
-  private Optional<List<Entry>> reordered(Instant now) {
+  private Optional<List<Entry>> reordered(ClusterConfig config, Instant now) {
     Map<Integer, Deque<Entry>> behind = new HashMap<>();
     BitSet moved = new BitSet();
     for (int i = queue.size() - 1; i >= 0; i--) {
       Entry entry = queue.get(i);
-      if (entry.partition() == null || Eligibility.reason(entry.job(), now) != null) {
+      if (entry.partition() == null || Eligibility.reason(config, entry.job(), now) != null) {
         continue;
       }
       int last = lastPreemptorOf(entry);
