@@ -23,6 +23,9 @@ reset_cluster() {
     [ ! -e "$dir/run/n0.pid" ] || cluster stop "$name" n0
     quietly 'scontrol delete NodeName=n0'
   fi
+  [[ $played != *CpuBind=none* ]] || quietly 'scontrol update NodeName=n1,n2,n3 CpuBind=off'
+  [[ $played != *' Instance'* ]] || quietly 'scontrol update NodeName=n1,n2,n3 InstanceId= InstanceType='
+  [[ $played != *AdminLevel* ]] || quietly 'sacctmgr -i modify user operator set AdminLevel=Operator'
   [[ $played != *sacctmgr* ]] || reset_accounting
   if [[ $played =~ PartitionName|SuspendExc|event\ (set|user) ]]; then
     cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"
