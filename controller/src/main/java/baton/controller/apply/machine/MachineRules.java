@@ -22,6 +22,7 @@ import baton.controller.model.machine.SiteFiles;
 import baton.protocol.error.SlurmError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** What holds for all machines: settings, secrets, and keys that change step by step. */
 public final class MachineRules {
@@ -110,7 +111,7 @@ public final class MachineRules {
     for (GroupSecret secret : anew) {
       all.replaceAll(
           old ->
-              old.name().equals(secret.name()) && old.generation() == secret.generation()
+              Objects.equals(old.name(), secret.name()) && old.generation() == secret.generation()
                   ? secret
                   : old);
     }
@@ -123,7 +124,7 @@ public final class MachineRules {
     for (GroupSecret secret : added) {
       all.removeIf(
           other ->
-              other.name().equals(secret.name())
+              Objects.equals(other.name(), secret.name())
                   && (other.generation() >= secret.generation()
                       || other.generation() <= secret.generation() - GENERATIONS));
       all.add(secret);
