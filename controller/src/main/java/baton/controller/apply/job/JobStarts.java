@@ -29,7 +29,6 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.fit.BatchFeatures;
 import baton.controller.rules.fit.PartitionMemory;
-import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -236,11 +235,8 @@ public final class JobStarts {
     FeatureReboots.begin(change, job, start);
     boolean boots = NodePowerUp.wake(change, job.id(), nodes);
     boolean waits = hasProlog || boots;
-    long flags = job.stateFlags() & ~JobFlag.RESERVATION_DELETED.bit();
-    if (ExpeditedRequeue.isUnderWay(job) && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
-      flags &= ~JobFlag.EXPEDITING.bit();
-    }
-    flags |= (waits ? JobFlag.CONFIGURING.bit() : 0) | (boots ? JobFlag.POWER_UP_NODE.bit() : 0);
+    long startFlags =
+        (waits ? JobFlag.CONFIGURING.bit() : 0) | (boots ? JobFlag.POWER_UP_NODE.bit() : 0);
     long limitMinutes = RunLimit.minutes(change, job, partition);
     Instant end = RunLimit.endAfter(now, limitMinutes);
     Job there = withoutResult(change, Alternatives.inPartition(change, job, start.partition()));
@@ -264,8 +260,8 @@ public final class JobStarts {
             .batchHost(batchHost(change, job, nodes))
             .clientSeen(job.request().batch() ? null : now)
             .endTold(null)
-            .hasStepManager(false)
-            .stateFlags(flags);
+            .hasStepManager(false);
+    running.stateFlags((running.stateFlags() & ~JobFlag.RESERVATION_DELETED.bit()) | startFlags);
     StoredCounts.started(change, running);
     change.put(JobTres.priced(change.state(), running));
     GangOrder.jobStarted(change, change.job(job.id()));
