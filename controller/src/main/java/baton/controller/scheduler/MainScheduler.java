@@ -150,6 +150,9 @@ final class MainScheduler {
       return;
     }
     JobReason notYet = Eligibility.reason(config, job, now);
+    if (notYet == JobReason.BEGIN_TIME && arrays.isFull(job)) {
+      notYet = JobReason.ARRAY_TASK_LIMIT;
+    }
     if (notYet != null) {
       // what was said about a hold stays
       pendingReport.put(job, notYet, notYet == job.reason() ? job.stateDescription() : null);

@@ -155,6 +155,9 @@ public enum JobRule implements FormatRule {
    */
   EXIT_CODES_HEED_NO_REQUEUE(Format.V5),
 
+  /** An exit code requeues no task once the array's own record is cancelled. */
+  CANCELLED_ARRAYS_ARE_NOT_REQUEUED(Format.V5),
+
   /** A job may list its numbers of nodes; any from the least to the most did. */
   NODE_COUNTS_ARE_LISTED(Format.V5),
 

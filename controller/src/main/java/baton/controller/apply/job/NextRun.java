@@ -23,6 +23,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.ExpeditedRequeue;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LateLaunch;
 import baton.controller.rules.reservation.MagneticReservations;
@@ -202,7 +203,7 @@ public final class NextRun {
         !job.request().requeue()
             && change.follows(JobRule.EXIT_CODES_HEED_NO_REQUEUE)
             && Behaviour.NO_REQUEUE_OUTRANKS_EXIT_CODES.in(EmulatedRelease.of(change.config()));
-    if (!ended || forbidden || (!again && !held)) {
+    if (!ended || forbidden || (!again && !held) || isOfCancelledArray(change, job)) {
       return false;
     }
     Transitions.bring(change, next, JobState.PENDING)
@@ -220,6 +221,13 @@ public final class NextRun {
     }
     makeNew(change, next);
     return true;
+  }
+
+  private static boolean isOfCancelledArray(Change change, Job job) {
+    Job head = JobArrays.isTask(job) ? change.job(job.arrayJobId()) : null;
+    return head != null
+        && head.state() == JobState.CANCELLED
+        && change.follows(JobRule.CANCELLED_ARRAYS_ARE_NOT_REQUEUED);
   }
 
   private static boolean isListed(Longs exitCodes, long exitCode) {

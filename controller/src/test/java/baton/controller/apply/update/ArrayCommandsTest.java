@@ -19,6 +19,7 @@ import baton.controller.model.JobState;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.List;
@@ -218,5 +219,31 @@ final class ArrayCommandsTest {
     small.schedule();
     assertEquals(JobState.RUNNING, small.job(array).state());
     assertEquals(2, small.job(array).arrayTaskId());
+  }
+
+  @Test
+  void theThrottleHidesTheBeginTimeOfATask() {
+    JobId array = submit("0-2%1");
+    update(array, "1", JobChanges.builder().beginTime(cluster.now().plusSeconds(600)).build());
+    cluster.schedule();
+    cluster.schedule();
+    assertEquals(JobReason.ARRAY_TASK_LIMIT, cluster.job(id(array, 1)).reason());
+  }
+
+  @Test
+  void anExitCodeRequeuesNoTaskOfACancelledArray() {
+    cluster.configure(config -> config.requeueExit(Longs.of(3)));
+    JobId array = cluster.accepted(Fixture.batch().requeue(true).arrayIndexes("0-2%1"));
+    cluster.schedule();
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(array)
+            .arrayTasks("1-2")
+            .signal(9)
+            .build());
+    cluster.end(id(array, 1), 3 << 8);
+    assertEquals(JobState.FAILED, cluster.job(id(array, 1)).state());
   }
 }
