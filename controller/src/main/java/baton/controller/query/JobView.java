@@ -73,8 +73,8 @@ public final class JobView {
 
   /**
    * The CPUs that MaxMemPerCPU adds are stored only at the start if a job has several partitions,
-   * or if its memory or the limit has changed. The same holds for a new default memory. slurmctld
-   * shows those of the partition that it tried last.
+   * or if the limit has changed. The same holds for a new default memory. slurmctld shows those of
+   * the partition that it tried last.
    */
   private static JobRequest fitted(ClusterState state, Job job) {
     JobRequest asked = job.request();
@@ -85,7 +85,7 @@ public final class JobView {
             || raised.minCpusPerNode() != asked.minCpusPerNode();
     boolean otherMemory =
         raised.memoryMiB() != asked.memoryMiB() || raised.memoryPerCpu() != asked.memoryPerCpu();
-    return (moreCpus || (otherMemory && isTried(job)))
+    return (isTried(job) ? moreCpus || otherMemory : moreCpus && asked.partitions().size() > 1)
             && new PartitionAdmission(state).fitsMemory(job, last)
         ? raised
         : asked;
@@ -95,7 +95,10 @@ public final class JobView {
   public static Partition lastPartition(ClusterState state, Job job) {
     List<PartitionName> names = TierOrder.tried(job);
     return JobLifecycle.isPending(job) && !names.isEmpty()
-        ? state.partitions().get(names.get(names.size() - 1)).orElse(null)
+        ? state
+            .partitions()
+            .get(isTried(job) ? names.get(names.size() - 1) : job.partition())
+            .orElse(null)
         : null;
   }
 

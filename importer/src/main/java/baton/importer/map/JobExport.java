@@ -252,7 +252,7 @@ final class JobExport {
 
   /** slurmctld would take the default anew, and multiply the CPUs for it once more. */
   private void memory(Job now, SavedJob.Builder saved) {
-    if (PartitionMemory.isSpreadDefault(state, now.request())) {
+    if (PartitionMemory.isSpreadDefault(now.request())) {
       saved.bitFlags(saved.bitFlags() | RequestFlag.MEMORY_GIVEN.bit());
     }
   }

@@ -309,6 +309,7 @@ class AnyJobTest {
         .priorityFactors(Longs.of())
         .preferred(false)
         .switchWaitStart(null)
+        .startMaxShare(NoVal.NO_VAL16)
         .sluid(Behaviour.CLUSTERS_HAVE_A_NUMBER.in(release) ? job.sluid() : Sluid.NONE)
         .launchState(JobLifecycle.isFinished(job) ? LaunchState.NONE : job.launchState())
         .launchTime(null)
@@ -316,6 +317,7 @@ class AnyJobTest {
         .request(
             asked.toBuilder()
                 .addedCpus(0)
+                .originalSize(null)
                 .addedEnvironment(
                     asked.addedEnvironment().stream()
                         .filter(variable -> !array && variable.indexOf('=') > 0)

@@ -24,17 +24,10 @@ import baton.protocol.type.Behaviour;
 public final class StoredCounts {
   private StoredCounts() {}
 
-  /**
-   * Later defaults, weights and partitions do not change what a job has requested.
-   *
-   * @param undivided the request before MaxMemPerCPU has spread its memory, and rounded it up
-   */
-  public static void submitted(Change change, Job.Builder job, JobRequest undivided) {
+  /** Later defaults, weights and partitions do not change what a job has requested. */
+  public static void submitted(Change change, Job.Builder job) {
     if (areKept(change)) {
-      JobRequest asked =
-          job.request().memoryMiB() < undivided.memoryMiB() ? undivided : job.request();
-      job.requestedTres(
-          JobTres.asked(change.state(), asked, change.partition(job.partition())).stored());
+      job.requestedTres(JobTres.asked(change.state(), job.build()).stored());
     }
   }
 
@@ -62,6 +55,7 @@ public final class StoredCounts {
     if (areKept(change)) {
       running
           .trialNodes(running.allocation().get(0).nodes().size())
+          .startMaxShare(change.partition(running.partition()).maxShare())
           .lastRunTres(null)
           .lastRunNodes(0);
     }

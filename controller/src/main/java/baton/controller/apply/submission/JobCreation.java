@@ -36,13 +36,11 @@ final class JobCreation {
   private JobCreation() {}
 
   /**
-   * @param undivided the request before MaxMemPerCPU has added CPUs
    * @param follows whether limits gave it its time limit
    */
   static Reply accept(
       Change change,
       JobRequest request,
-      JobRequest undivided,
       boolean follows,
       Dependencies.Parsed parsed,
       JobAssociation standing) {
@@ -57,7 +55,7 @@ final class JobCreation {
     Dependencies.Parsed dependency = withSingleton(change, job, parsed);
     BitSet tasks = SubmissionCheck.tasks(change, request);
     addTasks(job, id, tasks);
-    StoredCounts.submitted(change, job, undivided);
+    StoredCounts.submitted(change, job);
     JobReason refused = SubmitLimits.refusal(change.state(), job.build(), change.now());
     if (refused != null) {
       return new Reply.Rejected(SlurmError.ESLURM_ACCOUNTING_POLICY, refused.limit());

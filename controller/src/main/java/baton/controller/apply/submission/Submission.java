@@ -150,7 +150,7 @@ public final class Submission {
     request = withinMinuteLimits(change, request, whose, isOpen);
     boolean follows =
         full.timeLimitMinutes() != open.timeLimitMinutes() || request.timeLimitMinutes() != minutes;
-    Reply reply = JobCreation.accept(change, request, full, follows, dependency, standing);
+    Reply reply = JobCreation.accept(change, request, follows, dependency, standing);
     if (reply instanceof Reply.JobFailed failed) {
       return withFirstError(change, command, failed);
     }

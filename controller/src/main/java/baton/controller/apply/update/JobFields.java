@@ -9,12 +9,10 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
-import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
-import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ArbitraryLayout;
@@ -95,10 +93,7 @@ final class JobFields {
       JobChanges wanted,
       Job.Builder next,
       JobRequest.Builder request) {
-    SlurmError refusal = memory(job, wanted, request);
-    if (refusal == null && change.follows(JobUpdateRule.NEW_MEMORY_IS_SHAPED_AGAIN)) {
-      cpusForNewMemory(change, job, request);
-    }
+    SlurmError refusal = memory(change, job, wanted, request);
     if (refusal == null) {
       refusal = JobPlacement.change(change, caller, job, wanted, next, request);
     }
@@ -279,47 +274,31 @@ final class JobFields {
     return null;
   }
 
-  private static SlurmError memory(Job job, JobChanges wanted, JobRequest.Builder request) {
+  private static SlurmError memory(
+      Change change, Job job, JobChanges wanted, JobRequest.Builder request) {
     boolean memory = wanted.memoryMiB() != NoVal.NO_VAL64;
     boolean disk = wanted.minTmpDiskMiB() != NoVal.NO_VAL;
     if ((memory || disk) && !JobLifecycle.isPending(job)) {
       return SlurmError.ESLURM_JOB_NOT_PENDING;
     }
-    if (memory) {
+    JobRequest shown = change.job(job.id()).request();
+    boolean same =
+        wanted.memoryMiB() == shown.memoryMiB()
+            && wanted.memoryPerCpu() == shown.memoryPerCpu()
+            && change.follows(JobUpdateRule.NEW_MEMORY_IS_SHAPED_AGAIN);
+    if (memory && !same) {
       request
           .memoryMiB(wanted.memoryMiB())
           .memoryPerCpu(wanted.memoryPerCpu() && wanted.memoryMiB() != 0)
           .bitFlags(job.request().bitFlags() | RequestFlag.MEMORY_GIVEN.bit());
+      if (change.follows(JobUpdateRule.NEW_MEMORY_IS_SHAPED_AGAIN)) {
+        request.addedCpus(0); // those from before format 5 would exempt it from MaxMemPerCPU
+      }
     }
     if (disk) {
       request.minTmpDiskMiB(wanted.minTmpDiskMiB());
     }
     return null;
-  }
-
-  /** The scheduler applies MaxMemPerCPU only to jobs that have no added CPUs yet. */
-  private static void cpusForNewMemory(Change change, Job job, JobRequest.Builder request) {
-    JobRequest before = job.request();
-    JobRequest now = request.build();
-    boolean same =
-        now.memoryMiB() == before.memoryMiB() && now.memoryPerCpu() == before.memoryPerCpu();
-    if (same || now.addedCpus() == 0) {
-      return;
-    }
-    JobRequest asked = before.memoryPerCpu() ? MemoryLimits.undivided(now) : now;
-    Partition partition = change.partition(job.partition());
-    JobRequest shaped =
-        asked.addedCpus() == 0 || partition == null
-            ? asked
-            : MemoryLimits.within(asked, partition, change.state()).orElse(asked);
-    request
-        .memoryMiB(shaped.memoryMiB())
-        .cpusPerTask(shaped.cpusPerTask())
-        .tresPerTask(shaped.tresPerTask())
-        .minCpus(shaped.minCpus())
-        .maxCpus(shaped.maxCpus())
-        .minCpusPerNode(shaped.minCpusPerNode())
-        .addedCpus(shaped.addedCpus());
   }
 
   static long or(long wanted, long otherwise) {

@@ -23,6 +23,7 @@ import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.priority.Multifactor;
+import baton.controller.rules.tres.OriginalRequest;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -50,10 +51,14 @@ final class JobUpdates {
   }
 
   private static Reply updateFields(Change change, UpdateJob command) {
-    Job job = change.job(command.jobId());
-    if (job == null) {
+    Job stored = change.job(command.jobId());
+    if (stored == null) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
+    Job job =
+        JobLifecycle.isPending(stored)
+            ? stored.toBuilder().request(OriginalRequest.of(stored.request())).build()
+            : stored;
     JobChanges wanted = command.changes();
     Access caller = change.access(command.caller());
     SlurmError refusal = mayChange(change, caller, job, wanted);
@@ -71,8 +76,7 @@ final class JobUpdates {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    JobRequest sized = request.build();
-    next.request(sized);
+    next.request(request.build());
     SlurmError note = null;
     if (wanted.priority() != NoVal.NO_VAL) {
       refusal = priority(change, caller, next, wanted);
@@ -93,18 +97,13 @@ final class JobUpdates {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    Reply reply = finish(change, caller, job, wanted, sized, next.request(request.build()));
+    Reply reply = finish(change, caller, job, wanted, next.request(request.build()));
     return note == null || reply instanceof Reply.Rejected ? reply : new Reply.Accepted(note);
   }
 
   /** Checks the job as a whole, and stores it with all that follows from its new fields. */
   private static Reply finish(
-      Change change,
-      Access caller,
-      Job job,
-      JobChanges wanted,
-      JobRequest sized,
-      Job.Builder next) {
+      Change change, Access caller, Job job, JobChanges wanted, Job.Builder next) {
     Job updated = next.build();
     SlurmError refusal = null;
     JobReason bar = null;
@@ -122,17 +121,17 @@ final class JobUpdates {
       return Reply.rejected(refusal);
     }
     if (change.follows(AccountingRule.OPERATORS_LIFT_LIMITS)) {
-      LiftedLimits.change(change, caller, job, wanted, sized, next);
+      LiftedLimits.change(change, caller, job, wanted, next);
     }
     if (bar == null) {
-      NewTres.count(change, job, wanted, sized, next);
+      NewTres.count(change, job, wanted, next);
     }
     if (change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       showBar(next, bar);
       updated = next.build();
     }
     NewAssociation.limitTime(change, job, next);
-    NewPartitions.takeDefaultMemory(change, next);
+    NewPartitions.fitMemory(change, next);
     endKeptReason(change, next);
     change.put(Priorities.updated(change, job, updated, next));
     return bar == null
@@ -143,7 +142,6 @@ final class JobUpdates {
   /** Even a running job shows what would bar it from its partition, until its next update. */
   private static void showBar(Job.Builder next, JobReason bar) {
     if (next.state() != JobState.PENDING
-        && next.priority() != 0
         && (next.reason() == JobReason.NONE || BARS.contains(next.reason()))) {
       next.reason(bar == null ? JobReason.NONE : bar);
     }

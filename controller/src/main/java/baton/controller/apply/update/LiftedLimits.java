@@ -17,18 +17,9 @@ import baton.controller.rules.accounting.JobQos;
 final class LiftedLimits {
   private LiftedLimits() {}
 
-  /**
-   * Notes it of a job that has been changed.
-   *
-   * @param sized its request before MaxMemPerCPU adjusted the CPUs to its new memory
-   */
+  /** Notes it of a job that has been changed. */
   static void change(
-      Change change,
-      Access caller,
-      Job before,
-      JobChanges wanted,
-      JobRequest sized,
-      Job.Builder next) {
+      Change change, Access caller, Job before, JobChanges wanted, Job.Builder next) {
     Job now = next.build();
     JobRequest asked = now.request();
     JobRequest was = before.request();
@@ -36,8 +27,7 @@ final class LiftedLimits {
         now.timeLimitMinutes() != before.timeLimitMinutes()
             || wanted.endTime() != null
             || wanted.deadline() != null;
-    JobRequest counted = change.follows(JobUpdateRule.NEW_MEMORY_IS_SHAPED_AGAIN) ? sized : asked;
-    boolean cpus = counted.minCpus() != was.minCpus() || counted.maxCpus() != was.maxCpus();
+    boolean cpus = asked.minCpus() != was.minCpus() || asked.maxCpus() != was.maxCpus();
     boolean nodes = asked.minNodes() != was.minNodes() || asked.maxNodes() != was.maxNodes();
     // A list may begin with the QOS that the job has, and still bring others. An operator may name
     // the job's own, which its association has lost.

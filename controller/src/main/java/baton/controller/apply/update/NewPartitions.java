@@ -22,6 +22,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
+import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.partition.TierOrder;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
@@ -29,6 +30,7 @@ import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A job's update: other partitions, and whether they take the job. */
 final class NewPartitions {
@@ -50,7 +52,7 @@ final class NewPartitions {
         names.add(PartitionName.of(text));
       }
     }
-    if (names.isEmpty() || names.equals(job.request().partitions())) {
+    if (names.isEmpty() || names.equals(listed(change, job))) {
       return null;
     }
     if (!JobLifecycle.isPending(job)) {
@@ -80,6 +82,15 @@ final class NewPartitions {
             && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()));
     next.partition(ordered.get(endsAtLast ? ordered.size() - 1 : 0));
     return null;
+  }
+
+  /** The list that is no change. That of a started job begins with the partition where it runs. */
+  private static List<PartitionName> listed(Change change, Job job) {
+    List<PartitionName> names = job.request().partitions();
+    return JobLifecycle.isPending(job)
+            || !change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
+        ? names
+        : Stream.concat(Stream.of(job.partition()), names.stream()).distinct().toList();
   }
 
   /**
@@ -117,7 +128,14 @@ final class NewPartitions {
    * Why its partition would not start an updated job; null if that is no error. As with slurmctld
    * the update stands, so that a user can repair a job in several steps.
    */
-  static JobReason bar(Change change, Job before, Job job) {
+  static JobReason bar(Change change, Job before, Job updated) {
+    // A job that was given whole nodes counts all their CPUs against MaxMemPerNode.
+    Job job =
+        JobLifecycle.isPending(updated)
+            ? updated
+            : updated.toBuilder()
+                .request(ShownSharing.of(change.state(), updated).request())
+                .build();
     Partition partition = change.partition(judging(change, before, job));
     if (partition == null) {
       return null;
@@ -179,15 +197,25 @@ final class NewPartitions {
     return denial != null && denial.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
   }
 
-  /** A pending job that names no memory gets its partition's current default with any update. */
-  static void takeDefaultMemory(Change change, Job.Builder next) {
+  /**
+   * Any update gives a pending job its partition's current default memory and MaxMemPerCPU. A job
+   * that the partition does not take keeps the CPUs that it was given before.
+   */
+  static void fitMemory(Change change, Job.Builder next) {
     Job job = next.build();
     Partition partition = change.partition(job.partition());
-    if (change.follows(JobUpdateRule.UPDATED_JOBS_TAKE_DEFAULT_MEMORY)
-        && partition != null
-        && JobLifecycle.isPending(job)
-        && new PartitionAdmission(change.state()).fitsMemory(job, partition)) {
-      next.request(PartitionMemory.withDefault(change.state(), partition, job.request()));
+    if (!change.follows(JobUpdateRule.UPDATED_JOBS_TAKE_DEFAULT_MEMORY)
+        || partition == null
+        || !JobLifecycle.isPending(job)) {
+      return;
+    }
+    if (!new PartitionAdmission(change.state()).fitsMemory(job, partition)) {
+      Job stored = change.job(job.id());
+      partition =
+          stored.request().originalSize() == null ? null : change.partition(stored.partition());
+    }
+    if (partition != null) {
+      next.request(PartitionMemory.in(change.state(), partition, job.request()));
     }
   }
 

@@ -6,6 +6,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.TaskCount;
@@ -27,7 +28,7 @@ final class NewSize {
   static SlurmError of(
       JobRequest before, JobChanges wanted, JobRequest.Builder request, Release release) {
     long tasksBefore = before.taskCount() == NoVal.NO_VAL ? 0 : before.taskCount();
-    long tasks = tasks(before, wanted);
+    long tasks = tasks(before, wanted, release);
     boolean changed = tasks != NoVal.NO_VAL && tasks != tasksBefore;
     boolean perNode = wanted.minCpusPerNode() != NoVal.NO_VAL16 && wanted.minCpusPerNode() != 0;
     int cpusPerNode = perNode ? wanted.minCpusPerNode() : before.minCpusPerNode();
@@ -65,10 +66,11 @@ final class NewSize {
    */
   static SlurmError afterStart(Change change, JobChanges wanted, Job.Builder next) {
     boolean nodes = wanted.minNodes() != NoVal.NO_VAL || wanted.maxNodes() != NoVal.NO_VAL;
-    if (!Behaviour.NEW_TASKS_GET_CPUS.in(EmulatedRelease.of(change.config()))) {
+    Release release = EmulatedRelease.of(change.config());
+    if (!Behaviour.NEW_TASKS_GET_CPUS.in(release)) {
       return JobFields.sizeAfterStart(change, wanted, nodes, next);
     }
-    long tasks = tasks(next.request(), wanted);
+    long tasks = tasks(next.request(), wanted, release);
     boolean perNode = wanted.minCpusPerNode() != NoVal.NO_VAL16 && wanted.minCpusPerNode() != 0;
     if (perNode || (tasks != NoVal.NO_VAL && tasks != TaskCount.of(change.state(), next.build()))) {
       return SlurmError.ESLURM_JOB_NOT_PENDING;
@@ -112,15 +114,25 @@ final class NewSize {
   }
 
   /** As asked for, or as many as a fixed number of nodes has of them; NO_VAL if neither is said. */
-  private static long tasks(JobRequest before, JobChanges wanted) {
+  private static long tasks(JobRequest before, JobChanges wanted, Release release) {
     if (wanted.taskCount() != NoVal.NO_VAL) {
       return wanted.taskCount();
     }
     long nodes = or(wanted.minNodes(), before.minNodes());
     long most = or(wanted.maxNodes(), before.maxNodes());
-    int each =
-        wanted.tasksPerNode() == NoVal.NO_VAL16 ? before.tasksPerNode() : wanted.tasksPerNode();
-    boolean fixed = most == 0 || most == nodes;
-    return fixed && each != 0 ? nodes * each : NoVal.NO_VAL;
+    if (most == 0
+        && RequestFlag.TASKS_GIVEN.isIn(before.bitFlags())
+        && Behaviour.TASKS_LIMIT_NODES.in(release)) {
+      most = before.taskCount();
+    }
+    if (most != 0 && most != nodes) {
+      return NoVal.NO_VAL;
+    }
+    if (wanted.tasksPerNode() != NoVal.NO_VAL16) {
+      return nodes * wanted.tasksPerNode();
+    }
+    boolean stay =
+        wanted.minNodes() == NoVal.NO_VAL && Behaviour.NEW_CPUS_LEAVE_THE_TASKS.in(release);
+    return stay || before.tasksPerNode() == 0 ? NoVal.NO_VAL : nodes * before.tasksPerNode();
   }
 }

@@ -28,10 +28,8 @@ import java.util.stream.Stream;
 final class NewTres {
   private NewTres() {}
 
-  /**
-   * @param sized the new request, before MaxMemPerCPU adjusted the CPUs to its new memory
-   */
-  static void count(Change change, Job job, JobChanges wanted, JobRequest sized, Job.Builder next) {
+  static void count(Change change, Job job, JobChanges wanted, Job.Builder next) {
+    JobRequest sized = next.request();
     ClusterState state = change.state();
     Release release = EmulatedRelease.of(change.config());
     boolean hasNodes = wanted.minNodes() != NoVal.NO_VAL && wanted.minNodes() != NoVal.INFINITE;
@@ -72,7 +70,9 @@ final class NewTres {
     next.requestedTres(job.requestedTres());
     if (!tres.equals(old.tres()) || !others.equals(old.others())) {
       next.requestedTres(JobTres.billed(state, partition, tres, others).stored()).trialNodes(0);
-      StoredCounts.waits(change, next);
+      if (partition != null && change.feasibility().check(sized, partition) == null) {
+        StoredCounts.waits(change, next);
+      }
     }
   }
 

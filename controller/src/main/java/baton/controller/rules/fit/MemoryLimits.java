@@ -13,8 +13,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.NodeCapacity;
-import baton.controller.rules.tres.DividedMemory;
-import baton.controller.rules.tres.TresPerTask;
+import baton.controller.rules.tres.OriginalRequest;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.Optional;
@@ -30,6 +29,7 @@ public final class MemoryLimits {
   private final JobRequest request;
   private final Partition partition;
   private final NodeDefinition first;
+  private final int wholeNodeCpus;
   private final long limitMiB;
   private final boolean tasksGrow;
   private final boolean nodesAreTasks;
@@ -38,12 +38,14 @@ public final class MemoryLimits {
       JobRequest request,
       Partition partition,
       NodeDefinition first,
+      int wholeNodeCpus,
       long limitMiB,
       boolean tasksGrow,
       boolean nodesAreTasks) {
     this.request = request;
     this.partition = partition;
     this.first = first;
+    this.wholeNodeCpus = wholeNodeCpus;
     this.limitMiB = limitMiB;
     this.tasksGrow = tasksGrow;
     this.nodesAreTasks = nodesAreTasks;
@@ -56,12 +58,17 @@ public final class MemoryLimits {
    * @return empty if the limit is exceeded
    */
   public static Optional<JobRequest> within(
-      JobRequest request, Partition partition, ClusterState state) {
+      JobRequest stored, Partition partition, ClusterState state) {
     ClusterConfig config = state.config();
     boolean current = state.facts().format().atLeast(Format.V5);
-    boolean own = current ? DividedMemory.hasOwnLimit(partition) : partition.maxMemoryMiB() != 0;
+    // A partition's MaxMemPerCPU=0 lifts the cluster's limit; its MaxMemPerNode=0 says nothing.
+    boolean own = partition.maxMemoryMiB() != 0 || (current && partition.maxMemoryPerCpu());
     long limitMiB = own ? partition.maxMemoryMiB() : config.maxMemoryMiB();
     boolean perCpu = own ? partition.maxMemoryPerCpu() : config.maxMemoryPerCpu();
+    if (perCpu && stored.originalSize() != null && stored.originalSize().limitMiB() == limitMiB) {
+      return Optional.of(stored);
+    }
+    JobRequest request = OriginalRequest.of(stored);
     if (limitMiB == 0
         || (current && isUnlimited(limitMiB))
         || request.memoryMiB() == NoVal.NO_VAL64) {
@@ -71,8 +78,13 @@ public final class MemoryLimits {
     boolean tasksGrow = Behaviour.MEMORY_ENLARGES_TASKS.in(EmulatedRelease.of(config));
     // before, a job without tasks counted as one with a task on each node
     boolean nodesAreTasks = !current;
+    int wholeNodeCpus =
+        current && Behaviour.MEMORY_LIMITS_COUNT_THE_LARGEST_NODE.in(EmulatedRelease.of(config))
+            ? state.totalsOf(partition.name()).mostCpus()
+            : first.cpus();
     MemoryLimits limits =
-        new MemoryLimits(request, partition, first, limitMiB, tasksGrow, nodesAreTasks);
+        new MemoryLimits(
+            request, partition, first, wholeNodeCpus, limitMiB, tasksGrow, nodesAreTasks);
     if (perCpu) {
       // JobRule.ADDED_CPUS_COUNT_ON_WHOLE_NODES
       if (current && limits.hasAddedCpus()) {
@@ -82,25 +94,14 @@ public final class MemoryLimits {
           request.memoryPerCpu() ? Optional.of(limits.fewerForEach()) : limits.moreCpus();
       return shaped
           .map(limits::counted)
-          .map(more -> current && !more.equals(request) ? TresPerTask.agreed(more) : more);
+          .map(
+              more ->
+                  current && !more.equals(request)
+                      ? OriginalRequest.keptIn(more, request, limitMiB)
+                      : more);
     }
     long wanted = limits.ofNode() * (request.memoryPerCpu() ? limits.cpusOfNode() : 1);
     return wanted <= limitMiB ? Optional.of(request) : Optional.empty();
-  }
-
-  /**
-   * The request without the CPUs that were added for its --mem-per-cpu. It is unchanged if its task
-   * count does not tell the original size of a task.
-   */
-  public static JobRequest undivided(JobRequest request) {
-    long tasks = request.taskCount();
-    long cpus = NodeCapacity.cpusAsked(request) - request.addedCpus();
-    if (tasks == 0 || tasks == NoVal.NO_VAL || cpus < tasks || request.overcommit()) {
-      return request;
-    }
-    int perTask = (int) Math.min(NodeCapacity.cpusPerTask(request), cpus / tasks);
-    return TresPerTask.agreed(
-        request.toBuilder().cpusPerTask(perTask).minCpus(Counts.kept(cpus)).addedCpus(0).build());
   }
 
   /** UNLIMITED has all bits set; on the wire the top one is taken for "per CPU". */
@@ -126,7 +127,7 @@ public final class MemoryLimits {
     int perTask = most(NodeCapacity.cpusPerTask(request) * ratio);
     JobRequest.Builder next =
         request.toBuilder().cpusPerTask(perTask).memoryMiB(ceiling(request.memoryMiB(), ratio));
-    if (!tasksGiven()) {
+    if (!tasksGiven() && (nodesAreTasks || tasksGrow || request.tasksPerNode() == 0)) {
       next.minCpusPerNode(perTask);
       if (!nodesAreTasks) {
         return next.build();
@@ -216,7 +217,7 @@ public final class MemoryLimits {
 
   private long cpusOfNode() {
     if (partition.maxShare() == 0 || request.shareMode() == 0) {
-      return first.cpus();
+      return wholeNodeCpus;
     }
     long cpus = Math.max(1, request.tasksPerNode());
     if (request.maxNodes() != 0) {

@@ -6,7 +6,7 @@ import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
-import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.tres.OriginalRequest;
 
 /**
  * What a job's memory comes to in the partition that is tried. That need not be the one that it was
@@ -33,11 +33,13 @@ public final class PartitionMemory {
     if (given || isSettled(state, request)) {
       return request;
     }
-    JobRequest usual = defaultOf(state, partition, request);
+    JobRequest original = OriginalRequest.of(request);
+    JobRequest usual = defaultOf(state, partition, original);
     // nearly every job has the default already, and each plan asks for all of them
     boolean hasIt =
-        usual.memoryMiB() == request.memoryMiB() && usual.memoryPerCpu() == request.memoryPerCpu();
-    return hasIt || isDividedDefault(state, request) ? request : usual;
+        usual.memoryMiB() == original.memoryMiB()
+            && usual.memoryPerCpu() == original.memoryPerCpu();
+    return hasIt ? request : usual;
   }
 
   /**
@@ -59,36 +61,14 @@ public final class PartitionMemory {
   }
 
   /** True if it names no memory, and MaxMemPerCPU has given it more CPUs for the default. */
-  public static boolean isSpreadDefault(ClusterState state, JobRequest request) {
+  public static boolean isSpreadDefault(JobRequest request) {
     return !RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags())
-        && (request.addedCpus() > 0 || isDividedDefault(state, request));
+        && (request.addedCpus() > 0 || request.originalSize() != null);
   }
 
-  /** True if MaxMemPerCPU has spread a default over more CPUs: it must not do so once more. */
-  private static boolean isDividedDefault(ClusterState state, JobRequest request) {
-    int perTask = NodeCapacity.cpusPerTask(request);
-    return request.memoryPerCpu()
-        && request.partitions().stream()
-            .flatMap(name -> state.partitions().get(name).stream())
-            .anyMatch(
-                partition -> {
-                  JobRequest whole = defaultOf(state, partition, request);
-                  return whole.memoryMiB() > request.memoryMiB()
-                      && MemoryLimits.within(whole, partition, state)
-                          .filter(divided -> divided.memoryMiB() == request.memoryMiB())
-                          .filter(
-                              divided ->
-                                  perTask % Math.max(1, NodeCapacity.cpusPerTask(divided) / perTask)
-                                      == 0)
-                          .isPresent();
-                });
-  }
-
-  /**
-   * A job that was given CPUs for its memory no longer knows what it had asked for. Before format 5
-   * the submission settled it for all jobs.
-   */
+  /** Before format 5, the submission settled the memory, and kept no original request. */
   private static boolean isSettled(ClusterState state, JobRequest request) {
-    return request.addedCpus() > 0 || !state.facts().format().atLeast(Format.V5);
+    return (request.addedCpus() > 0 && request.originalSize() == null)
+        || !state.facts().format().atLeast(Format.V5);
   }
 }

@@ -44,23 +44,23 @@ public record ShownSharing(JobRequest request, Partition partition) {
                 && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(
                     EmulatedRelease.of(state.config())));
     if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {
+      int most = job.startMaxShare() == NoVal.NO_VAL16 ? partition.maxShare() : job.startMaxShare();
       if (SelectPlugin.isLinear(state.config())) {
         boolean shares =
             job.allocation().isEmpty()
                 ? LinearFit.jobsPerNode(request, partition) > 1
                 : job.allocation().get(0).oversubscribed();
         request = request.toBuilder().shareMode(shares ? SHARED : ALONE).build();
-      } else if (isForced(partition)) {
+      } else if (isForced(most)) {
         request = request.toBuilder().shareMode(SHARED).build();
-      } else if (partition.maxShare() == 0 && request.shareMode() != FOR_TOPOLOGY) {
+      } else if (most == 0 && request.shareMode() != FOR_TOPOLOGY) {
         request = request.toBuilder().shareMode(ALONE).build();
       }
     }
     return new ShownSharing(request, partition);
   }
 
-  private static boolean isForced(Partition partition) {
-    int most = partition.maxShare();
+  private static boolean isForced(int most) {
     return OverSubscribeFlag.FORCE.isIn(most) && OverSubscribeFlag.jobCount(most) > 1;
   }
 
@@ -72,9 +72,11 @@ public record ShownSharing(JobRequest request, Partition partition) {
     int shared = request.shareMode();
     if (shared == NoVal.NO_VAL16 && partition != null) {
       int most = partition.maxShare();
-      if (PartitionFlag.EXCLUSIVE_USER.isIn(partition.flags())) {
+      if (PartitionFlag.EXCLUSIVE_TOPOLOGY.isIn(partition.flags())) {
+        shared = FOR_TOPOLOGY;
+      } else if (PartitionFlag.EXCLUSIVE_USER.isIn(partition.flags())) {
         shared = FOR_USER;
-      } else if (isForced(partition)) {
+      } else if (isForced(most)) {
         shared = SHARED;
       } else if (most == 0) {
         shared = ALONE;

@@ -34,7 +34,8 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
    *
    * @param partition where it would run; null if that is gone
    */
-  public static JobTres asked(ClusterState state, JobRequest request, Partition partition) {
+  public static JobTres asked(ClusterState state, JobRequest stored, Partition partition) {
+    JobRequest request = OriginalRequest.of(stored);
     long cpus = NodeCapacity.cpusAsked(request);
     long asked = cpus - Math.min(request.addedCpus(), cpus);
     long nodes = request.minNodes();
@@ -44,7 +45,7 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
       each = firstNodesMemory(state, partition);
       perCpu = false;
     }
-    long count = perCpu ? DividedMemory.cpus(request, partition, state) : nodes;
+    long count = perCpu ? cpus : nodes;
     long usual = each == NoVal.NO_VAL64 ? 0 : each * count;
     long memory = GpuDefaults.memoryAsked(state.config(), partition, request, usual);
     return billed(

@@ -11,6 +11,7 @@ import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * What matters of a job for where and when it can run. Where one job of a shape found no place,
@@ -52,6 +53,7 @@ public final class RequestShape {
           request.threadsPerCore(),
           request.minCpusPerNode(),
           request.memoryMiB(),
+          Objects.hashCode(request.originalSize()),
           request.minTmpDiskMiB(),
           request.coreSpecialization(),
           request.shareMode(),

@@ -188,7 +188,7 @@ final class DefaultMemoryTest {
             .changes(changes)
             .build();
     Job job = StateMachine.apply(lifted, update).next().jobs().require(id);
-    assertEquals(400, job.request().memoryMiB());
+    assertEquals(400, job.request().memoryMiB() * job.request().cpusPerTask());
     assertEquals(LiftedLimit.CPUS, job.liftedLimits());
   }
 

@@ -11,6 +11,8 @@ import baton.controller.model.NodeDefinition;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A whole-node job to which MaxMemPerCPU gives more CPUs than the partition's first node has. */
 final class WholeNodeMemoryTest {
@@ -43,5 +45,14 @@ final class WholeNodeMemoryTest {
 
   private static JobRequest.Builder exclusive(long memoryMiB) {
     return Fixture.batch().shareMode(0).memoryMiB(memoryMiB);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.05, RUNNING", "24.11, PENDING"})
+  void from2411TheLargestNodeCountsAgainstMaxMemPerNode(String release, JobState state) {
+    cluster.configure(config -> config.release(release).maxMemoryPerCpu(false));
+    JobId id = cluster.accepted(exclusive(10).memoryPerCpu(true));
+    cluster.schedule();
+    assertEquals(state, cluster.job(id).state());
   }
 }

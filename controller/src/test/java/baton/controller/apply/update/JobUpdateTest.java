@@ -270,4 +270,47 @@ final class JobUpdateTest {
         Reply.rejected(SlurmError.ESLURM_INVALID_GRES),
         cluster.update(job, JobChanges.builder().tresPerNode("gres:gpu:1")));
   }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, 3", "26.05, 2"})
+  void from2605GivenTasksImplyARangeOfNodesAndStay(String release, long tasks) {
+    cluster.configure(config -> config.release(release));
+    JobId job = cluster.accepted(Fixture.batch().taskCount(2).minCpus(2));
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(job)
+            .changes(JobChanges.builder().tasksPerNode(3).build())
+            .build());
+    assertEquals(tasks, cluster.job(job).request().taskCount());
+  }
+
+  @Test
+  void from2505OtherCpusLeaveTheTasks() {
+    cluster.configure(config -> config.release("25.05"));
+    JobId job = cluster.accepted(Fixture.batch().taskCount(3).minCpus(3).tasksPerNode(4));
+    cluster.update(job, JobChanges.builder().minCpus(4));
+    assertEquals(3, cluster.job(job).request().taskCount());
+  }
+
+  @Test
+  void zeroTasksPerNodeLeaveNoCpus() {
+    cluster.configure(config -> config.release("24.11"));
+    JobId job = cluster.accepted(Fixture.batch().taskCount(2).minCpus(2));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_CPU_COUNT),
+        cluster.update(job, JobChanges.builder().tasksPerNode(0)));
+  }
+
+  @Test
+  void aRunningJobsWholeNodeCountsAgainstMaxMemPerNode() {
+    cluster.configure(config -> config.selectType("select/linear").maxMemoryMiB(300));
+    JobId job = cluster.accepted(Fixture.batch().memoryMiB(100).memoryPerCpu(true));
+    cluster.schedule();
+    assertEquals(
+        new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE),
+        cluster.update(job, JobChanges.builder().comment("one")));
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+  }
 }

@@ -7,6 +7,8 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.type.JobId;
@@ -91,5 +93,29 @@ final class SharingUpdateTest {
   void anExclusiveOneStaysSo() {
     JobId job = changed(Fixture.batch().shareMode(ShareMode.ALONE));
     assertEquals(ShareMode.ALONE, cluster.job(job).request().shareMode());
+  }
+
+  @Test
+  void aRunningJobKeepsTheSharingOfItsStart() {
+    setMaxShare(0);
+    JobId job = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    setMaxShare(1);
+    assertEquals("NODE", ShownSharing.of(cluster.state(), cluster.job(job)).exclusiveWord());
+  }
+
+  private void setMaxShare(int most) {
+    cluster.configure(
+        config ->
+            config.partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().maxShare(most).build())
+                    .toList()));
+  }
+
+  @Test
+  void aJobShowsItsPartitionsExclusiveTopo() {
+    Partition partition = Partition.builder().flags(PartitionFlag.EXCLUSIVE_TOPOLOGY.bit()).build();
+    assertEquals("TOPO", new ShownSharing(Fixture.batch().build(), partition).sharedWord());
   }
 }

@@ -197,4 +197,13 @@ final class ShownCountsTest {
     cluster.configure(config -> config.nodes(nodes));
     assertEquals(1, shown(cluster.accepted(small().taskCount(4).minCpus(4))).numNodes());
   }
+
+  @Test
+  void aJobThatNoLongerFitsHasNoTrial() {
+    cluster.accepted(small().minNodes(3).minCpus(3).shareMode(ShareMode.ALONE));
+    JobId job = cluster.accepted(small().taskCount(5).minCpus(5));
+    cluster.schedule();
+    cluster.update(job, JobChanges.builder().memoryMiB(2000));
+    assertEquals(2, shown(job).numNodes());
+  }
 }

@@ -155,7 +155,11 @@ final class JobInfoCacheTest {
   void aJobIsShownAnewWhenTheLastOfItsPartitionsChanges() {
     Partition.Builder other = Partition.builder().name(PartitionName.of("other"));
     List<PartitionName> both = List.of(PartitionName.of("main"), PartitionName.of("other"));
-    Job job = job().request(JobRequest.builder().userId(ALICE).partitions(both).build()).build();
+    Job job =
+        job()
+            .priority(1)
+            .request(JobRequest.builder().userId(ALICE).partitions(both).build())
+            .build();
     ClusterState state = with(job).with(other.build());
     Bytes first = bytes(answers, state, NOW);
     assertSame(first, bytes(answers, state, NOW));

@@ -312,10 +312,14 @@ public enum Behaviour {
   KNOWS_REQUEUE_DELAY(V25_11),
   /** A waiting job that is given another number of tasks has as many CPUs. */
   NEW_TASKS_GET_CPUS(V23_02),
+  /** An update derives a job's tasks again only if it names its nodes or tasks (job_mgr.c). */
+  NEW_CPUS_LEAVE_THE_TASKS(V25_05),
   /** An update to CPUsPerTask=0 is refused (job_mgr.c). */
   TASKS_NEED_CPUS(V23_11),
   /** MaxMemPerCPU gives the tasks the CPUs that their memory costs. */
   MEMORY_ENLARGES_TASKS(V24_11),
+  /** For memory limits, a whole node has the CPUs of the partition's largest, not its first. */
+  MEMORY_LIMITS_COUNT_THE_LARGEST_NODE(V24_11),
   /** A time limit that ends after the deadline is refused. */
   TIME_LIMITS_MEET_DEADLINES(V23_02),
   /** EnforcePartLimits checks AllowQos before AllowGroups and AllowAccounts, not after them. */
