@@ -150,12 +150,13 @@ final class Comparison {
         .anyMatch(
             job ->
                 isLoss(
+                    job.getKey(),
                     job.getValue(),
                     ours.getOrDefault(job.getKey(), ABSENT),
                     excused.contains(job.getKey())));
   }
 
-  private boolean isLoss(String theirs, String ours, boolean isExcused) {
+  private boolean isLoss(String job, String theirs, String ours, boolean isExcused) {
     if (theirs.equals("RUNNING") && !isExcused) {
       return !ours.equals("PENDING");
     }
@@ -167,7 +168,12 @@ final class Comparison {
       return played.last().equals(JobStates.QUERY);
     }
     // A short job that only Baton has started may have ended by itself.
-    return !(theirs.equals("PENDING") && ours.matches("COMPLETED|FAILED"));
+    return !(theirs.equals("PENDING") && ours.matches("COMPLETED|FAILED")) || runsUntilEnded(job);
+  }
+
+  private boolean runsUntilEnded(String job) {
+    return played.steps().stream()
+        .anyMatch(step -> step.isAbout(Step.jobsIn(job)) && step.text().endsWith("programs/stay"));
   }
 
   private Difference between(List<String> theirs, List<String> ours) {

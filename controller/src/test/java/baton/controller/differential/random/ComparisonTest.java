@@ -55,6 +55,15 @@ final class ComparisonTest {
   }
 
   @Test
+  void onlyAShortJobMayHaveEndedWhereSlurmctldFailsToStartIt() throws IOException {
+    table.append("| all | `*` | `STATE=PENDING` | ends the session: it is stuck |\n");
+    String waits = "JOBID|STATE;{a}|PENDING";
+    String failed = "JOBID|STATE;{a}|FAILED";
+    assertTrue(accepts(SESSION.replace("stay", "brief 3"), waits, failed));
+    assertFalse(accepts(waits, failed));
+  }
+
+  @Test
   void batonMayOmitAListedField() throws IOException {
     row("*", "Deny= => ABSENT");
     assertTrue(accepts("Name=main Deny=", "Name=main"));

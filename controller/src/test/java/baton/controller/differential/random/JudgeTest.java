@@ -306,7 +306,6 @@ final class JudgeTest {
       assertTrue(
           differs("Stuck=1\nJobId={a} STATE=" + state, "Stuck=0\nJobId={a} STATE=NODE_FAIL"));
     }
-    assertFalse(differs("Stuck=1 STATE=PENDING", "Stuck=0 STATE=COMPLETED"));
   }
 
   @Test
