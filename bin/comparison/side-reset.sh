@@ -44,10 +44,14 @@ quietly() { as_root sh -c "$1" >/dev/null 2>&1 || true; }
 
 cancel_all() { as_root sh -c 'jobs=$(squeue -a -h -o %F) || exit; [ -z "$jobs" ] || { scancel -f $jobs 2>/dev/null; false; }'; }
 
-# The value -1 clears a limit.
+# The value -1 clears a limit. slurmctld takes it for an endless GraceTime, though.
 reset_accounting() {
   local limit='sacctmgr -i (modify .* set (Max|Min|Grp|Fair|Priority|Flags|UsageFactor|LimitFactor)\S*)=\S+$' commands
   commands=$(sed -nE "s/^\\S+ $limit/\\1=-1/p" <<<"$played")
+  [[ ! $played =~ set\ (Preempt|GraceTime) ]] ||
+    commands+=$'\nmodify qos high set Preempt=\nmodify qos normal set PreemptMode=cluster GraceTime=0 PreemptExemptTime=-1'
+  [[ $played != *' resource '* ]] || commands+=$'\ndelete resource Name=nastran'
+  [[ $played != *WCKeys=* ]] || commands+=$'\ndelete user alice WCKeys=key'
   quietly 'sacctmgr -i' <<<"$commands"$'\nexit'
   if grep -vE "$limit" <<<"$played" | grep sacctmgr >/dev/null; then
     within 30 as_root programs/accounts || die "cannot restore the accounts"
