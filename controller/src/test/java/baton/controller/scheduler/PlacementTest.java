@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
@@ -20,6 +21,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.topology.TopologyDefinition;
@@ -315,5 +317,13 @@ final class PlacementTest {
     assertEquals(expected, placed(second));
     cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(first).node(node).build());
     assertEquals("n1", placed(second));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 11", "10, 12"})
+  void aPendingRangeCountsAvailableNodesIfEnoughAreOpen(int busy, int shown) {
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    assertNotNull(placed(nodes(busy).shareMode(ShareMode.ALONE)));
+    assertEquals(shown, cluster.job(cluster.accepted(nodes(2).maxNodes(12))).trialNodes());
   }
 }

@@ -7,6 +7,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.TrialSize;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.NodeRanges;
@@ -40,7 +41,12 @@ public final class StoredCounts {
       JobRequest allowed =
           partition == null ? job.request() : NodeRanges.within(change.state(), job, partition);
       next.trialNodes(
-          TrialSize.of(change.state(), allowed, partition, NodeRanges.takesFewest(job)));
+          TrialSize.of(
+              change.state(),
+              allowed,
+              partition,
+              NodeRanges.takesFewest(job),
+              () -> new NodeTrial(change.state(), job, partition, change.now()).countedNodes()));
     }
   }
 

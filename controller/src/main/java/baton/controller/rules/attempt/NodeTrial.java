@@ -78,7 +78,16 @@ public final class NodeTrial {
 
   /** SLURM_SUCCESS if enough nodes are open to the job, however few of their cores are free. */
   public SlurmError result() {
-    return fits(node -> isAvailable(node) && !isBusy(node)) ? SlurmError.SLURM_SUCCESS : failure();
+    return hasOpenNodes() ? SlurmError.SLURM_SUCCESS : failure();
+  }
+
+  /** The nodes that give a waiting job its shown size: the available ones if enough are open. */
+  public Predicate<NodeName> countedNodes() {
+    return hasOpenNodes() ? this::isAvailable : node -> true;
+  }
+
+  private boolean hasOpenNodes() {
+    return fits(node -> isAvailable(node) && !isBusy(node));
   }
 
   /** The error for a job that has found no nodes. */

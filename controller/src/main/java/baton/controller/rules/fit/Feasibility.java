@@ -38,6 +38,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Whether the nodes of a partition could ever hold a request, were they all idle and up. */
@@ -250,7 +251,8 @@ public record Feasibility(ClusterState state) {
    * How many of these idle nodes hold a request, taken by preference after those that it names. All
    * usable ones are counted if they do not suffice.
    */
-  long nodesNeeded(JobRequest asked, Partition partition, List<NodeName> among) {
+  long nodesNeeded(
+      JobRequest asked, Partition partition, List<NodeName> among, Predicate<NodeName> isOpen) {
     ClusterConfig config = state.config();
     JobRequest request =
         atLeast(GpuDefaults.in(config, partition, PartitionMemory.in(state, partition, asked)));
@@ -272,6 +274,7 @@ public record Feasibility(ClusterState state) {
             || !named.allows(name.value())
             || !features.accepts(node)
             || !isLargeEnough(request, node.definition())
+            || !isOpen.test(name)
             || !skipped.add(name.value())) {
           continue;
         }

@@ -12,6 +12,8 @@ import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.topology.Topologies;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The number of nodes that clients show for a pending job. slurmctld selects nodes on trial at
@@ -24,8 +26,14 @@ public final class TrialSize {
    * Looks at nodes only if the request leaves their number open.
    *
    * @param fewest whether the job takes the start of its range, although it did not ask for that
+   * @param counted the nodes that the trial may select
    */
-  public static long of(ClusterState state, JobRequest asked, Partition partition, boolean fewest) {
+  public static long of(
+      ClusterState state,
+      JobRequest asked,
+      Partition partition,
+      boolean fewest,
+      Supplier<Predicate<NodeName>> counted) {
     JobRequest request = RequiredNodes.covered(state, asked);
     if (partition == null || request.maxNodes() == request.minNodes()) {
       return request.minNodes();
@@ -50,7 +58,8 @@ public final class TrialSize {
     }
     JobRequest tried = takesMost ? request.toBuilder().minNodes(most).build() : request;
     long found =
-        new Feasibility(state).nodesNeeded(tried, partition, candidates(state, request, partition));
+        new Feasibility(state)
+            .nodesNeeded(tried, partition, candidates(state, request, partition), counted.get());
     return Math.max(least, Math.min(most, found));
   }
 
