@@ -94,10 +94,15 @@ final class ImmediateSelection implements FirstAttempt.Selection {
       return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
     }
     NodeTrial trial = new NodeTrial(snapshot, asked, partition, now);
-    if (unfit != null && !trial.missesNamedNode()) {
-      return unfit.error();
-    }
-    return mayStart ? allocate(job, asked, partition, trial) : trial.result();
+    SlurmError error = mayStart ? allocate(job, asked, partition, trial) : trial.result();
+    boolean neverFits = unfit != null && start == null && !trial.missesNamedNode();
+    return neverFits && !hidesMisfit(error) ? unfit.error() : error;
+  }
+
+  /** slurmctld reports these even for a job that fits no nodes. */
+  static boolean hidesMisfit(SlurmError error) {
+    return error == SlurmError.ESLURM_ACCOUNTING_POLICY
+        || error == SlurmError.ESLURM_LICENSES_UNAVAILABLE;
   }
 
   private SlurmError allocate(Job job, Job asked, Partition partition, NodeTrial trial) {

@@ -22,7 +22,6 @@ import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Whether one job, submitted just now, can start at once: an allocation is answered with its nodes
@@ -64,8 +63,7 @@ public final class ImmediateStart {
   }
 
   private static Decision decide(ClusterState snapshot, Job job, Instant now, boolean mayWait) {
-    PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
-    SlurmError notNext = whyNotNext(snapshot, partitionFilter, job, now);
+    SlurmError notNext = whyNotNext(snapshot, job, now);
     if (notNext != null && !mayWait) {
       return hindered(notNext);
     }
@@ -91,33 +89,17 @@ public final class ImmediateStart {
   /** What --immediate reports instead of the error of a job that could never run; or null. */
   public static SlurmError errorBefore(
       SlurmError error, ClusterState snapshot, Job job, Instant now) {
-    PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
-    SlurmError notNext = whyNotNext(snapshot, partitionFilter, job, now);
+    SlurmError notNext = whyNotNext(snapshot, job, now);
     if (notNext != null || error != SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE) {
       return notNext;
     }
-    // slurmctld checks limits on TRES even after a selection that has failed
-    boolean isSelected =
-        !needsPlan(snapshot, job)
-            && job.request().requiredNodes() == null
-            && job.request().reservation() == null;
-    Predicate<Partition> isLimited =
-        partition ->
-            partitionFilter.of(job, partition) == null
-                && !partitionFilter.suitsNoNode(job, partition)
-                && partitionFilter.limit(job, partition.name()) != null;
-    return isSelected && JobQueue.byTier(snapshot, job).stream().anyMatch(isLimited)
-        ? SlurmError.ESLURM_ACCOUNTING_POLICY
-        : null;
+    SlurmError found = of(snapshot, job, now).hindrance();
+    return ImmediateSelection.hidesMisfit(found) ? found : null;
   }
 
   /** Why a new job may not start yet, whatever nodes there are; null if it may. */
   public static SlurmError whyNotNext(ClusterState snapshot, Job job, Instant now) {
-    return whyNotNext(snapshot, new PartitionFilter(snapshot, now), job, now);
-  }
 
-  private static SlurmError whyNotNext(
-      ClusterState snapshot, PartitionFilter partitionFilter, Job job, Instant now) {
     if (Eligibility.reason(snapshot.config(), job, now) != null
         || !Reservations.areUsable(snapshot.reservations(), job.request(), now)) {
       return SlurmError.ESLURM_DEPENDENCY;
@@ -135,7 +117,7 @@ public final class ImmediateStart {
     if (isDeferred(snapshot)) {
       return SlurmError.ESLURM_DEFER;
     }
-    return own != null && isFirst(snapshot, partitionFilter, job, own, now)
+    return own != null && isFirst(snapshot, new PartitionFilter(snapshot, now), job, own, now)
         ? null
         : SlurmError.ESLURM_NOT_TOP_PRIORITY;
   }

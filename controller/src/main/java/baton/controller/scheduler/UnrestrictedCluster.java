@@ -56,14 +56,13 @@ public final class UnrestrictedCluster {
         .build();
   }
 
-  /** A job that waits for nothing but nodes. */
+  /** A job that waits for nothing but nodes and licenses. */
   public static JobRequest freed(JobRequest request) {
     return request.toBuilder()
         .priorityAsked(NoVal.NO_VAL)
         .dependency(null)
         .prefer(null)
         .deadline(null)
-        .licenses(null)
         .build();
   }
 }

@@ -22,6 +22,7 @@ import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.preemption.PreemptionPolicy;
@@ -244,6 +245,9 @@ public final class WillRun {
     jobs.values().removeIf(other -> other.endTime() != null && !other.endTime().isAfter(time));
     ClusterState then =
         state.toBuilder().jobs(SortedTable.copyOf(jobs)).effects(SortedTable.empty()).build();
+    if (awaitsLicenses(then)) {
+      return Optional.empty();
+    }
     boolean exclusive = partition.maxShare() == 0;
     BitSet closed =
         exclusive
@@ -256,6 +260,13 @@ public final class WillRun {
             job,
             exclusive ? partition.toBuilder().maxShare(1).build() : partition,
             opening.reserved()));
+  }
+
+  /** Once no job holds a license, waiting longer does not help. */
+  private boolean awaitsLicenses(ClusterState then) {
+    return Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(state.config()))
+        && FreeLicenses.grant(then, job, now, now) == null
+        && then.jobs().values().stream().anyMatch(other -> other.heldLicenses() != null);
   }
 
   /** Like slurmctld, names all preemptable jobs on the nodes, even if fewer would have to go. */

@@ -18,6 +18,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.RemoteLicense;
 import baton.controller.scheduler.ImmediateStart;
+import baton.controller.scheduler.WillRun;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -125,6 +126,31 @@ class LicenseTest {
     Job late = accepted("a");
     assertEquals(SlurmError.ESLURM_DEPENDENCY, hindrance(late, Release.V22_05));
     assertEquals(SlurmError.ESLURM_LICENSES_UNAVAILABLE, hindrance(late, Release.V23_02));
+  }
+
+  @Test
+  void theyAreReportedBeforeTheSizeOfAnAllocation() {
+    cluster.configure(config -> config.release("24.11"));
+    accepted("b");
+    cluster.schedule();
+    Reply reply = cluster.submit(Fixture.batch().licenses("b").minCpus(5).maxNodes(1).build());
+    Reply.JobFailed failed = assertInstanceOf(Reply.JobFailed.class, reply);
+    assertEquals(
+        SlurmError.ESLURM_LICENSES_UNAVAILABLE,
+        ImmediateStart.errorBefore(
+            failed.error(), cluster.state(), cluster.job(failed.jobId()), cluster.now()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 0", "24.11, 600"})
+  void anEstimateWaitsForThemInNewerReleases(String release, int seconds) {
+    cluster.configure(config -> config.release(release));
+    cluster.accepted(Fixture.batch().licenses("b").timeLimitMinutes(10));
+    cluster.schedule();
+    Job late = accepted("b");
+    assertEquals(
+        cluster.now().plusSeconds(seconds),
+        WillRun.of(cluster.state(), late, cluster.now()).orElseThrow().time());
   }
 
   private SlurmError hindrance(Job job, Release release) {
