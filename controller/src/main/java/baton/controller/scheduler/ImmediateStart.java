@@ -16,6 +16,7 @@ import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.CompleteWait;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.queue.Precedence;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Uid;

@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.queue;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -8,7 +8,6 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.reservation.Borrowing;
 import baton.controller.rules.reservation.Reservations;
-import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.type.Behaviour;
 import java.util.Collections;
 import java.util.HashSet;
@@ -21,7 +20,7 @@ import java.util.Set;
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, _top_priority().
  */
-final class Precedence {
+public final class Precedence {
   private final ClusterState snapshot;
   private final Job job;
   private final boolean keepsQueueOrder;
@@ -29,7 +28,7 @@ final class Precedence {
   private final Set<PartitionName> equal = new HashSet<>();
   private final Set<PartitionName> overlapping = new HashSet<>();
 
-  Precedence(ClusterState snapshot, Job job, Partition own) {
+  public Precedence(ClusterState snapshot, Job job, Partition own) {
     this.snapshot = snapshot;
     this.job = job;
     this.keepsQueueOrder =
@@ -47,7 +46,7 @@ final class Precedence {
   }
 
   /** Called for each pending job, so the cheap tests come first. */
-  boolean isAhead(Job other) {
+  public boolean isAhead(Job other) {
     String mine = job.request().reservation();
     String theirs = other.request().reservation();
     if (mine != null && theirs == null) {
