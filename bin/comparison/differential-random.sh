@@ -7,13 +7,14 @@ random_sessions=baton.controller.differential.random.RandomSessions
 # exec_random_sessions FILE...
 exec_random_sessions() {
   local file
+  [[ $# = 0 || -z $seed$only ]] || die -2 "--seed and --only generate sessions; omit them to replay $1"
   [[ ${seed:=$((SRANDOM % 1000000000))} =~ ^[0-9]{1,18}$ ]] || die -2 "--seed takes a number of up to 18 digits"
   [[ ${minutes:=10} =~ ^[1-9][0-9]{0,4}$ ]] || die -2 "--minutes 1 to 99999"
   # A lane mostly waits, so two cores keep many busy.
   [ -n "$lanes" ] || lanes=$(awk '/^MemAvailable/ { gib = int($2 / 2^20); print (gib < 1 ? 1 : gib > 16 ? 16 : gib) }' /proc/meminfo)
   [[ $lanes =~ ^[1-9][0-9]?$ ]] || die -2 "--lanes 1 to 99"
   [ "$slurmctld" != record ] || die -2 "to record a random session, copy it to $sessions and omit --random"
-  for file in "$@"; do [ -f "$file" ] || die -2 "no session file $file; options must come before files"; done
+  for file in "$@"; do check_session_file "$file"; done
   read -ra java_options <<<"$brief_java"
   java_options+=("-Dtop=${here%/*}" "-Dclusters=$BATON_CLUSTERS" "-Dresults=${results:=${here%/*}/target/differential/$release}"
     "-Drelease=$release" "-Dagainst=$against" "-Dseed=$seed" "-Dminutes=$minutes" "-Dlanes=$lanes" "-Donly=$only" "-Dshrink=${shrink:-true}")
@@ -27,6 +28,15 @@ exec_random_sessions() {
   [ "$release" = 22.05 ] || "$here/lib/roots" "$release"
   [[ $# -gt 0 || $against != "$here/baton" ]] || make_class_archive
   run_test_class controller "$random_sessions" "$@"
+}
+
+check_session_file() {
+  [ ! -d "$1" ] || die -2 "$1 is a directory; name its files, as in ${1%/}/*.session"
+  [ -f "$1" ] || die -2 "no session file $1; options must come before files"
+  # On the default release, another release's finding would seem to be fixed.
+  if [[ -z $given_release && $(realpath "$1") =~ ([0-9]{2}\.[0-9]{2})/(difference|intermittent|chance|failed)/[^/]+$ ]]; then
+    [ "${BASH_REMATCH[1]}" = "$release" ] || die -2 "$1 is a finding of another release; add --release ${BASH_REMATCH[1]}"
+  fi
 }
 
 print_sessions() {

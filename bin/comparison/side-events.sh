@@ -80,6 +80,7 @@ event_reconfigure() {
 }
 
 event_slurmdbd() {
+  [[ $* =~ ^(stop|start)$ ]] || die -2 "usage: event slurmdbd stop|start"
   if [ "$1" = stop ]; then
     cluster stop "$name" slurmdbd
   elif [ ! -e "$dir/run/slurmdbd.pid" ]; then
@@ -94,6 +95,7 @@ has_sent_records() { [[ $(as_root sdiag) = *'DBD Agent queue size: 0'* ]]; }
 
 # event_database read-only|writable|away SECONDS. One that is away returns by itself: until then slurmdbd lets its clients hang.
 event_database() {
+  [[ $* =~ ^(read-only|writable|away\ [0-9]+)$ ]] || die -2 "usage: event database read-only|writable|away SECONDS"
   within 60 sql 'DO 0' 2>/dev/null || die "the database does not answer"
   # 22.05 records new jobs every five seconds, and loses the end of one that has no record yet.
   [ "$1" = writable ] || [ "$release" != 22.05 ] || sleep 6
@@ -120,6 +122,8 @@ sql() { mariadb --no-defaults --socket="$dir/mysql/socket" -e "$1"; }
 # event_user NAME missing|back. The files are mounted, so they must keep their inodes.
 event_user() {
   local file text mark=''
+  [[ ${2:-} =~ ^(missing|back)$ ]] || die -2 "usage: event user NAME missing|back"
+  grep -qE "^#?$1:" "$dir"/etc/passwd-* || die -2 "event user: the cluster has no user $1"
   [ "$2" = back ] || mark='#'
   for file in "$dir"/etc/passwd-*; do
     text=$(sed -E "s/^#?$1:/$mark$1:/" "$file")

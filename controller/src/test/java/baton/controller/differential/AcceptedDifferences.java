@@ -75,9 +75,18 @@ public final class AcceptedDifferences {
   /** Like {@link #read}, for the table of random sessions. */
   public static AcceptedDifferences readForRandomSessions(Path file, String release)
       throws IOException {
-    List<String> lines = Files.readAllLines(file);
-    return parse(
-        file, lines.stream().dropWhile(line -> !line.equals(RANDOM_HEADING)).toList(), release);
+    List<String> lines =
+        Files.readAllLines(file).stream()
+            .map(String::strip)
+            .dropWhile(line -> !line.equals(RANDOM_HEADING))
+            .toList();
+    for (String line : lines) {
+      if (line.matches("\\|(?! releases |---).*") && !ROW.matcher(line).matches()) {
+        throw new IOException(
+            file + ": expected '| 22.05 24.11 | `command` | `line` | reason |' in " + line);
+      }
+    }
+    return parse(file, lines, release);
   }
 
   private static AcceptedDifferences parse(Path file, List<String> lines, String release)

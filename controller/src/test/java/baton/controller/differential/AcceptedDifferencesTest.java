@@ -65,6 +65,19 @@ class AcceptedDifferencesTest {
     assertEquals(List.of(), accepted.unused());
   }
 
+  @Test
+  void aRowForRandomSessionsIsReadOrRefused() throws IOException {
+    Path file = directory.resolve("differences.md");
+    String heading = "## Differences in random sessions\n";
+    Files.writeString(file, heading + "| all | `*` | `up` | it is so | ");
+    assertTrue(
+        AcceptedDifferences.readForRandomSessions(file, "22.05")
+            .acceptsAfter(List.of("bob sinfo"), "up"));
+
+    Files.writeString(file, heading + "| 22.05, 24.11 | `*` | `up` | it is so |");
+    assertThrows(IOException.class, () -> AcceptedDifferences.readForRandomSessions(file, "22.05"));
+  }
+
   private AcceptedDifferences read(String row) throws IOException {
     Path file = directory.resolve("differences.md");
     Files.writeString(

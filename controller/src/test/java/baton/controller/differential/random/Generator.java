@@ -1,7 +1,9 @@
 package baton.controller.differential.random;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,6 +25,7 @@ final class Generator {
   private static final int FAVOURED_WEIGHT = 12;
   private static final int STICKY_PERCENT = 75;
   private static final int LETTERS = 26;
+  private static final int MAX_DEPTH = 100;
 
   private final Grammar grammar;
   private final SplittableRandom random;
@@ -33,6 +36,7 @@ final class Generator {
   private final Set<String> facts = new HashSet<>();
   private final Map<String, String> stickyValues = new HashMap<>();
   private final List<Step> submissions = new ArrayList<>();
+  private final Deque<Grammar.Alternative> expanding = new ArrayDeque<>();
   private List<String> favoured;
   private int currentJob;
   private int nextJob;
@@ -43,7 +47,11 @@ final class Generator {
     this.onlyArea = onlyArea;
     this.favoured = onlyArea.stream().toList();
     facts.add(release);
-    this.site = lines("site");
+    Session parsed = Session.parse(lines("site"));
+    if (!parsed.steps().isEmpty()) {
+      throw new IllegalArgumentException("the rule site gives a command: " + parsed.last().text());
+    }
+    this.site = parsed.site();
     this.siteFacts = Set.copyOf(facts);
   }
 
@@ -66,7 +74,12 @@ final class Generator {
   }
 
   private List<Step> steps(String rule) {
-    List<Step> steps = Session.parse(lines(rule)).steps();
+    Session parsed = Session.parse(lines(rule));
+    if (!parsed.site().isEmpty()) {
+      throw new IllegalArgumentException(
+          "the rule " + rule + " gives a site's line: " + parsed.site().get(0));
+    }
+    List<Step> steps = parsed.steps();
     steps.stream().filter(step -> step.label().isPresent()).forEach(submissions::add);
     if (!submissions.isEmpty()) {
       facts.add("jobs");
@@ -81,13 +94,22 @@ final class Generator {
         .toList();
   }
 
-  private String expand(String text) {
-    Matcher symbol = Grammar.SYMBOL.matcher(text);
+  private String expand(Grammar.Alternative line) {
+    expanding.push(line);
+    if (expanding.size() > MAX_DEPTH) {
+      throw mistake("the rule expands itself without end");
+    }
+    Matcher symbol = Grammar.SYMBOL.matcher(line.text());
     StringBuilder result = new StringBuilder();
     while (symbol.find()) {
       symbol.appendReplacement(result, Matcher.quoteReplacement(expandSymbol(symbol)));
     }
+    expanding.pop();
     return symbol.appendTail(result).toString();
+  }
+
+  private IllegalArgumentException mistake(String message) {
+    return new IllegalArgumentException(expanding.element().place() + ": " + message);
   }
 
   private String expandSymbol(Matcher symbol) {
@@ -133,7 +155,7 @@ final class Generator {
         yield "";
       }
       case "same" -> "{" + label(currentJob) + "}";
-      default -> expand(chooseText(rule));
+      default -> chooseLine(rule).map(this::expand).orElse("");
     };
   }
 
@@ -147,20 +169,20 @@ final class Generator {
 
   private int anyJob() {
     if (submissions.isEmpty()) {
-      throw new IllegalArgumentException("a line with <job>, <choose> or <owner> lacks [jobs]");
+      throw mistake("a line with <job>, <choose> or <owner> lacks [jobs]");
     }
     return random.nextInt(submissions.size());
   }
 
-  private String chooseText(String rule) {
-    String chosen = "";
+  private Optional<Grammar.Alternative> chooseLine(String rule) {
+    Optional<Grammar.Alternative> chosen = Optional.empty();
     int total = 0;
     for (Grammar.Alternative alternative : grammar.alternatives(rule)) {
       if (alternative.isAllowedBy(facts)) {
         boolean isFavoured = !Collections.disjoint(alternative.areas(), favoured);
         int weight = alternative.weight() * (isFavoured ? FAVOURED_WEIGHT : 1);
         total += weight;
-        chosen = random.nextInt(total) < weight ? alternative.text() : chosen;
+        chosen = random.nextInt(total) < weight ? Optional.of(alternative) : chosen;
       }
     }
     return chosen;

@@ -78,14 +78,21 @@ final class GeneratorTest {
           [22.50] --hold; no line sets the fact 22.50
           " [gpu]  --hold"; no line sets the fact gpu
           --hold # new; a comment needs its own line
+          @memory, gpus --hold; expected '  WEIGHT [FACTS] @AREAS TEXT'
+          [24.11, 26.05] --hold; "two releases never hold at once; use !RELEASE"
+          <site>; the rule expands itself without end
+          <job>; a line with <job>, <choose> or <owner> lacks [jobs]
           <site*3-1>; the range is reversed in <site*3-1>
           """)
   void aMistakeInTheGrammarNamesItsLine(String line, String message, @TempDir Path folder)
       throws IOException {
-    Files.writeString(folder.resolve("a.grammar"), "site:\r\n  1 " + line + "\r\n");
+    Files.writeString(folder.resolve("a.grammar"), "site:\r\n\t1 " + line + "\r\n");
     assertEquals(
         "a.grammar:2: " + message,
-        assertThrows(IllegalArgumentException.class, () -> Grammar.read(folder)).getMessage());
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> session(Grammar.read(folder), 1, Optional.empty()))
+            .getMessage());
   }
 
   @Test
@@ -119,6 +126,41 @@ final class GeneratorTest {
         Files.writeString(folder.resolve("a.session"), "bob sinfo\nnot 22.05 24.11: bob sprio");
     assertEquals(new Step("bob sinfo"), Session.read(file, "24.11").last());
     assertEquals(new Step("bob sprio"), Session.read(file, "26.05").last());
+
+    Files.writeString(file, "not 22.5: bob sprio");
+    assertThrows(IllegalArgumentException.class, () -> Session.read(file, "22.05"));
+  }
+
+  @Test
+  void alignedColumnsDoNotChangeASession() {
+    Session session =
+        Session.parse(
+            List.of(
+                "conf  AccountingStorageType=accounting_storage/slurmdbd # for sacct",
+                "a  = bob   sbatch -J 'a  b'",
+                "root\tsacct"));
+    assertTrue(session.hasAccounting());
+    assertEquals(
+        List.of(new Step("a = bob sbatch -J 'a  b'"), new Step("root sacct")), session.steps());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MinJobAge=9, bob sinfo", "bob sinfo, bob sinfo", "nodes 3, conf MinJobAge=9"})
+  void aLineInTheWrongRuleIsRefused(String site, String opening, @TempDir Path folder)
+      throws IOException {
+    Files.write(
+        folder.resolve("a.grammar"),
+        List.of(
+            "site:",
+            " 1 " + site,
+            "opening:",
+            " 1 " + opening,
+            "step:",
+            " 1 @any bob sinfo",
+            "closing:",
+            " 1"));
+    Grammar grammar = Grammar.read(folder);
+    assertThrows(IllegalArgumentException.class, () -> session(grammar, 1, Optional.empty()));
   }
 
   @Test

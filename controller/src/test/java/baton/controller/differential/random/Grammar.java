@@ -25,16 +25,17 @@ final class Grammar {
 
   private static final Set<String> BUILT_IN = Set.of("new", "job", "same", "owner", "choose");
   private static final Set<String> START_RULES = Set.of("site", "opening", "step", "closing");
-  private static final Set<String> GIVEN_FACTS = Set.of("jobs", "22.05", "24.11", "26.05");
   private static final Pattern RULE = Pattern.compile("[a-z-]+:");
   private static final Pattern ALTERNATIVE =
       Pattern.compile(
-          " +(?<weight>[1-9]\\d{0,3})(?: +\\[(?<needs>[^]]+)])?(?: +@(?<areas>\\S+))?(?: +(?<text>.*))?");
+          " +(?<weight>[1-9]\\d{0,3})(?: +\\[(?<needs>[^]]+)])?(?: +@(?<areas>[a-z-]+(?:,[a-z-]+)*))?(?: +(?<text>.*))?");
 
   /**
    * @param needs facts that must hold, or with {@code !} must not
+   * @param place the file and line
    */
-  record Alternative(int weight, List<String> needs, List<String> areas, String text) {
+  record Alternative(
+      int weight, List<String> needs, List<String> areas, String text, String place) {
     boolean isAllowedBy(Set<String> facts) {
       return needs.stream()
           .allMatch(
@@ -46,7 +47,7 @@ final class Grammar {
   private final Map<String, List<Alternative>> rules = new HashMap<>();
   private final Map<String, String> definitions = new TreeMap<>();
   private final Map<String, String> firstUses = new TreeMap<>();
-  private final Set<String> facts = new HashSet<>();
+  private final Set<String> facts = new HashSet<>(Set.of("jobs"));
   private final Map<String, String> firstNeeds = new TreeMap<>();
 
   private Grammar() {}
@@ -73,7 +74,7 @@ final class Grammar {
         });
     grammar.firstNeeds.forEach(
         (fact, place) -> {
-          if (!grammar.facts.contains(fact) && !GIVEN_FACTS.contains(fact)) {
+          if (!grammar.facts.contains(fact) && !Session.RELEASES.contains(fact)) {
             throw new IllegalArgumentException(place + ": no line sets the fact " + fact);
           }
         });
@@ -102,7 +103,10 @@ final class Grammar {
   private void add(Path file) throws IOException {
     String rule = "";
     int number = 0;
-    for (String line : Session.readLines(file).stream().map(String::stripTrailing).toList()) {
+    for (String line :
+        Session.readLines(file).stream()
+            .map(text -> text.replace('\t', ' ').stripTrailing())
+            .toList()) {
       String place = file.getFileName() + ":" + ++number;
       Matcher alternative = ALTERNATIVE.matcher(line);
       if (RULE.matcher(line).matches()) {
@@ -121,7 +125,7 @@ final class Grammar {
     int weight = Integer.parseInt(line.group("weight"));
     rules
         .computeIfAbsent(rule, name -> new ArrayList<>())
-        .add(new Alternative(weight, words(line, "needs"), words(line, "areas"), text));
+        .add(new Alternative(weight, words(line, "needs"), words(line, "areas"), text, place));
     if (text.matches("\\[.*|@.*")) {
       throw new IllegalArgumentException(place + ": expected '  WEIGHT [FACTS] @AREAS TEXT'");
     }
@@ -130,6 +134,9 @@ final class Grammar {
     }
     if (SYMBOL.matcher(text).replaceAll("").contains("<")) {
       throw new IllegalArgumentException(place + ": a '<' begins no symbol");
+    }
+    if (words(line, "needs").stream().filter(Session.RELEASES::contains).count() > 1) {
+      throw new IllegalArgumentException(place + ": two releases never hold at once; use !RELEASE");
     }
     words(line, "needs").forEach(need -> firstNeeds.putIfAbsent(need.replace("!", ""), place));
     Matcher symbol = SYMBOL.matcher(text);
@@ -148,6 +155,8 @@ final class Grammar {
   }
 
   private static List<String> words(Matcher line, String group) {
-    return line.group(group) == null ? List.of() : List.of(line.group(group).split("[ ,]", -1));
+    return line.group(group) == null
+        ? List.of()
+        : List.of(line.group(group).strip().split("[ ,]+", -1));
   }
 }

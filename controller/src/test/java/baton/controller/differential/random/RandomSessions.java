@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** The program behind {@code bin/differential --random}. Its arguments are sessions to replay. */
 public final class RandomSessions {
@@ -53,11 +54,10 @@ public final class RandomSessions {
   }
 
   /** Exits with the codes of bin/differential. */
-  public static void main(String[] args)
-      throws IOException, InterruptedException, ExecutionException {
+  public static void main(String[] args) throws InterruptedException, ExecutionException {
     try {
       System.exit(new RandomSessions(Options.from(System.getProperties()), List.of(args)).run());
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | IOException e) {
       System.err.println("differential: " + e.getMessage());
       System.exit(EXIT_USAGE);
     }
@@ -92,10 +92,27 @@ public final class RandomSessions {
       replays.forEach(file -> file.getValue().lines().forEach(System.out::println));
       return;
     }
-    Generator generator = new Generator(grammar, options.seed(), options.release(), options.area());
-    for (int number = 1; number <= SESSIONS_PER_SITE; number++) {
-      System.out.println("# " + options.seed() + "-" + number);
-      generator.next(STEPS_PER_SESSION).lines().forEach(System.out::println);
+    int number = 0;
+    for (Session session : generate(options.seed())) {
+      System.out.println("# " + options.seed() + "-" + ++number);
+      session.lines().forEach(System.out::println);
+    }
+  }
+
+  private List<Session> generate(long seed) {
+    Generator generator = new Generator(grammar, seed, options.release(), options.area());
+    return Stream.generate(() -> generator.next(STEPS_PER_SESSION))
+        .limit(SESSIONS_PER_SITE)
+        .toList();
+  }
+
+  /** A mistake in a rare line of the grammar may first show hours into a run. */
+  private List<Session> generateOrReport(long seed) {
+    try {
+      return generate(seed);
+    } catch (IllegalArgumentException mistake) {
+      report.cannotGenerate(seed, mistake);
+      return List.of();
     }
   }
 
@@ -105,15 +122,15 @@ public final class RandomSessions {
         lane.play(file.getKey(), file.getValue(), Player.Pace.CAREFUL, this::mayShrink);
       }
       while (!isReplay && hasTime()) {
-        explore(lane, nextSeed.getAndIncrement());
+        long seed = nextSeed.getAndIncrement();
+        explore(lane, seed, generateOrReport(seed));
       }
     }
   }
 
-  private void explore(Lane lane, long seed) {
-    Generator generator = new Generator(grammar, seed, options.release(), options.area());
-    for (int number = 1; number <= SESSIONS_PER_SITE && hasTime(); number++) {
-      Session session = generator.next(STEPS_PER_SESSION);
+  private void explore(Lane lane, long seed, List<Session> sessions) {
+    for (int number = 1; number <= sessions.size() && hasTime(); number++) {
+      Session session = sessions.get(number - 1);
       if (!lane.play(seed + "-" + number, session, Player.Pace.FAST, this::mayShrink)) {
         return;
       }

@@ -112,6 +112,11 @@ final class Report {
     return logs;
   }
 
+  synchronized void cannotGenerate(long seed, IllegalArgumentException mistake) {
+    failures++;
+    out.println("cannot generate seed " + seed + ": " + mistake.getMessage());
+  }
+
   synchronized void cannotWrite(Path path, IOException cause) {
     failures++;
     out.println("cannot write " + path + ": " + cause);

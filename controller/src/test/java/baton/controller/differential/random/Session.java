@@ -21,6 +21,14 @@ record Session(List<String> site, List<Step> steps) {
   /** Shared clusters run this once, so it is in a session's file but is not one of its steps. */
   static final Step CREATE_ACCOUNTS = new Step("root programs/accounts");
 
+  static final Set<String> RELEASES = Set.of("22.05", "24.11", "26.05");
+
+  private static final Pattern SITE_LINE =
+      Pattern.compile("(conf|gres|file [a-z_.]+) .+|nodes [1-9][0-9]?");
+  private static final Pattern COMMAND =
+      Pattern.compile("([a-z]+ = )?(root|slurm|alice|bob|coordinator|operator) .+");
+  private static final Pattern ACCOUNTING =
+      Pattern.compile("conf AccountingStorageType=accounting_storage/slurmdbd\\b");
   private static final Pattern NOT_IN_RELEASES = Pattern.compile("not ([0-9. ]+): (.+)");
   private static final Pattern MISSPELT_LABEL =
       Pattern.compile("(?<!\\$)\\{(?!JOBS}|[a-z]+})[A-Za-z]\\w*}");
@@ -43,7 +51,11 @@ record Session(List<String> site, List<Step> steps) {
     if (!condition.matches()) {
       return line;
     }
-    return List.of(condition.group(1).split(" ")).contains(release) ? "" : condition.group(2);
+    List<String> excluded = List.of(condition.group(1).strip().split(" +"));
+    if (!RELEASES.containsAll(excluded)) {
+      throw new IllegalArgumentException("unknown release in: " + line);
+    }
+    return excluded.contains(release) ? "" : condition.group(2);
   }
 
   /** Allows a byte order mark, and comments in another encoding. */
@@ -70,23 +82,31 @@ record Session(List<String> site, List<Step> steps) {
   static Session parse(List<String> lines) {
     List<String> site = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
-    for (String line : lines.stream().map(String::strip).toList()) {
+    for (String line : lines.stream().map(Session::withoutPadding).toList()) {
       if (line.matches("|#.*|settle") || line.equals(CREATE_ACCOUNTS.text())) {
         continue;
       }
-      if (line.matches("(conf|gres|file [a-z_.]+) .+|nodes [1-9][0-9]?")) {
+      if (SITE_LINE.matcher(line).matches()) {
         site.add(line);
-      } else if (line.matches("([a-z]+ = )?(root|slurm|alice|bob|coordinator|operator|event) .+")) {
+      } else if (COMMAND.matcher(line).matches() || line.startsWith("event ")) {
         steps.add(new Step(line));
       } else {
-        throw new IllegalArgumentException("not a line of a random session: " + line);
+        throw new IllegalArgumentException(
+            "expected '[name = ]USER COMMAND', event, settle, conf, gres, file or nodes: " + line);
       }
     }
     return new Session(List.copyOf(site), List.copyOf(steps));
   }
 
+  /** People align columns, but {@link Step} and the rows of differences.md expect one space. */
+  private static String withoutPadding(String line) {
+    return line.strip()
+        .replaceFirst("^([a-z]+)\\s*=\\s*", "$1 = ")
+        .replaceFirst("^((?:[a-z]+ = )?[a-z]+)\\s+", "$1 ");
+  }
+
   boolean hasAccounting() {
-    return site.contains("conf AccountingStorageType=accounting_storage/slurmdbd");
+    return site.stream().anyMatch(line -> ACCOUNTING.matcher(line).lookingAt());
   }
 
   Session withSteps(List<Step> others) {
