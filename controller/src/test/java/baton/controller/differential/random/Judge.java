@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -25,17 +25,18 @@ final class Judge {
   private final BiFunction<Session, Player.Pace, Player.Result> player;
   private final Runnable discardClusters;
   private final BooleanSupplier mayShrink;
-  private final Consumer<Finding> beforeShrinking;
+  private final Predicate<Finding> claim;
 
   /**
    * @param player reports a failed cluster itself before it throws
+   * @param claim asks for the right to shrink a confirmed difference
    */
   Judge(
       BiFunction<Session, Player.Pace, Player.Result> player,
       Runnable discardClusters,
       BooleanSupplier mayShrink,
-      Consumer<Finding> beforeShrinking) {
-    this.beforeShrinking = beforeShrinking;
+      Predicate<Finding> claim) {
+    this.claim = claim;
     this.player = player;
     this.discardClusters = discardClusters;
     this.mayShrink = mayShrink;
@@ -56,7 +57,7 @@ final class Judge {
       }
       Optional<Finding> again = result.findings().stream().filter(finding::recursIn).findFirst();
       if (again.isPresent()) {
-        return mayShrink.getAsBoolean()
+        return mayShrink.getAsBoolean() && claim.test(again.get())
             ? shrinkAndVerify(finding, again.get())
             : new Judgement(Verdict.DIFFERENCE, again.get(), Reproduction.NOT_SHRUNK);
       }
@@ -88,7 +89,6 @@ final class Judge {
    * session that is written must also differ on new clusters.
    */
   private Judgement shrinkAndVerify(Finding original, Finding confirmed) {
-    beforeShrinking.accept(confirmed);
     Finding shrunk = shrink(confirmed);
     boolean isFinished = mayShrink.getAsBoolean();
     for (Finding candidate : Stream.of(shrunk, confirmed, original).distinct().toList()) {

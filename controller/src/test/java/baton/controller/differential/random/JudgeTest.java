@@ -71,7 +71,7 @@ final class JudgeTest {
           return Player.SUCCESS;
         });
     Player player = player(new ScriptedSide(side -> "CPUs=1"), ours);
-    Judge judge = new Judge(player::play, () -> isSpoilt.set(false), () -> true, shrinking -> {});
+    Judge judge = new Judge(player::play, () -> isSpoilt.set(false), () -> true, confirmed -> true);
 
     Judge.Judgement first = judge.judge(player.play(SESSION, Player.Pace.FAST).findings().get(0));
     assertEquals(SESSION, first.finding().session());
@@ -185,7 +185,7 @@ final class JudgeTest {
             "b = alice sbatch programs/stay",
             "settle",
             SESSION.last().text()),
-        new Judge(player::play, () -> {}, () -> true, shrinking -> {})
+        new Judge(player::play, () -> {}, () -> true, confirmed -> true)
             .judge(finding)
             .finding()
             .session()
@@ -216,6 +216,32 @@ final class JudgeTest {
         new Judge.Judgement(Verdict.DIFFERENCE, finding, Judge.Reproduction.NOT_SHRUNK));
     assertTrue(report.countIfRepeat(finding));
     assertEquals(3, report.exitCode());
+  }
+
+  @Test
+  void aDifferenceIsSavedBeforeShrinkingAndAFasterLaneDoesNotDisplaceIt() throws IOException {
+    Player player = player(side -> "CPUs=1", side -> "CPUs=2");
+    Finding finding = player.play(SESSION, Player.Pace.FAST).findings().get(0);
+    Report report =
+        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+    Path file = folder.resolve("difference/one.session");
+
+    assertTrue(report.claimForShrinking("one", finding, finding));
+    assertEquals(SESSION, Session.parse(Files.readAllLines(file)));
+
+    Judge.Judgement second =
+        new Judge(
+                player::play,
+                () -> {},
+                () -> true,
+                confirmed -> report.claimForShrinking("two", finding, confirmed))
+            .judge(finding);
+    assertEquals(Judge.Reproduction.NOT_SHRUNK, second.reproduction());
+    assertTrue(report.judged("two", finding, second).isEmpty());
+
+    Judge.Judgement shrunk = judge(player);
+    report.judged("one", finding, shrunk);
+    assertEquals(shrunk.finding().session(), Session.parse(Files.readAllLines(file)));
   }
 
   @Test
@@ -398,7 +424,7 @@ final class JudgeTest {
   }
 
   private static Judge.Judgement judge(Player player) {
-    return new Judge(player::play, () -> {}, () -> true, shrinking -> {})
+    return new Judge(player::play, () -> {}, () -> true, confirmed -> true)
         .judge(player.play(SESSION, Player.Pace.FAST).findings().get(0));
   }
 

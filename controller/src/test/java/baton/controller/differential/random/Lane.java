@@ -29,20 +29,19 @@ final class Lane implements AutoCloseable {
 
   /** Plays a session and judges what it finds. Returns false if a cluster failed. */
   boolean play(String name, Session session, Player.Pace pace, BooleanSupplier mayShrink) {
-    Judge judge =
-        new Judge(
-            (attempt, how) -> replay(name, session, attempt, how),
-            this::close,
-            mayShrink,
-            finding -> report.shrinking(name, finding));
     try {
       Player.Result result = playOrReport(name, session, pace, cause -> true);
       report.played(name, result, pace == Player.Pace.CAREFUL);
       for (Finding finding : result.findings()) {
         if (!report.countIfRepeat(finding)) {
-          report
-              .judged(name + "-" + finding.session().steps().size(), finding, judge.judge(finding))
-              .ifPresent(this::copyLogs);
+          String file = name + "-" + finding.session().steps().size();
+          Judge judge =
+              new Judge(
+                  (attempt, how) -> replay(name, session, attempt, how),
+                  this::close,
+                  mayShrink,
+                  confirmed -> report.claimForShrinking(file, finding, confirmed));
+          report.judged(file, finding, judge.judge(finding)).ifPresent(this::copyLogs);
         }
       }
       return true;

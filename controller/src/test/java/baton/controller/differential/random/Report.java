@@ -26,6 +26,7 @@ final class Report {
   private final PrintStream out;
   private final Map<String, Long> commandsUntilKind = new HashMap<>();
   private final Set<String> confirmedKinds = new HashSet<>();
+  private final Set<String> beingShrunk = new HashSet<>();
   private final List<Verdict> verdicts = new ArrayList<>();
   private long commands;
   private long replayedCommands;
@@ -60,8 +61,24 @@ final class Report {
     return isRepeat;
   }
 
-  synchronized void shrinking(String name, Finding finding) {
-    out.println(name + ": shrinking a difference in " + finding.session().last().unlabelled());
+  /**
+   * Shrinking takes minutes. So the difference is counted and written first: other lanes then skip
+   * its kind, and an interrupted run keeps it.
+   *
+   * @return false if another finding of this kind came first
+   */
+  synchronized boolean claimForShrinking(String name, Finding first, Finding confirmed) {
+    if (!confirmedKinds.add(confirmed.kind())) {
+      return false;
+    }
+    beingShrunk.add(name);
+    verdicts.add(Verdict.DIFFERENCE);
+    Judge.Judgement unshrunk =
+        new Judge.Judgement(Verdict.DIFFERENCE, confirmed, Judge.Reproduction.NOT_SHRUNK);
+    out.println(
+        "shrinking "
+            + write(verdictOf(unshrunk), name, comments(first, unshrunk), confirmed.session()));
+    return true;
   }
 
   synchronized void replayed(Player.Result result) {
@@ -71,18 +88,32 @@ final class Report {
   /** Returns where the caller should keep the clusters' logs, unless nobody needs them. */
   synchronized Optional<Path> judged(String name, Finding first, Judge.Judgement judgement) {
     Finding finding = judgement.finding();
-    boolean isDifference = judgement.verdict() == Verdict.DIFFERENCE;
-    if (isDifference) {
-      if (countIfRepeat(finding)) {
+    if (!beingShrunk.remove(name)) {
+      if (judgement.verdict() == Verdict.DIFFERENCE && !confirmedKinds.add(finding.kind())) {
+        repeats++;
         return Optional.empty();
       }
-      confirmedKinds.add(finding.kind());
+      verdicts.add(judgement.verdict());
     }
-    verdicts.add(judgement.verdict());
-    String verdict = judgement.verdict().name().toLowerCase(Locale.ROOT);
+    List<String> comments = comments(first, judgement);
+    Path file = write(verdictOf(judgement), name, comments, finding.session());
+    if (judgement.verdict() == Verdict.CHANCE) {
+      return Optional.empty();
+    }
+    out.println(file + "\n  " + String.join("\n  ", comments));
+    return Optional.of(file.resolveSibling(name + "-logs"));
+  }
+
+  private static String verdictOf(Judge.Judgement judgement) {
+    return judgement.verdict().name().toLowerCase(Locale.ROOT);
+  }
+
+  private List<String> comments(Finding first, Judge.Judgement judgement) {
+    Finding finding = judgement.finding();
+    boolean isDifference = judgement.verdict() == Verdict.DIFFERENCE;
     List<String> comments = new ArrayList<>();
     comments.add(
-        verdict
+        verdictOf(judgement)
             + " after "
             + commandsUntilKind.get(first.kind())
             + " commands: "
@@ -94,12 +125,7 @@ final class Report {
     } else if (isDifference && judgement.reproduction() == Judge.Reproduction.NOT_SHRUNK) {
       comments.add("This session is not fully shrunk. To shrink it, replay this file.");
     }
-    Path file = write(verdict, name, comments, finding.session());
-    if (judgement.verdict() == Verdict.CHANCE) {
-      return Optional.empty();
-    }
-    out.println(file + "\n  " + String.join("\n  ", comments));
-    return Optional.of(file.resolveSibling(name + "-logs"));
+    return comments;
   }
 
   /** Returns the directory where the caller should keep the clusters' logs. */
