@@ -245,6 +245,36 @@ final class JudgeTest {
   }
 
   @Test
+  void aJobThatDiesJustAfterTheLastStepIsADifference() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "");
+    ScriptedSide ours = new ScriptedSide(side -> "");
+    theirs.answer("squeue", side -> "{a}|RUNNING|n1|None|");
+    ours.answer(
+        "squeue",
+        side ->
+            side.played.matches(".*sbatch.*pause.*")
+                ? "{a}|FAILED|n1|None|"
+                : "{a}|RUNNING|n1|None|");
+    AcceptedDifferences none =
+        AcceptedDifferences.readForRandomSessions(
+            Files.createFile(folder.resolve("none.md")), "22.05");
+    Player player = new Player(theirs, ours, none, Runnable::run, millis -> ours.played += "pause");
+
+    List<Finding> findings =
+        player
+            .play(Session.parse(List.of("a = bob sbatch --time=60")), Player.Pace.CAREFUL)
+            .findings();
+    assertEquals(1, findings.size());
+
+    Judge.Judgement judgement =
+        new Judge(player::play, () -> {}, () -> true, confirmed -> true).judge(findings.get(0));
+    assertEquals(Verdict.DIFFERENCE, judgement.verdict());
+    assertEquals(
+        List.of(new Step("a = bob sbatch"), JobStates.QUERY),
+        judgement.finding().session().steps());
+  }
+
+  @Test
   void theErrorsOfAFrozenControllerAreAFailureAndNoDifference() throws IOException {
     ScriptedSide frozen = new ScriptedSide(side -> "Error=timeout");
     frozen.isFrozen = true;

@@ -125,9 +125,13 @@ final class Player {
         Step step = session.steps().get(position);
         if (expected.jobs().containsAll(step.jobs())) {
           played.add(step);
+          int earlierFindings = findings.size();
           continues = play(step) && !endedByRow;
           if (position == session.steps().size() - 1) {
             finalOutput = Optional.of(Fields.of(lastOutput));
+            if (continues && findings.size() == earlierFindings) {
+              checkForLateEffects(step);
+            }
           }
         }
       }
@@ -139,6 +143,24 @@ final class Player {
           endedByRow,
           session.steps().size() - position,
           position - played.size());
+    }
+
+    /**
+     * A job that dies at its launch first runs on both sides. A generated session sees that in its
+     * later steps, but a replay may have none.
+     */
+    private void checkForLateEffects(Step last) {
+      if (expected.jobs().isEmpty() || (pace == Pace.FAST && !last.equals(JobStates.QUERY))) {
+        return;
+      }
+      sleepMillis.accept(SCHEDULER_MILLIS);
+      if (last.equals(JobStates.QUERY)) {
+        awaitAgreement(played, Pace.FAST);
+      } else if (last.isQuery()) {
+        query(last);
+      } else {
+        awaitAgreement(append(played, JobStates.QUERY), Pace.FAST);
+      }
     }
 
     /** Returns whether the session can continue. */
