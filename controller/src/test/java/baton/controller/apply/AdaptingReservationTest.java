@@ -160,6 +160,14 @@ class AdaptingReservationTest {
   }
 
   @Test
+  void aFloatingStartCannotBeMoved() {
+    made(wish(ReservationFlag.FLOATING.bit()).nodes("n1").start(cluster.now().plusSeconds(600)));
+    ReservationChanges.Builder later =
+        ReservationChanges.builder().name("hers").start(cluster.now().plusSeconds(900));
+    assertEquals("ESLURM_RSV_ALREADY_STARTED", said(submit(later, false)));
+  }
+
+  @Test
   void nodesThatWereNamedStay() {
     made(wish(0).nodes("n1"));
     cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());

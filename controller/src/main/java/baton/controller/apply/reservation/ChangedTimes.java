@@ -25,7 +25,10 @@ final class ChangedTimes {
     Instant now = change.now();
     Instant earliest = now.minusSeconds(LATE_SECONDS);
     if (wanted.start() != null) {
-      if (!next.build().start().isAfter(now)) {
+      boolean floats =
+          ReservationFlag.FLOATING.isIn(next.flags())
+              && change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL);
+      if (floats || !next.build().start().isAfter(now)) {
         return SlurmError.ESLURM_RSV_ALREADY_STARTED;
       }
       if (wanted.start().isBefore(earliest)) {
