@@ -36,6 +36,7 @@ final class BlockedPartitions {
   private final Set<String> reservations = new HashSet<>();
   private final BitSet named = new BitSet();
   private boolean everything;
+  private boolean hasUnguardedSlots;
 
   BlockedPartitions(ClusterState snapshot) {
     this.snapshot = snapshot;
@@ -44,6 +45,15 @@ final class BlockedPartitions {
   /** A job in front waits for this partition. */
   boolean has(Partition partition) {
     return everything || blocked.contains(partition.name());
+  }
+
+  /** Notes that a job in front may get a slot on nodes that it does not block. */
+  void addUnguardedSlot() {
+    hasUnguardedSlots = true;
+  }
+
+  boolean hasUnguardedSlots() {
+    return hasUnguardedSlots;
   }
 
   /** Leaves all later jobs to backfill. */

@@ -117,11 +117,14 @@ final class HetBackfill {
       tell(examined.components(), known);
       return false;
     }
+    // slurmctld starts such a job only in backfill, and so never in the way of a slot
     HetPlacement.Attempt answer =
-        run.find(
-            examined,
-            blocked::overlaps,
-            (job, where) -> schedule.findNow(job, where, blocked.named()));
+        blocked.hasUnguardedSlots()
+            ? examined.because(JobReason.PRIORITY)
+            : run.find(
+                examined,
+                blocked::overlaps,
+                (job, where) -> schedule.findNow(job, where, blocked.named()));
     if (!answer.places().isEmpty()) {
       start(answer.places());
       return false;

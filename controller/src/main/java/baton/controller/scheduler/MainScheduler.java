@@ -319,6 +319,9 @@ final class MainScheduler {
       block(entry);
     } else {
       keepNamedNodes(entry);
+      if (awaitsRoom && backfill) {
+        blocked.addUnguardedSlot();
+      }
     }
   }
 

@@ -49,6 +49,11 @@ final class PendingReasons {
 
   static final Shown RESOURCES = new Shown(JobReason.RESOURCES, null);
   private static final Shown PRIORITY = new Shown(JobReason.PRIORITY, null);
+
+  /** Only a new selection replaces these, so they stay while a job is behind others. */
+  private static final Set<JobReason> LASTING =
+      Set.of(JobReason.NODE_NOT_AVAILABLE, JobReason.LICENSES, JobReason.RESERVATION);
+
   private static final String NODES_NOT_LEFT =
       "Nodes required for job are DOWN, DRAINED%s or reserved for jobs in higher priority"
           + " partitions";
@@ -269,13 +274,13 @@ final class PendingReasons {
    */
   private Shown behindOthers(JobQueue.Entry entry) {
     Job job = entry.job();
-    boolean wasMissing = job.reason() == JobReason.NODE_NOT_AVAILABLE;
-    if (!(wasMissing || isNew(job))
+    boolean lasts = LASTING.contains(job.reason());
+    if (!(lasts || isNew(job))
         || job.request().partitions().size() > 1
         || restated.contains(job.id())) {
       return PRIORITY;
     }
-    if (wasMissing) {
+    if (lasts) {
       return new Shown(job.reason(), job.stateDescription());
     }
     boolean lacksNodes = partitionFilter.needsUnavailableNodes(job, entry.partition());

@@ -252,6 +252,16 @@ class HetBackfillTest {
     assertNull(cluster.job(wide).expectedNodes());
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, RUNNING", "700, PENDING"})
+  void itAvoidsTheSlotOfAJobThatWaitsForAReservationToEnd(int minutes, JobState expected) {
+    reserve(0);
+    cluster.accepted(wholeNodes("main", 4, 10));
+    List<JobId> het = submitted(wholeNodes("main", 1, minutes), wholeNodes("side", 1, minutes));
+    cluster.schedule();
+    assertEquals(expected, cluster.job(het.get(0)).state());
+  }
+
   private void reserve(long flags) {
     ReservationChanges changes =
         ReservationChanges.builder()

@@ -6,9 +6,13 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Parameter;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -58,6 +62,46 @@ final class StartOrderTest {
     cluster.update(other, JobChanges.builder().priority(5));
     assertEquals(List.of(other), starts());
     assertEquals(JobReason.RESOURCES, cluster.job(requeued).reason());
+  }
+
+  @Test
+  void aJobBehindOthersGoesOnBlamingLicenses() {
+    Parameter licenses = Parameter.builder().name("Licenses").value("a:1").build();
+    cluster.configure(config -> config.parameters(List.of(licenses)));
+    cluster.accepted(Fixture.batch());
+    JobId holder = cluster.accepted(Fixture.batch().licenses("a"));
+    JobId waits = cluster.accepted(everything().licenses("a"));
+    JobId behind = cluster.accepted(everything().licenses("a"));
+    cluster.schedule();
+    cluster.end(holder, 0);
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(waits).reason());
+    assertEquals(JobReason.LICENSES, cluster.job(behind).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n2", "24.11, n1"})
+  void theBuiltinSchedulerOnceIgnoredMagneticReservations(String release, String node) {
+    cluster.configure(config -> config.release(release).schedulerType("sched/builtin"));
+    ReservationChanges magnetic =
+        ReservationChanges.builder()
+            .name("r")
+            .users("alice")
+            .nodes("n1")
+            .flags(ReservationFlag.MAGNETIC.bit())
+            .start(cluster.now())
+            .durationMinutes(600)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(magnetic)
+            .build());
+    JobId id = cluster.accepted(Fixture.batch().userName("alice").timeLimitMinutes(10));
+    cluster.schedule();
+    assertEquals(node, cluster.job(id).batchHost().value());
   }
 
   private static JobRequest.Builder everything() {

@@ -114,7 +114,8 @@ public final class JobQueue {
       ClusterState snapshot, Collection<Job> jobs, Instant now, Failures failures) {
     Multifactor factors =
         Multifactor.isConfigured(snapshot.config()) ? Multifactor.of(snapshot) : null;
-    MagneticReservations magnetic = MagneticReservations.of(snapshot);
+    boolean fifo = isFifo(snapshot);
+    MagneticReservations magnetic = fifo ? null : MagneticReservations.of(snapshot);
     ExtraFilter extra = new ExtraFilter(snapshot);
     List<Entry> waiting = new ArrayList<>();
     for (Job job : jobs) {
@@ -129,11 +130,11 @@ public final class JobQueue {
         failures.add(TASK, job.id(), job, cause);
       }
     }
-    waiting.sort(isFifo(snapshot) ? oldestFirst(snapshot) : JobQueue::compare);
+    waiting.sort(fifo ? oldestFirst(snapshot) : JobQueue::compare);
     return PreemptorsFirst.order(snapshot, waiting, now);
   }
 
-  /** True if slurmctld goes through its job list unsorted, and so ignores even nice values. */
+  /** True if slurmctld goes through its job list unsorted, ignoring priorities and MAGNETIC. */
   private static boolean isFifo(ClusterState snapshot) {
     ClusterConfig config = snapshot.config();
     return config.schedulerType().endsWith("builtin")
@@ -196,7 +197,7 @@ public final class JobQueue {
         if (differ && !fixed) {
           priority = factors.priority(one, partition, now);
         }
-        if (partition != null && !magnetic.isEmpty()) {
+        if (partition != null && magnetic != null && !magnetic.isEmpty()) {
           for (Job drawn : magnetic.drawn(one, now.plus(RequestShape.time(one, partition)))) {
             add(waiting, drawn, drawn, name, partition, priority);
           }
