@@ -11,6 +11,7 @@ import baton.controller.model.Parameter;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.topology.TopologyDefinition;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.scheduler.select.NodePool;
 import java.util.ArrayList;
@@ -101,7 +102,14 @@ class SchedulerShortcutsTest {
         starts.addAll(part.starts());
       }
       Plan full = Scheduler.plan(fixture.state(), fixture.now(), Budget.unlimited());
-      assertEquals(full.starts().subList(0, full.starts().size() - full.backfilled()), starts);
+      assertEquals(full.starts().subList(0, starts.size()), starts);
+      long others =
+          full.starts().stream()
+              .skip(starts.size())
+              .map(start -> fixture.job(start.jobId()))
+              .filter(job -> !HetGroups.isComponent(job) || HetGroups.isLeader(job))
+              .count();
+      assertEquals(full.backfilled(), others);
       fixture.schedule();
     }
   }
