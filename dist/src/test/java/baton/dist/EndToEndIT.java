@@ -195,6 +195,17 @@ class EndToEndIT {
     assertTrue(outcome.said().contains("a script ran twice"), outcome::said);
   }
 
+  @Test
+  @Order(9)
+  void aRandomSessionFailsIfBothSidesAreBrokenAlike(@TempDir Path folder) throws Exception {
+    Path session = folder.resolve("paused.session");
+    Files.writeString(session, "root kill -STOP $(cat ${SLURM_CONF%/conf/*}/run/n1.pid)\n");
+    Outcome outcome =
+        play(10, "bin/differential", "--random", "--keep", folder.toString(), session.toString());
+    assertEquals(1, outcome.status(), outcome::said);
+    assertTrue(outcome.said().contains("the slurmd of n1 has stopped"), outcome::said);
+  }
+
   private static Outcome differential(List<String> topics) throws Exception {
     List<String> words = new ArrayList<>(List.of("bin/differential", "--lanes", "4"));
     words.addAll(topics);

@@ -2,6 +2,7 @@ package baton.controller.differential.random;
 
 import baton.controller.differential.Mask;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -28,11 +29,21 @@ import java.util.stream.Stream;
 final class ClusterSide implements Side, AutoCloseable {
   private static final Pattern ACCEPTED =
       Pattern.compile("(?:batch job |Granted job allocation |^(?=\\d+[;\n]))(\\d+)");
-  private static final Pattern NO_SUCH_PROGRAM = Pattern.compile("^sh: .*: not found");
+
+  /** Such errors would agree on two broken sides, and would look like chance on slurmctld's. */
+  private static final Pattern NO_ANSWER =
+      Pattern.compile(
+          "^sh: .*: not found|Unable to contact slurm controller|Socket timed out on send/recv"
+              + "|Munge encode failed");
+
   private static final Pattern TRANSIENT_REFUSAL =
       Pattern.compile(
           "Resource temporarily unavailable|Interrupted system call|DB index is being set");
-  private static final String SCRIPT_TIMEOUT_SECONDS = "400";
+
+  /** Ends a script and its children after 400 seconds, or when this process is killed. */
+  private static final List<String> SCRIPT_LAUNCHER =
+      List.of("setpriv", "--pdeathsig=TERM", "timeout", "--verbose", "--kill-after=10", "400");
+
   private static final int RETRIES = 10;
 
   /** If all lanes start at once, slurmdbd cannot create its tables before controllers give up. */
@@ -123,8 +134,9 @@ final class ClusterSide implements Side, AutoCloseable {
     }
     UserShell.Output output = runClient(step);
     transcribe(("exit code " + output.status() + "\n" + output.out() + output.err()).strip());
-    if (NO_SUCH_PROGRAM.matcher(output.err()).find()) {
-      throw new IOException(step.text() + ": " + output.err().strip());
+    if (NO_ANSWER.matcher(output.err()).find()) {
+      checkHealth(); // Its message names a daemon that has crashed.
+      throw new IOException(name + ": " + step.text() + ": " + output.err().strip());
     }
     Matcher accepted = ACCEPTED.matcher(output.out() + output.err());
     if (output.status() == 0 && accepted.find()) {
@@ -177,17 +189,19 @@ final class ClusterSide implements Side, AutoCloseable {
 
   private void script(List<String> input, String... arguments) throws IOException {
     String side = options.top().resolve("bin/comparison/side").toString();
-    List<String> command =
-        new ArrayList<>(List.of("timeout", "--foreground", SCRIPT_TIMEOUT_SECONDS, side));
+    List<String> command = new ArrayList<>(SCRIPT_LAUNCHER);
+    command.add(side);
     command.addAll(List.of(arguments));
     // Not a pipe: the daemons that the script starts would keep it open.
     Path log = Files.createTempFile("side", ".log");
-    try {
+    try (InputStream output = Files.newInputStream(log)) {
       Process process =
           new ProcessBuilder(command)
               .redirectErrorStream(true)
               .redirectOutput(log.toFile())
               .start();
+      // At once, so that a killed run does not leave it behind.
+      Files.delete(log);
       try (Writer writer = process.outputWriter(StandardCharsets.UTF_8)) {
         for (String line : input) {
           writer.write(line + "\n");
@@ -195,10 +209,11 @@ final class ClusterSide implements Side, AutoCloseable {
       }
       if (process.onExit().join().exitValue() != 0) {
         runningSite = Optional.empty();
-        throw new IOException(String.join(" ", arguments) + ": " + Files.readString(log).strip());
+        String message = new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
+        throw new IOException(String.join(" ", arguments) + ": " + message);
       }
     } finally {
-      Files.delete(log);
+      Files.deleteIfExists(log);
     }
   }
 

@@ -193,6 +193,24 @@ final class JudgeTest {
   }
 
   @Test
+  void aFileThatChanceEndsEarlyDoesNotPass() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer("hold {a}", side -> side.sessions == 1 ? "exit code 1" : Player.SUCCESS);
+    Player player = player(theirs, new ScriptedSide(side -> "CPUs=2"));
+    Player.Result result = player.play(SESSION, Player.Pace.CAREFUL);
+    Finding finding = result.findings().get(0);
+    Judge.Judgement judgement =
+        new Judge(player::play, () -> {}, () -> false, shrinking -> true).judge(finding);
+    Report report =
+        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+    report.played("file", result, true);
+    report.judged("file", finding, judgement);
+
+    assertEquals(Verdict.CHANCE, judgement.verdict());
+    assertEquals(4, report.exitCode());
+  }
+
+  @Test
   void aFindingIsARepeatOnlyOnceItsKindIsConfirmed() throws IOException {
     Player.Result result =
         player(side -> "CPUs=1", side -> "CPUs=2").play(SESSION, Player.Pace.FAST);

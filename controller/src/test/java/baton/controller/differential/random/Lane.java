@@ -103,7 +103,7 @@ final class Lane implements AutoCloseable {
     try (actual) {
       expected.close();
     } catch (IOException e) {
-      throw new IllegalStateException("cannot destroy a cluster", e);
+      report.cannotDestroy(e);
     }
   }
 }

@@ -34,6 +34,9 @@ final class Report {
   private int endedByRows;
   private int failures;
 
+  /** Even if chance has ended a file, its remaining steps were not compared. */
+  private boolean hasUnfinishedFile;
+
   Report(Path results, PrintStream out) {
     this.results = results;
     this.out = out;
@@ -48,6 +51,7 @@ final class Report {
     result.findings().forEach(finding -> commandsUntilKind.putIfAbsent(finding.kind(), commands));
     if (isFile && result.stepsLeft() > 0) {
       out.println(name + ": ended early, with " + result.stepsLeft() + " steps left");
+      hasUnfinishedFile |= !result.endedByRow();
     }
     if (isFile && result.stepsSkipped() > 0) {
       out.println(name + ": skipped " + result.stepsSkipped() + " steps about refused jobs");
@@ -148,6 +152,11 @@ final class Report {
     out.println("cannot write " + path + ": " + cause);
   }
 
+  synchronized void cannotDestroy(IOException cause) {
+    failures++;
+    out.println("cannot destroy a cluster: " + cause.getMessage());
+  }
+
   synchronized void printTotals(Duration elapsed) {
     int differences = count(Verdict.DIFFERENCE);
     out.printf(
@@ -173,7 +182,7 @@ final class Report {
     if (count(Verdict.DIFFERENCE) > 0) {
       return EXIT_DIFFERENCES;
     }
-    return count(Verdict.INTERMITTENT) > 0 ? EXIT_INTERMITTENT : 0;
+    return count(Verdict.INTERMITTENT) > 0 || hasUnfinishedFile ? EXIT_INTERMITTENT : 0;
   }
 
   private int count(Verdict verdict) {

@@ -45,14 +45,19 @@ final class UserShell implements AutoCloseable {
     input.flush();
     CompletableFuture<Void> watchdog =
         CompletableFuture.runAsync(
-            () -> shell.descendants().forEach(ProcessHandle::destroyForcibly),
-            CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            this::kill, CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     String status = shell.inputReader(StandardCharsets.UTF_8).readLine();
     watchdog.cancel(false);
     if (status == null || status.equals(KILLED)) {
       throw new IOException("hung or was killed, with output in " + out + ": " + command);
     }
     return new Output(read(out), read(err), Integer.parseInt(status));
+  }
+
+  /** Kills the shell too: a stopped one would never report the end of its command. */
+  private void kill() {
+    shell.descendants().forEach(ProcessHandle::destroyForcibly);
+    shell.toHandle().destroyForcibly();
   }
 
   /** Not {@code readString}: clients cut columns in the middle of a character. */
