@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,6 +40,7 @@ import baton.protocol.type.Release;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -320,6 +322,39 @@ class GresTest {
   @ParameterizedTest
   @CsvSource({"0x14, 0", "0x414, 1"})
   void partsComeFromTheFirstDeviceOrTheLeastLoaded(String parameters, String second) {
+    useShards(parameters);
+    assertEquals(List.of("0", second), List.of(shared(), shared()));
+  }
+
+  private static JobRequest.Builder tasksWithAShard(int tasks, boolean apart) {
+    return Fixture.batch()
+        .taskCount(tasks)
+        .tresPerTask("gres:shard:1")
+        .bitFlags(apart ? RequestFlag.ONE_TASK_PER_SHARING.bit() : 0);
+  }
+
+  @Test
+  void oneTaskPerSharingGivesEachTaskItsOwnGpu() {
+    useShards("0x8014");
+    Job together = started(tasksWithAShard(2, false));
+    Job apart = started(tasksWithAShard(2, true));
+    assertEquals(
+        List.of("0", "0-1"),
+        Stream.of(together, apart)
+            .map(job -> job.allocation().get(0).nodes().get(0).gres().get(0).devices().ranges())
+            .toList());
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(tasksWithAShard(3, true).build()));
+  }
+
+  @Test
+  void oneTaskPerSharingNeedsSeveralGpusPerJob() {
+    useShards("0x14");
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_GRES),
+        cluster.submit(tasksWithAShard(1, true).build()));
+  }
+
+  private void useShards(String parameters) {
     NodeDefinition node =
         NodeDefinition.builder()
             .name(N1)
@@ -342,7 +377,6 @@ class GresTest {
         N1,
         told ->
             told.cpus(8).coresPerSocket(8).realMemoryMiB(4000).gres(List.of(gpus, shards, shards)));
-    assertEquals(List.of("0", second), List.of(shared(), shared()));
   }
 
   private String shared() {

@@ -150,6 +150,9 @@ public enum JobRule implements FormatRule {
    */
   LINEAR_HAS_ITS_OWN_FIT(Format.V5),
 
+  /** A task's shares lie on one GPU. One task per GPU needs MULTIPLE_SHARING_GRES_PJ. */
+  SHARES_GO_BY_TASK(Format.V5),
+
   /**
    * RequeueExit and RequeueExitHold heed --no-requeue where slurmctld does; such a job ran again.
    */

@@ -5,6 +5,8 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GresCheck;
@@ -18,6 +20,12 @@ public final class RequestedGres {
   private RequestedGres() {}
 
   public static GresCheck.Checked check(Change change, JobRequest asked) {
+    if (RequestFlag.ONE_TASK_PER_SHARING.isIn(asked.bitFlags())
+        && !SelectTypeParameter.MULTIPLE_SHARING_GRES_PJ.isIn(
+            change.config().selectTypeParameters())
+        && change.follows(JobRule.SHARES_GO_BY_TASK)) {
+      return new GresCheck.Checked(asked, SlurmError.ESLURM_INVALID_GRES);
+    }
     if (SelectPlugin.isLinear(change.config())
         && change.follows(JobRule.LINEAR_HAS_ITS_OWN_FIT)
         && !GresRequest.read(asked).map(LinearFit::supports).orElse(true)) {

@@ -52,6 +52,9 @@ public enum RequestFlag implements LongWireFlag {
   /** Shown of a job that is in a partition because its owner named none. */
   PARTITION_ASSIGNED(1L << 31),
 
+  /** {@code --gres-flags=one-task-per-sharing}. Clients set it for ONE_TASK_PER_SHARING_GRES. */
+  ONE_TASK_PER_SHARING(1L << 38),
+
   /**
    * --stepmgr, from 24.05: its steps are made on its first node; here the controller makes them.
    */

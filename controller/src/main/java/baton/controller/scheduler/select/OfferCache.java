@@ -112,7 +112,8 @@ final class OfferCache {
       long tasks,
       long minNodes,
       long maxNodes,
-      boolean bound) {
+      boolean bound,
+      boolean oneTaskPerDevice) {
     static Devices of(JobRequest request, boolean near) {
       return new Devices(
           near,
@@ -127,7 +128,8 @@ final class OfferCache {
           request.taskCount(),
           request.minNodes(),
           request.maxNodes(),
-          RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags()));
+          RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags()),
+          RequestFlag.ONE_TASK_PER_SHARING.isIn(request.bitFlags()));
     }
   }
 

@@ -215,7 +215,9 @@ final class DevicePick {
 
   /** Parts of one device, or of several where that is allowed. */
   void shares(long wanted) {
-    if (!share(wanted, true) && rules.severalShared()) {
+    if (rules.sharesByTask(need())) {
+      share(wanted, false);
+    } else if (!share(wanted, true) && rules.severalShared()) {
       share(wanted, false);
     }
   }
@@ -234,7 +236,7 @@ final class DevicePick {
             || round != roundOf(device)) {
           continue;
         }
-        long left = node.freeParts(stock, device) - parts[device];
+        long left = rules.usable(need(), node.freeParts(stock, device)) - parts[device];
         long missing = wanted - counted;
         if (left > 0 && missing > 0 && (!ofOne || left >= missing)) {
           parts[device] += Math.min(left, missing);

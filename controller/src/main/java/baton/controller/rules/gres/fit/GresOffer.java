@@ -63,9 +63,7 @@ public final class GresOffer {
     NodeStock stock = new NodeStock(node.gres(), free);
     List<SocketGres> parts = new ArrayList<>();
     for (GresNeed need : request.needs()) {
-      SocketGres part =
-          SocketGres.of(
-              stock, need, node.definition(), cores, rules.bound(), rules.severalShared());
+      SocketGres part = SocketGres.of(stock, need, node.definition(), cores, rules);
       if (part == null) {
         return null;
       }

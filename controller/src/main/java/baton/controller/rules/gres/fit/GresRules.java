@@ -5,7 +5,9 @@ import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.resource.GresKind;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.gres.GresNeed;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -15,18 +17,25 @@ import baton.protocol.type.Release;
  *
  * @param bound whether only devices near its cores will do
  * @param severalShared whether it may have parts of several devices of a node
+ * @param oneTaskPerDevice whether no two of its tasks may have parts of one device
  * @param release the emulated one
  * @param selectParameters SelectTypeParameters, as bits
  * @param format whose rules count: they decide which jobs are accepted
  */
 public record GresRules(
-    boolean bound, boolean severalShared, Release release, int selectParameters, Format format) {
+    boolean bound,
+    boolean severalShared,
+    boolean oneTaskPerDevice,
+    Release release,
+    int selectParameters,
+    Format format) {
 
   public static GresRules of(ClusterConfig config, JobRequest request) {
     int parameters = config.selectTypeParameters();
     return new GresRules(
         RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags()),
         SelectTypeParameter.MULTIPLE_SHARING_GRES_PJ.isIn(parameters),
+        RequestFlag.ONE_TASK_PER_SHARING.isIn(request.bitFlags()),
         EmulatedRelease.of(config),
         parameters,
         Format.newest());
@@ -34,17 +43,35 @@ public record GresRules(
 
   /** The same where a job may have parts of several devices. */
   public GresRules withSeveralShared() {
-    return new GresRules(bound, true, release, selectParameters, format);
+    return new GresRules(bound, true, oneTaskPerDevice, release, selectParameters, format);
   }
 
   /** The same for a cluster whose log has this format. */
   public GresRules in(Format other) {
-    return new GresRules(bound, severalShared, release, selectParameters, other);
+    return new GresRules(bound, severalShared, oneTaskPerDevice, release, selectParameters, other);
   }
 
   /** Whether devices go to sockets by the cores that the job has there. */
   public boolean followCores() {
     return Behaviour.GRES_FOLLOW_CORES.in(release);
+  }
+
+  /** Whether each task chooses its own device (JobRule.SHARES_GO_BY_TASK). */
+  boolean sharesByTask(GresNeed need) {
+    return need.perTask() > 0
+        && need.perNode() == 0
+        && GresKind.isShare(need.kind().name())
+        && SelectTypeParameter.MULTIPLE_SHARING_GRES_PJ.isIn(selectParameters)
+        && format.atLeast(Format.V5);
+  }
+
+  /** How much the job can use of what one device has free. */
+  long usable(GresNeed need, long free) {
+    if (!sharesByTask(need)) {
+      return free;
+    }
+    long tasks = free / need.perTask();
+    return need.perTask() * (oneTaskPerDevice ? Math.min(1, tasks) : tasks);
   }
 
   /** Whether parts are taken of the device that has most of its own left. */

@@ -64,17 +64,10 @@ final class SocketGres {
    * Counts.
    *
    * @param cores free ones; those of sockets without enough are taken away if bound
-   * @param bound whether only devices near the job's cores will do
-   * @param severalShared whether one job may have parts of several devices
    * @return null if the node has too little
    */
   static SocketGres of(
-      NodeStock node,
-      GresNeed need,
-      NodeDefinition defined,
-      BitSet cores,
-      boolean bound,
-      boolean severalShared) {
+      NodeStock node, GresNeed need, NodeDefinition defined, BitSet cores, GresRules rules) {
     NodeGres stock = node.of(need.kind().name());
     if (stock == null || stock.count() == 0) {
       return null;
@@ -86,15 +79,15 @@ final class SocketGres {
     BitSet free = node.freeDevices(stock);
     for (GresGroup group : stock.groups()) {
       if (need.kind().type() == null || Objects.equals(need.kind().type(), group.type())) {
-        long here = node.freeOf(stock, group, free);
-        found.add(group, here, defined, cores, bound);
-        if (GresKind.isShare(stock.name()) && !severalShared) {
+        long here = rules.usable(need, node.freeOf(stock, group, free));
+        found.add(group, here, defined, cores, rules.bound());
+        if (GresKind.isShare(stock.name()) && !rules.severalShared()) {
           found.most = Math.max(found.most, here);
         }
       }
     }
     if (need.perSocket() > 0) {
-      found.limitSockets(defined, cores, bound);
+      found.limitSockets(defined, cores, rules.bound());
     }
     return found.total > 0 && found.total >= Math.max(need.perNode(), need.perTask())
         ? found
