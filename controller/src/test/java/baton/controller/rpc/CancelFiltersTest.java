@@ -16,6 +16,7 @@ import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobIdMessage;
 import baton.protocol.message.JobStepKill;
 import baton.protocol.message.KillJobs;
+import baton.protocol.message.KillJobsResponse;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.StepId;
 import baton.protocol.net.server.Answer;
@@ -164,5 +165,18 @@ final class CancelFiltersTest {
 
     assertEquals(JobState.CANCELLED, job(3).state());
     assertEquals(List.of(), job(3).allocation());
+  }
+
+  @Test
+  void aPendingComponentIsRefusedWithAText() {
+    SubmitJob part = submission(Fixture.batch());
+    controller.apply(
+        SubmitHetJob.builder().time(controller.now()).components(List.of(part, part)).build());
+    KillJobs request =
+        KillJobs.builder().jobIds(List.of("1+1")).state(ANY_STATE).signal(SIGKILL).build();
+    Answer answer = controller.ask(Release.NEWEST, MessageType.REQUEST_KILL_JOBS, request, OWNER);
+    assertEquals(
+        "Operation not permitted on individual component of heterogeneous job",
+        ((KillJobsResponse) answer.messages().get(0).body()).jobs().get(0).errorMessage());
   }
 }

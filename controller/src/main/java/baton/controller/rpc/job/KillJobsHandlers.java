@@ -68,6 +68,10 @@ public final class KillJobsHandlers {
           SlurmError.ESLURM_JOB_SCRIPT_MISSING, "Job script not specified",
           SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE,
               "Job can not be altered now, try again later",
+          SlurmError.ESLURM_NOT_WHOLE_HET_JOB,
+              "Operation not permitted on individual component of heterogeneous job",
+          SlurmError.ESLURM_CANNOT_CANCEL_CRON_JOB,
+              "Cannot cancel scrontab jobs without --cron flag.",
           SlurmError.ESLURM_JOB_SIGNAL_FAILED, "Cannot signal job");
 
   /**
