@@ -105,11 +105,15 @@ final class GangPass {
     return precedence.compare(other, job) < 0;
   }
 
-  /** A job is never ended for a time slice, on arrival, or while its run is unconfirmed. */
+  /**
+   * A job is never ended for a time slice, on arrival, while its run is unconfirmed, or because new
+   * select settings put it in conflict with its neighbours.
+   */
   private boolean losesAllocation(Job job) {
     return job.gangRole() != GangRole.NONE
         && !job.unseen()
         && !job.restored()
+        && !changesGranularity(job.partition())
         && PreemptionPolicy.of(change.state()).modeOf(job).endsRun()
         && conflicts(job, other -> tier(other) > tier(job) && blocks(other, job));
   }
@@ -151,6 +155,11 @@ final class GangPass {
 
   private Granularity granularity(PartitionName partition) {
     return Granularity.of(change.config(), change.partition(partition));
+  }
+
+  private boolean changesGranularity(PartitionName name) {
+    Partition before = change.before().partitions().get(name).orElse(null);
+    return Granularity.of(change.before().config(), before) != granularity(name);
   }
 
   private int tier(Job job) {
