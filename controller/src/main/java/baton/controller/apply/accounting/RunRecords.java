@@ -3,6 +3,7 @@ package baton.controller.apply.accounting;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobTransition;
+import baton.controller.model.GangRole;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -93,9 +94,27 @@ final class RunRecords {
     } else if (transition.requeues()) {
       ended(from, run(from, to, transition.outcome()), transition.outcome());
     } else if (from != null && isStopped(from) != isStopped(to)) {
-      DbdQueue.tell(change, MessageType.DBD_JOB_SUSPEND, JobRecords.suspend(change.state(), to));
-      told.add(to.id());
+      suspendedOrResumed(transition, to);
     }
+  }
+
+  /**
+   * The same command may launch the job. Its steps must begin while it runs, because slurmdbd
+   * treats a step's first DBD_JOB_SUSPEND as a suspension.
+   */
+  private void suspendedOrResumed(JobTransition transition, Job job) {
+    if (isStopped(job) && isLaunched(change.jobBefore(job.id()), transition.from())) {
+      started(transition.from());
+    }
+    DbdQueue.tell(change, MessageType.DBD_JOB_SUSPEND, JobRecords.suspend(change.state(), job));
+    told.add(job.id());
+    if (!isStopped(job) && isLaunched(transition.to(), job)) {
+      started(job);
+    }
+  }
+
+  private boolean isLaunched(Job before, Job job) {
+    return beginsWithLaunch() && StepStarts.areLaunched(before, job);
   }
 
   /** A final state in sacct would tell workflow managers that the job will not run again. */
@@ -126,6 +145,9 @@ final class RunRecords {
   /** What the same command still added to it, unless it is another run already. */
   private Job latest(Job then) {
     Job now = change.job(then.id());
+    if (JobLifecycle.isRunning(then) && GangRole.isWaiting(now)) {
+      now = now.toBuilder().state(JobState.RUNNING).build(); // the suspension has its own record
+    }
     return now != null && now.state() == then.state() && now.submitTime().equals(then.submitTime())
         ? now
         : then;
@@ -198,7 +220,7 @@ final class RunRecords {
     }
     if (before != null && !Objects.equals(before.resizeTime(), job.resizeTime()) && !isNew(job)) {
       resized(before, job);
-    } else if (beginsWithLaunch() && StepStarts.areLaunched(before, job)) {
+    } else if (isLaunched(before, job)) {
       started(job); // its start is later if its nodes had to boot
     } else if (isNew(job) || isOther(before, job)) {
       start(job);

@@ -41,7 +41,7 @@ public final class StepEnds {
         step.exitCode() == NoVal.NO_VAL
             && !change.follows(StepRule.UNREPORTED_STEPS_DID_NOT_SUCCEED);
     Step told = wasZero ? step.toBuilder().exitCode(0).build() : step;
-    tell(change, StepRecords.complete(change.state(), counted, told, change.now()));
+    tell(change, job, StepRecords.complete(change.state(), counted, told, change.now()));
   }
 
   /** A batch script is over. */
@@ -49,6 +49,7 @@ public final class StepEnds {
     Job counted = counted(change, job, usage, false);
     tell(
         change,
+        job,
         StepRecords.batchComplete(change.state(), counted, waitStatus, usage, change.now()));
   }
 
@@ -72,6 +73,7 @@ public final class StepEnds {
       Job counted = counted(change, change.job(job.id()), usage, true);
       tell(
           change,
+          job,
           StepRecords.externComplete(
               change.state(), counted, command.waitStatus(), usage, change.now()));
     }
@@ -134,6 +136,7 @@ public final class StepEnds {
     if (ExternalStep.isMade(change.config()) && exited < externNodes(change, job)) {
       tell(
           change,
+          job,
           StepRecords.externComplete(
               change.state(), job, NoVal.NO_VAL, job.externUsage(), change.now()));
     }
@@ -156,9 +159,10 @@ public final class StepEnds {
     return change.job(job.id());
   }
 
-  private static void tell(Change change, DbdStepComplete record) {
+  private static void tell(Change change, Job job, DbdStepComplete record) {
     if (isTold(change) && !DbdRecords.restores(change)) {
-      DbdQueue.tell(change, MessageType.DBD_STEP_COMPLETE, record);
+      SuspendRecords.outsidePause(
+          change, job.id(), () -> DbdQueue.tell(change, MessageType.DBD_STEP_COMPLETE, record));
     }
   }
 

@@ -9,6 +9,7 @@ import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.MessageType;
+import baton.protocol.type.JobId;
 import java.time.Instant;
 
 /**
@@ -22,10 +23,30 @@ public final class SuspendRecords {
   /** The job is about to end. Its run ended when it was suspended, so the pause has no length. */
   public static void endWithRun(Change change, Job job) {
     if (isTold(change, job)) {
-      Instant resized = job.resizeTime();
-      boolean isLater = resized != null && resized.isAfter(job.suspendTime());
-      tell(change, job, JobState.CANCELLED, isLater ? resized : job.suspendTime());
+      tell(change, job, JobState.CANCELLED, pauseStart(job));
     }
+  }
+
+  /**
+   * Sends the end of a step outside its job's pause. A step can exit before the suspension reaches
+   * it, as a short job does that starts suspended.
+   */
+  static void outsidePause(Change change, JobId id, Runnable sendEnd) {
+    Job recorded = change.jobBefore(id);
+    boolean paused =
+        recorded != null && isTold(change, recorded) && JobLifecycle.isSuspended(change.job(id));
+    if (paused) {
+      tell(change, recorded, JobState.RUNNING, pauseStart(recorded));
+    }
+    sendEnd.run();
+    if (paused) {
+      tell(change, recorded, JobState.SUSPENDED, pauseStart(recorded));
+    }
+  }
+
+  private static Instant pauseStart(Job job) {
+    Instant resized = job.resizeTime();
+    return resized != null && resized.isAfter(job.suspendTime()) ? resized : job.suspendTime();
   }
 
   /** The job has changed its size, which ends the record that it had. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.Ledger;
 import baton.controller.command.AdoptFormat;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.EpilogCompleted;
@@ -31,11 +32,14 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.PreemptFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gang.Granularity;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.message.MessageType;
+import baton.protocol.net.frame.Message;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -315,10 +319,86 @@ class GangSchedulingTest {
     submit("low", 4);
     JobId id = submit("low", 4);
     assertEquals("RR", states());
-    EffectId prolog = effects(id, EffectKind.RUN_PROLOG).get(0).id();
-    cluster.apply(ScriptEnded.builder().time(cluster.now()).effectId(prolog).build());
+    endProlog(id);
     assertEquals("RS", states());
     assertEquals(1, effects(id, EffectKind.LAUNCH_BATCH).size());
+  }
+
+  private void endProlog(JobId id) {
+    EffectId prolog = effects(id, EffectKind.RUN_PROLOG).get(0).id();
+    cluster.apply(ScriptEnded.builder().time(cluster.now()).effectId(prolog).build());
+  }
+
+  @Test
+  void jobThatStartsSuspendedGetsItsBatchRecord() {
+    site(1, 2, PreemptMode.SUSPEND, Fixture.SLURMDBD);
+    submit("low", 4);
+    cluster.accepted(request("low", 4));
+    assertEquals(
+        List.of(MessageType.DBD_JOB_START, MessageType.DBD_STEP_START, MessageType.DBD_JOB_SUSPEND),
+        recordsOf(cluster::schedule));
+  }
+
+  @Test
+  void jobThatIsSuspendedWithItsLaunchGetsItsBatchRecord() {
+    site(1, 2, PreemptMode.SUSPEND, parameter("PrologSlurmctld", "/bin/true"), Fixture.SLURMDBD);
+    submit("low", 4);
+    JobId id = submit("low", 4);
+    assertEquals(
+        List.of(MessageType.DBD_JOB_START, MessageType.DBD_STEP_START, MessageType.DBD_JOB_SUSPEND),
+        recordsOf(() -> endProlog(id)));
+  }
+
+  @Test
+  void jobThatIsLaunchedWithItsResumeGetsItsBatchRecord() {
+    site(1, 2, PreemptMode.SUSPEND, parameter("PrologSlurmctld", "/bin/true"), Fixture.SLURMDBD);
+    JobId id = submit("low", 4);
+    byHand(id, false);
+    endProlog(id);
+    assertEquals(
+        List.of(MessageType.DBD_JOB_SUSPEND, MessageType.DBD_JOB_START, MessageType.DBD_STEP_START),
+        recordsOf(() -> byHand(id, true)));
+  }
+
+  @Test
+  void scriptThatOutrunsItsSuspensionEndsOutsideThePause() {
+    site(1, 2, PreemptMode.SUSPEND, Fixture.SLURMDBD);
+    submit("low", 4);
+    JobId id = submit("low", 4);
+    assertEquals(
+        List.of(
+            MessageType.DBD_JOB_SUSPEND,
+            MessageType.DBD_STEP_COMPLETE,
+            MessageType.DBD_JOB_SUSPEND,
+            MessageType.DBD_JOB_SUSPEND,
+            MessageType.DBD_JOB_COMPLETE),
+        recordsOf(() -> cluster.end(id, 0)));
+  }
+
+  private List<MessageType> recordsOf(Runnable action) {
+    Ledger ledger = new Ledger();
+    ledger.check(cluster.state());
+    ledger.told();
+    action.run();
+    ledger.check(cluster.state());
+    return ledger.told().stream().map(Message::type).toList();
+  }
+
+  @Test
+  void changingSelectTypeEndsNoJob() {
+    site(1, 1, PreemptMode.CANCEL);
+    submit("low", 2);
+    JobId high = submit("high", 2);
+    assertEquals("RR", states());
+    cluster.configure(
+        c ->
+            c.selectType("select/linear")
+                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+    pass(SLICE);
+    assertEquals("SR", states());
+    cancel(high);
+    cleanUp(high);
+    assertEquals("RC", states());
   }
 
   @Test
