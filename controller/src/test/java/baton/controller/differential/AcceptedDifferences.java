@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -154,13 +155,10 @@ public final class AcceptedDifferences {
 
   /** Whether this line, which only slurmctld's side printed, ends the session. Thread-safe. */
   public boolean endsSession(
-      List<String> session, String line, List<String> ours, List<String> agreed) {
+      List<String> session, String line, List<String> ours, Function<String, Pair> beside) {
     return rows.stream()
         .filter(row -> row.ends() && row.applies(session, line))
-        .anyMatch(
-            row ->
-                row.ours().isEmpty()
-                    || ours.stream().anyMatch(one -> row.expects(new Pair(line, one, agreed))));
+        .anyMatch(row -> row.ours().isEmpty() || ours.stream().map(beside).anyMatch(row::expects));
   }
 
   /** Rows that no difference needed, though each run should. */

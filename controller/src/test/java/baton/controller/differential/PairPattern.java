@@ -11,14 +11,16 @@ public final class PairPattern {
   /** Stands for a field that one side did not print. */
   public static final String ABSENT = "ABSENT";
 
+  private static final String ANY = "ANY ";
   private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
 
   /**
    * A field as slurmctld's side and Baton's printed it.
    *
    * @param agreed the fields of the same record that both sides printed
+   * @param output all fields that slurmctld's side printed
    */
-  public record Pair(String theirs, String ours, List<String> agreed) {}
+  public record Pair(String theirs, String ours, List<String> agreed, List<String> output) {}
 
   private PairPattern() {}
 
@@ -33,6 +35,10 @@ public final class PairPattern {
   }
 
   private static Predicate<Pair> condition(String text) {
+    if (text.startsWith(ANY)) {
+      Predicate<String> field = Pattern.compile(text.substring(ANY.length())).asPredicate();
+      return pair -> pair.output().stream().anyMatch(field);
+    }
     return switch (text) {
       case "LARGER" -> pair -> exceeds(pair.ours(), pair.theirs());
       case "SMALLER" -> pair -> exceeds(pair.theirs(), pair.ours());

@@ -29,15 +29,18 @@ final class Comparison {
   private final AcceptedDifferences accepted;
   private final Session played;
   private final Session context;
+  private final List<String> output;
   private final Map<Set<String>, List<String>> linesByJobs = new HashMap<>();
 
   /**
    * @param context the steps of {@code played} that may make a row apply
+   * @param output all lines of slurmctld's side, even if only some are compared
    */
-  Comparison(AcceptedDifferences accepted, Session played, Session context) {
+  Comparison(AcceptedDifferences accepted, Session played, Session context, List<String> output) {
     this.accepted = accepted;
     this.played = played;
     this.context = context;
+    this.output = Fields.of(output);
   }
 
   Outcome of(List<String> expected, List<String> actual) {
@@ -74,7 +77,12 @@ final class Comparison {
                         linesFor(field),
                         field,
                         withoutOtherJobs(evidence, field),
-                        agreed.getOrDefault(Fields.recordOf(field), List.of())))
+                        other ->
+                            new Pair(
+                                field,
+                                other,
+                                agreed.getOrDefault(Fields.recordOf(field), List.of()),
+                                output)))
             .toList();
     if (!ending.isEmpty() && !losesJob(difference, ending)) {
       return new Outcome(Optional.empty(), true);
@@ -88,7 +96,7 @@ final class Comparison {
     String theirs = finding.expected().get(0);
     String ours = finding.actual().get(0);
     boolean isListed =
-        accepted.acceptsOrder(linesFor(theirs + ours), new Pair(theirs, ours, List.of()));
+        accepted.acceptsOrder(linesFor(theirs + ours), new Pair(theirs, ours, List.of(), output));
     return new Outcome(isListed ? Optional.empty() : Optional.of(finding), false);
   }
 
@@ -127,7 +135,7 @@ final class Comparison {
     String field = theirs.equals(PairPattern.ABSENT) ? ours : theirs;
     return accepted.acceptsInstead(
         linesFor(field),
-        new Pair(theirs, ours, agreed.getOrDefault(Fields.recordOf(field), List.of())));
+        new Pair(theirs, ours, agreed.getOrDefault(Fields.recordOf(field), List.of()), output));
   }
 
   private static Map<String, Deque<String>> byName(List<String> fields) {

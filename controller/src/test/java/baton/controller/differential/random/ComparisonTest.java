@@ -64,6 +64,13 @@ final class ComparisonTest {
   }
 
   @Test
+  void aConditionMayNameAFieldOfAnotherRecord() throws IOException {
+    row("*", "Node=n2 => =n1 IF ANY Node=stuck");
+    assertTrue(accepts("Id|Node;{a}|n2;{b}|stuck", "Id|Node;{a}|n1;{b}|stuck"));
+    assertFalse(accepts("Id|Node;{a}|n2;{b}|n3", "Id|Node;{a}|n1;{b}|n3"));
+  }
+
+  @Test
   void batonMayOmitAListedField() throws IOException {
     row("*", "Deny= => ABSENT");
     assertTrue(accepts("Name=main Deny=", "Name=main"));
@@ -153,7 +160,10 @@ final class ComparisonTest {
     Path file = Files.writeString(folder.resolve("differences.md"), table);
     Session session = Session.parse(List.of(steps.split(";")));
     return new Comparison(
-            AcceptedDifferences.readForRandomSessions(file, "22.05"), session, session)
+            AcceptedDifferences.readForRandomSessions(file, "22.05"),
+            session,
+            session,
+            List.of(theirs.split(";")))
         .of(List.of(theirs.split(";")), List.of(ours.split(";")))
         .finding()
         .isEmpty();

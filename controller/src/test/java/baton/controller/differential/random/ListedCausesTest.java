@@ -74,7 +74,10 @@ final class ListedCausesTest {
       Path manual = Path.of("../docs/reference/differences.md");
       Session session = Session.parse(List.of(steps.split(";")));
       return new Comparison(
-              AcceptedDifferences.readForRandomSessions(manual, release), session, session)
+              AcceptedDifferences.readForRandomSessions(manual, release),
+              session,
+              session,
+              List.of(theirs.split(";")))
           .of(List.of(theirs.split(";")), List.of(ours.split(";")))
           .finding()
           .isEmpty();

@@ -245,7 +245,8 @@ final class Player {
     private Optional<Finding> compare(List<Step> steps, Outputs outputs) {
       Session sofar = session.withSteps(steps);
       Comparison.Outcome outcome =
-          new Comparison(accepted, sofar, session.withSteps(append(effective, sofar.last())))
+          new Comparison(
+                  accepted, sofar, session.withSteps(append(effective, sofar.last())), lastOutput)
               .of(outputs.expected(), outputs.actual());
       endedByRow = outcome.endsSession();
       return outcome.finding();
