@@ -34,6 +34,9 @@ public enum JobUpdateRule implements FormatRule {
   /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
   UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5),
 
+  /** EndTime gives an unlimited job a time limit. Without one, clients showed no end. */
+  END_TIMES_LIMIT_UNLIMITED_JOBS(Format.V5),
+
   /** StdErr and StdIn, like StdOut, can change only while a job is pending. */
   STARTED_JOBS_KEEP_THEIR_FILES(Format.V5),
 

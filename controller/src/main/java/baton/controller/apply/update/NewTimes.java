@@ -14,6 +14,7 @@ import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
+import java.time.Duration;
 import java.time.Instant;
 
 /** A job's update: its time limit, its end and its deadline. */
@@ -103,8 +104,13 @@ final class NewTimes {
       }
       long seconds = wanted.endTime().getEpochSecond() - job.endTime().getEpochSecond();
       next.endTime(wanted.endTime());
-      if (job.timeLimitMinutes() != NoVal.INFINITE) {
-        long minutes = Math.max(0, job.timeLimitMinutes() + (seconds + 30) / 60);
+      boolean isLimited = job.timeLimitMinutes() != NoVal.INFINITE;
+      if (isLimited || change.follows(JobUpdateRule.END_TIMES_LIMIT_UNLIMITED_JOBS)) {
+        long before =
+            isLimited
+                ? job.timeLimitMinutes()
+                : Duration.between(job.startTime(), job.endTime()).toMinutes();
+        long minutes = Math.max(0, before + (seconds + 30) / 60);
         next.timeLimitMinutes(minutes);
         if (minutes > 0 && change.follows(JobRule.SETTINGS_BY_HAND_SURVIVE_REQUEUES)) {
           request.timeLimitMinutes(minutes);

@@ -16,6 +16,7 @@ import baton.controller.model.job.Nice;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -312,5 +313,13 @@ final class JobUpdateTest {
         new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE),
         cluster.update(job, JobChanges.builder().comment("one")));
     assertEquals(JobState.RUNNING, cluster.job(job).state());
+  }
+
+  @Test
+  void anEndTimeLimitsAnUnlimitedJob() {
+    JobId job = cluster.accepted(Fixture.batch().timeLimitMinutes(NoVal.INFINITE));
+    cluster.schedule();
+    cluster.update(job, JobChanges.builder().endTime(cluster.now().plusSeconds(2730)));
+    assertEquals(46, cluster.job(job).timeLimitMinutes());
   }
 }
