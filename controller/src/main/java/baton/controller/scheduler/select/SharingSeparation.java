@@ -1,12 +1,16 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -49,7 +53,7 @@ final class SharingSeparation {
     for (Occupation occupation : pool.nodes().occupationsOf(place)) {
       if (pool.concerns(occupation) && !occupation.holding().suspended()) {
         PartitionName where = occupation.holding().partition();
-        boolean shares = occupation.shares() || forcedToOne.contains(where);
+        boolean shares = occupation.shares() || wasForced(pool, occupation.holding());
         hasSharingJob |= shares;
         hasPlainJob |= !shares;
         hasOtherSharingPartition |= sharing.contains(where) && !where.equals(partition.name());
@@ -60,5 +64,14 @@ final class SharingSeparation {
       return hasPlainJob;
     }
     return hasOtherSharingPartition && (hasSharingJob || !needsSharingJob);
+  }
+
+  /** A running job keeps the mode of its start, even if its partition has changed since. */
+  private boolean wasForced(NodePool pool, Holding holding) {
+    Job job = pool.nodes().snapshot().jobs().get(holding.jobId()).orElse(null);
+    return (job == null || JobLifecycle.isPending(job) || job.startMaxShare() == NoVal.NO_VAL16)
+        ? forcedToOne.contains(holding.partition())
+        : OverSubscribeFlag.FORCE.isIn(job.startMaxShare())
+            && OverSubscribeFlag.jobCount(job.startMaxShare()) == 1;
   }
 }

@@ -71,6 +71,16 @@ final class SharingSeparationTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"0x8001, 0x8002, RUNNING", "1, 0x8001, PENDING"})
+  void aRunningJobKeepsTheModeOfItsStart(int before, int after, JobState expected) {
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(config -> config.partitions(List.of(like(main, "main", before))));
+    assertEquals(JobState.RUNNING, scheduled("main"));
+    cluster.configure(config -> config.partitions(List.of(like(main, "main", after))));
+    assertEquals(expected, scheduled("main"));
+  }
+
   private static Partition like(Partition main, String name, int maxShare) {
     return main.toBuilder().name(PartitionName.of(name)).flags(0).maxShare(maxShare).build();
   }
