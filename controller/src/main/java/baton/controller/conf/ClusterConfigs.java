@@ -119,7 +119,6 @@ public final class ClusterConfigs {
         .schedulerParameters(conf.values().set("SchedulerParameters"))
         .preemptMode(conf.preemptMode())
         .priority(priority())
-        .burstBufferType(conf.values().set("BurstBufferType"))
         .mcsPlugin(conf.values().set("MCSPlugin"))
         .privateData(ConfBits.privateData(conf.values().set("PrivateData"), release))
         .accountingStorageEnforce(

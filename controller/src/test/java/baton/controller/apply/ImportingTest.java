@@ -352,7 +352,8 @@ class ImportingTest {
    */
   @Test
   void whoAsksForWhatIsNotCountedHereWaits() {
-    cluster.configure(config -> config.burstBufferType("burst_buffer/lua"));
+    Parameter lua = Parameter.builder().name("BurstBufferType").value("burst_buffer/lua").build();
+    cluster.configure(config -> config.parameters(List.of(lua)));
     take(
         0,
         jobs(

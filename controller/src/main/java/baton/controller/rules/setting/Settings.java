@@ -29,6 +29,8 @@ public final class Settings {
           .map(seconds -> Duration.ofSeconds(seconds < 5 ? 30 : seconds));
   public static final Setting<Boolean> HAS_TASK_PLUGIN =
       Setting.text("TaskPlugin").map(name -> !name.isEmpty() && !name.equals("task/none"));
+  public static final Setting<Boolean> HAS_BURST_BUFFER =
+      Setting.text("BurstBufferType").map(name -> !name.isEmpty() && !name.endsWith("none"));
   public static final Setting<Boolean> THROTTLES_SUBMISSIONS =
       Setting.items("JobSubmitPlugins")
           .map(names -> names.contains("throttle") || names.contains("job_submit/throttle"));

@@ -6,6 +6,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.setting.Settings;
 import java.time.Instant;
 
 /** Whether a waiting job may be considered at all. */
@@ -45,8 +46,7 @@ public final class Eligibility {
    * plugin, slurmctld ignores the request.
    */
   private static JobReason burstBuffer(ClusterConfig config, JobRequest request) {
-    String plugin = config.burstBufferType();
-    return request.burstBuffer() == null || plugin == null || plugin.endsWith("none")
+    return request.burstBuffer() == null || !Settings.HAS_BURST_BUFFER.in(config)
         ? null
         : JobReason.BURST_BUFFER_RESOURCES;
   }
