@@ -7,6 +7,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.TresKind;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.accounting.ClusterRecords;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -21,6 +22,16 @@ final class AmongManyNodes {
         submitted("a job is submitted that names a node", job -> job.requiredNodes("n7")),
         submitted(
             "a job is submitted that is larger than the cluster", job -> job.minNodes(1_000_000)),
+        Event.ofOne(
+            "a job of several tasks is submitted while all nodes are taken",
+            size -> {
+              Fixture cluster = Events.cluster(size);
+              cluster.accepted(
+                  Fixture.batch().minNodes(size).minCpus(size).shareMode(ShareMode.ALONE));
+              cluster.schedule();
+              JobRequest request = Fixture.batch().taskCount(8).minCpus(8).build();
+              return Events.command(cluster, AmongManyJobs.submission(cluster, request));
+            }),
         Event.ofOne(
             "a job is submitted whose priority counts its part of the partition",
             size -> {

@@ -19,9 +19,6 @@ import java.util.List;
 
 /** Tries a new job on idle nodes, to refuse it if it could never run. */
 final class TrialSelection implements FirstAttempt.Selection {
-  /** In a larger partition, a submission cannot afford to search for open nodes. */
-  private static final int MOST_SEARCHED_NODES = 256;
-
   private final Change change;
   private boolean checksLimits;
   private String text;
@@ -128,8 +125,7 @@ final class TrialSelection implements FirstAttempt.Selection {
     if (unfit == null) {
       hasFoundNodes = true;
       // With one partition, the job is queued in the same way whatever its nodes do now.
-      return job.request().partitions().size() > 1
-              && partition.members().size() <= MOST_SEARCHED_NODES
+      return job.request().partitions().size() > 1 && NodeTrial.isAffordable(partition)
           ? new NodeTrial(change.state(), judged, partition, change.now()).result()
           : SlurmError.SLURM_SUCCESS;
     }

@@ -29,6 +29,8 @@ public final class NodeTrial {
   /** Most jobs fit the first few nodes, and the others need not be read. */
   private static final int FIRST_NODES = 64;
 
+  private static final int MOST_SEARCHED_NODES = 256;
+
   private final ClusterState state;
   private final JobRequest request;
   private final Partition partition;
@@ -45,6 +47,11 @@ public final class NodeTrial {
     this.named = namedBy(state, request);
     this.exclusivity = new NodeExclusivity(state);
     this.mayPreempt = PreemptionPolicy.of(state).isEnabled();
+  }
+
+  /** False if a command about one job must not search this many nodes for open ones. */
+  public static boolean isAffordable(Partition partition) {
+    return partition.members().size() <= MOST_SEARCHED_NODES;
   }
 
   private static List<NodeName> namedBy(ClusterState state, JobRequest request) {
@@ -83,7 +90,7 @@ public final class NodeTrial {
 
   /** The nodes that give a waiting job its shown size: the available ones if enough are open. */
   public Predicate<NodeName> countedNodes() {
-    return hasOpenNodes() ? this::isAvailable : node -> true;
+    return isAffordable(partition) && hasOpenNodes() ? this::isAvailable : node -> true;
   }
 
   private boolean hasOpenNodes() {
