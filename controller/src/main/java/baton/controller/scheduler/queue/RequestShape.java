@@ -2,6 +2,7 @@ package baton.controller.scheduler.queue;
 
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.OriginalSize;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.rules.limit.NodeRanges;
@@ -21,15 +22,18 @@ public final class RequestShape {
   private static final long YEAR_MINUTES = 365L * 24 * 60;
 
   private final Duration time;
+  private final OriginalSize original;
   private final long[] counts;
   private final String[] texts;
   private final int hash;
 
-  private RequestShape(Duration time, long[] counts, String... texts) {
+  private RequestShape(Duration time, OriginalSize original, long[] counts, String... texts) {
     this.time = time;
+    this.original = original;
     this.counts = counts;
     this.texts = texts;
-    this.hash = 31 * (31 * time.hashCode() + Arrays.hashCode(counts)) + Arrays.hashCode(texts);
+    this.hash =
+        31 * (31 * Objects.hash(time, original) + Arrays.hashCode(counts)) + Arrays.hashCode(texts);
   }
 
   public static RequestShape of(Job job, Partition partition) {
@@ -37,6 +41,7 @@ public final class RequestShape {
     Instant switchWaitEnd = SwitchWait.end(job);
     return new RequestShape(
         time(job, partition),
+        request.originalSize(),
         new long[] {
           request.userId().value(),
           request.minCpus(),
@@ -53,7 +58,6 @@ public final class RequestShape {
           request.threadsPerCore(),
           request.minCpusPerNode(),
           request.memoryMiB(),
-          Objects.hashCode(request.originalSize()),
           request.minTmpDiskMiB(),
           request.coreSpecialization(),
           request.shareMode(),
@@ -108,6 +112,7 @@ public final class RequestShape {
     return other instanceof RequestShape shape
         && hash == shape.hash
         && time.equals(shape.time)
+        && Objects.equals(original, shape.original)
         && Arrays.equals(counts, shape.counts)
         && Arrays.equals(texts, shape.texts);
   }

@@ -1,11 +1,16 @@
 package baton.controller.apply.update;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.OriginalSize;
+import baton.controller.model.Partition;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.scheduler.queue.RequestShape;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,6 +61,18 @@ final class AddedCpusTest {
     JobId job = submit(100, true);
     cluster.update(job, JobChanges.builder().minNodes(9));
     assertEquals(2, cluster.job(job).request().cpusPerTask());
+  }
+
+  @Test
+  void originalSizesWithOneHashCodeAreDifferentShapes() {
+    Job job = cluster.job(submit(100, true));
+    OriginalSize size = job.request().originalSize();
+    OriginalSize twin = size.toBuilder().memoryMiB(size.memoryMiB() << 32).build();
+    assertEquals(size.hashCode(), twin.hashCode());
+    Job other =
+        job.toBuilder().request(job.request().toBuilder().originalSize(twin).build()).build();
+    Partition partition = cluster.state().partitions().require(job.partition());
+    assertNotEquals(RequestShape.of(job, partition), RequestShape.of(other, partition));
   }
 
   @Test
