@@ -417,10 +417,10 @@ final class MainScheduler {
    * slurmctld reads access lists only when it selects nodes. Other denials cost the job its turn.
    */
   private void waitForPartition(JobQueue.Entry entry) {
-    waiting.add(entry.job());
+    PendingJob known = waiting.of(entry.job()); // also records any other denial
     if (partitionFilter.exclusion(entry.job(), entry.partition()) != null) {
       Stage stage = enter(entry);
-      waiting.showExcluded(entry, stage);
+      waiting.showExcluded(known, entry, stage);
       if (stage == Stage.SELECTION) {
         keepNamedNodes(entry);
       }

@@ -56,17 +56,12 @@ final class PendingJobs {
   }
 
   /** Notes that the job waits, with the reason of the partitions that deny it. */
-  void add(Job job) {
-    waiting.computeIfAbsent(job.id(), id -> partitionFilter.waiting(job));
-  }
-
   PendingJob of(Job job) {
     return waiting.computeIfAbsent(job.id(), id -> partitionFilter.waiting(job));
   }
 
   /** The turn of a job in a partition whose access lists exclude it. It keeps no place. */
-  void showExcluded(JobQueue.Entry entry, Stage stage) {
-    PendingJob known = of(entry.job());
+  void showExcluded(PendingJob known, JobQueue.Entry entry, Stage stage) {
     PendingReasons.Shown shown =
         tellsReasons ? reasons.ofDenied(entry, stage, known.reason(), backfill) : null;
     if (shown != null) {

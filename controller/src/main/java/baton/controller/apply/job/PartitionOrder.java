@@ -42,17 +42,22 @@ public final class PartitionOrder {
 
   /** With slurm.conf, slurmctld reads each job's partitions again from the list that it shows. */
   public static void reconfigured(Change change) {
-    if (!change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)) {
-      return;
+    if (change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)) {
+      change.each(
+          "ordering the partitions of job",
+          change.state().pendingJobs(),
+          Job::id,
+          job -> useShownOrder(change, job));
     }
-    for (Job job : change.state().pendingJobs()) {
-      List<PartitionName> shown = job.request().partitions();
-      boolean differs =
-          shown.size() > 1
-              && !(shown.get(0).equals(job.partition()) && shown.equals(TierOrder.tried(job)));
-      if (differs && !JobLifecycle.isCompleting(job) && change.partition(shown.get(0)) != null) {
-        change.put(job.toBuilder().partition(shown.get(0)).triedPartitions(List.of()));
-      }
+  }
+
+  private static void useShownOrder(Change change, Job job) {
+    List<PartitionName> shown = job.request().partitions();
+    boolean differs =
+        shown.size() > 1
+            && !(shown.get(0).equals(job.partition()) && shown.equals(TierOrder.tried(job)));
+    if (differs && !JobLifecycle.isCompleting(job) && change.partition(shown.get(0)) != null) {
+      change.put(job.toBuilder().partition(shown.get(0)).triedPartitions(List.of()));
     }
   }
 

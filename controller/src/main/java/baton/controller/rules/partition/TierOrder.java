@@ -23,6 +23,6 @@ public final class TierOrder {
   public static List<PartitionName> tried(Job job) {
     List<PartitionName> shown = job.request().partitions();
     // a copy of the job may be narrowed to one partition
-    return job.triedPartitions().size() == shown.size() ? job.triedPartitions() : shown;
+    return shown.size() < 2 || job.triedPartitions().isEmpty() ? shown : job.triedPartitions();
   }
 }
