@@ -83,6 +83,7 @@ class RandomPreemptionTest {
       features.clear();
       Arrays.stream(Feature.values()).filter(any -> random.nextInt(5) == 0).forEach(features::add);
       configure();
+      cluster.configure(c -> c.hasEpilog(seed % 2 == 1));
       String fault = run(preemptors);
       if (fault != null) {
         faults.add("seed " + seed + " " + features + ": " + fault);
