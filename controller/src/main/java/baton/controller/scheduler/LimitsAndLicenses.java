@@ -92,6 +92,11 @@ final class LimitsAndLicenses {
     return licenses.grant(job, now.plus(RequestShape.time(job, partition)));
   }
 
+  /** The limit that will probably hold the job once nodes are free. */
+  Optional<JobReason> likelyLimit(JobQueue.Entry entry) {
+    return limits.ofProspect(entry.job(), entry.partition());
+  }
+
   /** The limits that let it have no further node; null for none. */
   NodeLimit nodeLimit(JobQueue.Entry entry) {
     return limits.onNodes(entry.job(), entry.partition());

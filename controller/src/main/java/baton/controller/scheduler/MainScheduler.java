@@ -317,6 +317,10 @@ final class MainScheduler {
         && !partitionFilter.neverFits(entry.asked(), entry.partition())
         && !(entry.prefers() && preferringHoldsNobodyUp)) {
       block(entry);
+      if (backfill) {
+        // slurmctld's backfill counts whole cores even for a start beyond its window
+        limits.likelyLimit(entry).ifPresent(limit -> waiting.of(job).refused(entry, limit, null));
+      }
     } else {
       keepNamedNodes(entry);
       if (awaitsRoom && backfill) {

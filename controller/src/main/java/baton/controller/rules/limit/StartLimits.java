@@ -154,6 +154,16 @@ public final class StartLimits {
         && (limit.name().contains("_MEM") || limit.name().contains("_BILLING"));
   }
 
+  /** The limit that the job's whole cores or nodes would exceed on an idle cluster. */
+  public Optional<JobReason> ofProspect(Job job, Partition partition) {
+    return on
+        ? prospect
+            .of(job, partition)
+            .map(likely -> of(job, partition, likely))
+            .filter(StartLimits::followsSelection)
+        : Optional.empty();
+  }
+
   /** True if slurmctld blames a limit while it finds no nodes: it counts the request's memory. */
   public boolean holdsWithoutNodes(Job job, Partition partition) {
     if (!on) {

@@ -37,6 +37,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.partition.PartitionAdmission;
@@ -518,6 +519,17 @@ class StartLimitsTest {
     assertInstanceOf(Reply.JobAccepted.class, cluster.submit(wide));
     JobRequest fitsNoNode = wide.toBuilder().memoryMiB(999_999).build();
     assertInstanceOf(Reply.JobFailed.class, cluster.submit(fitsNoNode));
+  }
+
+  @Test
+  void aWholeNodeCountsEvenIfTheStartLiesBeyondTheBackfillWindow() {
+    int nodes = cluster.state().nodes().size();
+    cluster.accepted(Fixture.batch().minNodes(nodes).minCpus(nodes).timeLimitMinutes(100_000L));
+    cluster.schedule();
+    limited.alice(one -> one.maxTresPerJob(ONE));
+    JobId whole = cluster.accepted(Fixture.batch().shareMode(ShareMode.ALONE));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(whole).reason());
   }
 
   /** srun --immediate failed on idle nodes. */
