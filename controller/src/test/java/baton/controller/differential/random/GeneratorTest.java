@@ -163,6 +163,21 @@ final class GeneratorTest {
     assertThrows(IllegalArgumentException.class, () -> session(grammar, 1, Optional.empty()));
   }
 
+  /** That release's sprio refuses a list of jobs, and the two refusals would agree. */
+  @Test
+  void prioritiesAreComparedOn2411() throws IOException {
+    Grammar grammar = Grammar.read(RULES);
+    List<String> commands =
+        IntStream.range(0, 50)
+            .boxed()
+            .flatMap(seed -> session(grammar, seed, Optional.of("priority")).steps().stream())
+            .filter(step -> step.isQuery() && step.text().contains("{JOBS}"))
+            .map(Step::program)
+            .toList();
+    assertFalse(commands.contains("sprio"));
+    assertTrue(commands.contains("programs/show-priorities"));
+  }
+
   @Test
   void everyKeptSessionCanBeRead() throws IOException {
     try (Stream<Path> files = Files.list(RULES.resolveSibling("sessions/random"))) {
