@@ -34,6 +34,7 @@ final class BlockedPartitions {
   private final Map<PartitionName, Boolean> overlapping = new HashMap<>();
   private final Map<PartitionName, Integer> left = new HashMap<>();
   private final Set<String> reservations = new HashSet<>();
+  private final Set<String> futureReservations = new HashSet<>();
   private final BitSet named = new BitSet();
   private boolean everything;
   private boolean hasUnguardedSlots;
@@ -124,6 +125,14 @@ final class BlockedPartitions {
       hosts.forEach(host -> block(NodeName.of(host)));
     }
     return namesAll;
+  }
+
+  /** Blocks the nodes of a reservation that has not begun, as if the job had named them. */
+  void blockReservedNodes(JobRequest request) {
+    if (futureReservations.add(request.reservation())) {
+      Reservations.namedBy(snapshot.reservations(), request)
+          .forEach(one -> one.nodes().forEach(this::block));
+    }
   }
 
   /** Corrects the counts: counting again would read all nodes for each job that names some. */

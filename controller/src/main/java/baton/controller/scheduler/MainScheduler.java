@@ -159,8 +159,7 @@ final class MainScheduler {
       return;
     }
     if (isBeforeItsReservation(job)) {
-      // until then, slurmctld checks neither partition nor limits, and plans no start
-      waiting.of(job).refused(entry, JobReason.RESERVATION, null);
+      awaitReservation(entry);
     } else if (!paused.contains(entry.name())) {
       startAsManyAsCanBe(entry);
     }
@@ -177,9 +176,7 @@ final class MainScheduler {
   /** Neither limits nor access lists keep a component from leaving later jobs to backfill. */
   private void blockPartitionsOf(Job component) {
     for (Partition partition : JobQueue.byTier(snapshot, component)) {
-      if (!blocked.has(partition)
-          && (partitionFilter.of(component, partition) == null
-              || partitionFilter.exclusion(component, partition) != null)) {
+      if (!blocked.has(partition) && isQueuedIn(component, partition)) {
         blocked.block(partition);
       }
     }
@@ -196,6 +193,34 @@ final class MainScheduler {
     return job.request().reservation() != null
         && !Reservations.haveBegun(snapshot.reservations(), job.request(), now)
         && !arrays.isFull(job);
+  }
+
+  /**
+   * A job gets no slot before its reservation begins. A turn in a MAGNETIC one still reaches
+   * slurmctld's selection, which leaves the reserved nodes to backfill.
+   */
+  private void awaitReservation(JobQueue.Entry entry) {
+    Job job = entry.job();
+    waiting.of(job).refused(entry, JobReason.RESERVATION, null);
+    if (!backfill
+        || MagneticReservations.of(job.request()) == null
+        || !isQueuedIn(job, entry.partition())
+        || limits.refusal(entry) != null
+        || limits.nodeLimit(entry) != null) {
+      return;
+    }
+    Stage stage = enter(entry);
+    if (stage == Stage.TOO_FEW_NODES) {
+      waiting.show(entry, stage);
+    } else if (stage == Stage.SELECTION && partitionFilter.of(job, entry.partition()) == null) {
+      blocked.blockReservedNodes(job.request());
+    }
+  }
+
+  /** True if the partition admits the job, or only its access lists exclude it. */
+  private boolean isQueuedIn(Job job, Partition partition) {
+    return partitionFilter.of(job, partition) == null
+        || partitionFilter.exclusion(job, partition) != null;
   }
 
   /** Starts a job, or as many tasks of an array as can be. */
@@ -490,7 +515,9 @@ final class MainScheduler {
     if (allocation != null) {
       return startsWith(entry, allocation);
     }
-    if (isBesideOthers(entry)) {
+    BitSet counted = (BitSet) blocked.named().clone();
+    counted.andNot(reached.others());
+    if (isBesideOthers(entry) || !counted.isEmpty()) {
       // backfill may still find room on awaited nodes that count already
       waiting.of(entry.job()).refused(entry, reached.reason(), null);
       waiting.of(entry.job()).reserved(entry);

@@ -328,7 +328,7 @@ class AdaptingReservationTest {
     JobId id = cluster.accepted(whole(null));
     cluster.schedule();
     assertNull(cluster.job(id).request().reservation());
-    assertEquals("n1", place(id));
+    assertEquals("n2", place(id));
   }
 
   @Test

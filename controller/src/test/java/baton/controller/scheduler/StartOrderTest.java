@@ -83,13 +83,31 @@ final class StartOrderTest {
   @CsvSource({"22.05, n2", "24.11, n1"})
   void theBuiltinSchedulerOnceIgnoredMagneticReservations(String release, String node) {
     cluster.configure(config -> config.release(release).schedulerType("sched/builtin"));
+    reserveFirstNode(0);
+    JobId id = cluster.accepted(Fixture.batch().userName("alice").timeLimitMinutes(10));
+    cluster.schedule();
+    assertEquals(node, cluster.job(id).batchHost().value());
+  }
+
+  @Test
+  void onlyBackfillUsesTheNodesOfAFutureMagneticReservation() {
+    reserveFirstNode(3600);
+    JobRequest.Builder brief = Fixture.batch().userName("alice").minCpus(4).timeLimitMinutes(10);
+    JobId first = cluster.accepted(brief);
+    JobId second = cluster.accepted(brief);
+    assertEquals(1, cluster.schedule().backfilled());
+    assertEquals("n2", cluster.job(first).batchHost().value());
+    assertEquals("n1", cluster.job(second).batchHost().value());
+  }
+
+  private void reserveFirstNode(long inSeconds) {
     ReservationChanges magnetic =
         ReservationChanges.builder()
             .name("r")
             .users("alice")
             .nodes("n1")
             .flags(ReservationFlag.MAGNETIC.bit())
-            .start(cluster.now())
+            .start(cluster.now().plusSeconds(inSeconds))
             .durationMinutes(600)
             .build();
     cluster.apply(
@@ -99,9 +117,6 @@ final class StartOrderTest {
             .create(true)
             .changes(magnetic)
             .build());
-    JobId id = cluster.accepted(Fixture.batch().userName("alice").timeLimitMinutes(10));
-    cluster.schedule();
-    assertEquals(node, cluster.job(id).batchHost().value());
   }
 
   private static JobRequest.Builder everything() {
