@@ -35,9 +35,12 @@ final class BlockedPartitions {
   private final Map<PartitionName, Integer> left = new HashMap<>();
   private final Set<String> reservations = new HashSet<>();
   private final Set<String> futureReservations = new HashSet<>();
+  private final Set<NodeList> triedLists = new HashSet<>();
   private final BitSet named = new BitSet();
   private boolean everything;
   private boolean hasUnguardedSlots;
+
+  private record NodeList(String nodes, long minNodes) {}
 
   BlockedPartitions(ClusterState snapshot) {
     this.snapshot = snapshot;
@@ -111,9 +114,9 @@ final class BlockedPartitions {
   }
 
   /** Blocks the nodes of a job that names all that it needs; false for any other job. */
-  boolean blockNamed(JobRequest request) {
+  private boolean blockNamed(JobRequest request) {
     BitSet own = new BitSet();
-    List<String> hosts = RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts();
+    List<String> hosts = hostsOf(request);
     for (String host : hosts) {
       int place = snapshot.order().indexOf(NodeName.of(host));
       if (place >= 0) {
@@ -125,6 +128,19 @@ final class BlockedPartitions {
       hosts.forEach(host -> block(NodeName.of(host)));
     }
     return namesAll;
+  }
+
+  /** The same, unless the job misses one of them. Each list needs one look: no node comes back. */
+  void blockNamedIfLeft(JobRequest request) {
+    if (request.requiredNodes() != null
+        && triedLists.add(new NodeList(request.requiredNodes(), request.minNodes()))
+        && hostsOf(request).stream().map(NodeName::of).allMatch(this::isLeft)) {
+      blockNamed(request);
+    }
+  }
+
+  private List<String> hostsOf(JobRequest request) {
+    return RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts();
   }
 
   /** Blocks the nodes of a reservation that has not begun, as if the job had named them. */

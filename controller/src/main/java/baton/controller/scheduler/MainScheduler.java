@@ -5,11 +5,9 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.limit.NodeLimit;
@@ -346,11 +344,13 @@ final class MainScheduler {
         // slurmctld's backfill counts whole cores even for a start beyond its window
         limits.likelyLimit(entry).ifPresent(limit -> waiting.of(job).refused(entry, limit, null));
       }
-    } else {
+    } else if (backfill) {
       keepNamedNodes(entry);
-      if (awaitsRoom && backfill) {
+      if (awaitsRoom) {
         blocked.addUnguardedSlot();
       }
+    } else if (answer.reserved() && job.request().reservation() == null && !entry.prefers()) {
+      blocked.blockNamedIfLeft(job.request());
     }
   }
 
@@ -365,24 +365,13 @@ final class MainScheduler {
   }
 
   /**
-   * Whatever has failed its selection, a job keeps its --nodelist from later ones. Without
-   * backfill, a job with another turn would keep the nodes from itself for ever.
+   * Whatever has failed its selection, a job keeps its --nodelist from later ones. Without backfill
+   * they might idle for ever, so Baton departs from slurmctld there.
    */
   private void keepNamedNodes(JobQueue.Entry entry) {
-    if (entry.job().request().requiredNodes() != null
-        && (backfill || isOnlyTurn(entry))
-        && !NodeSelector.misses(
-            pool.without(blocked.awaited()), entry.asked(), entry.partition())) {
-      blocked.blockNamed(entry.job().request());
+    if (backfill) {
+      blocked.blockNamedIfLeft(entry.job().request());
     }
-  }
-
-  private boolean isOnlyTurn(JobQueue.Entry entry) {
-    JobRequest request = entry.job().request();
-    return !entry.prefers()
-        && request.partitions().size() == 1
-        && JobQos.choices(snapshot, request).isEmpty()
-        && MagneticReservations.of(request) == null;
   }
 
   /** True if its --nodelist is unavailable only because jobs in front await the same nodes. */

@@ -106,12 +106,12 @@ final class PendingReasons {
         : blocked.hasReservationOf(request)) {
       return Stage.BEHIND_OTHERS;
     }
-    if (awaitsNamedNodes(entry)) {
+    boolean tooFew = request.minNodes() > blocked.nodesLeft(partition);
+    // the check is costly, and a new job's selection finds the missing node anyway
+    if ((tooFew || !isNew(entry.job())) && awaitsNamedNodes(entry)) {
       return Stage.SKIPPED;
     }
-    return request.minNodes() > blocked.nodesLeft(partition)
-        ? Stage.TOO_FEW_NODES
-        : Stage.SELECTION;
+    return tooFew ? Stage.TOO_FEW_NODES : Stage.SELECTION;
   }
 
   /**
@@ -189,7 +189,8 @@ final class PendingReasons {
     }
     // the scheduler skips such a job before it checks the limit
     boolean isSkipped =
-        stage == Stage.SKIPPED
+        early == null
+            && (stage == Stage.SKIPPED || isNew(job))
             && limit != JobReason.LICENSES
             && NodeSelector.misses(pool, entry.asked(), entry.partition());
     return isSkipped

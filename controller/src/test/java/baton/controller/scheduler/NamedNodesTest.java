@@ -90,12 +90,14 @@ final class NamedNodesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"sched/backfill, RUNNING", "sched/builtin, PENDING"})
-  void aJobBeyondMaxNodesLeavesItsNodesToBackfill(String scheduler, JobState expected) {
+  @CsvSource({"sched/backfill, n3", "sched/builtin, n1"})
+  void aJobBeyondMaxNodesKeepsItsNodesOnlyIfBackfillCanUseThem(String scheduler, String node) {
     Partition narrow = cluster.state().config().partitions().get(0).toBuilder().maxNodes(1).build();
     cluster.configure(config -> config.schedulerType(scheduler).partitions(List.of(narrow)));
     JobId wide = cluster.accepted(Fixture.batch().requiredNodes("n[1-2]").minNodes(2).minCpus(2));
-    assertEquals(expected, onFirstNode(1, 10).state());
+    JobId anywhere = cluster.accepted(Fixture.batch());
+    assertEquals(JobState.RUNNING, onFirstNode(1, 10).state());
+    assertEquals(node, cluster.job(anywhere).batchHost().value());
     assertEquals(JobReason.PARTITION_NODE_LIMIT, cluster.job(wide).reason());
   }
 }
