@@ -10,11 +10,13 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Counts;
 import baton.controller.model.resource.Tres;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.ConfiguredTres;
+import baton.protocol.type.Behaviour;
 
 /**
  * The CPUs by which a pending job's size is ranked. Once slurmctld has found a place for a job, it
@@ -50,11 +52,19 @@ public final class TrialCpus {
     boolean awaitsNodes =
         job.reason() == JobReason.RESOURCES
             || job.reason() == JobReason.PRIORITY
-            || (job.reason() == JobReason.NODE_NOT_AVAILABLE && !state.reservations().isEmpty());
+            || (job.reason() == JobReason.NODE_NOT_AVAILABLE
+                && isTriedBehindReservations(state, job));
     return JobLifecycle.isPending(job)
         && (awaitsNodes
             ? !state.config().schedulerType().endsWith("builtin")
             : StartLimits.followsSelection(job.reason()));
+  }
+
+  private static boolean isTriedBehindReservations(ClusterState state, Job job) {
+    return !state.reservations().isEmpty()
+        && (job.expectedNodes() != null
+            || !Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS.in(
+                EmulatedRelease.of(state.config())));
   }
 
   private static long estimate(ClusterState state, JobRequest request, Partition partition) {

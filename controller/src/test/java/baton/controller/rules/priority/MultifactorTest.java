@@ -166,16 +166,18 @@ class MultifactorTest {
         4, TrialCpus.of(cluster.state(), job.toBuilder().reason(JobReason.PRIORITY).build()));
   }
 
-  @Test
-  void aJobThatWaitsForReservedNodesCountsThem() {
+  @ParameterizedTest
+  @CsvSource({"22.05, 100000, 4", "26.05, 60, 4", "26.05, 100000, 0"})
+  void aJobThatWaitsForReservedNodesCountsThem(String release, long minutes, long cpus) {
     Fixture cluster = weighingSize();
+    cluster.configure(config -> config.release(release));
     ReservationChanges all =
         ReservationChanges.builder()
             .name("all")
             .users("root")
             .nodes("n[1-2]")
             .start(cluster.now())
-            .durationMinutes(60)
+            .durationMinutes(minutes)
             .build();
     cluster.apply(
         UpdateReservation.builder()
@@ -187,7 +189,7 @@ class MultifactorTest {
     JobId id = cluster.accepted(Fixture.batch().shareMode(0));
     cluster.schedule();
     assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
-    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(id)));
+    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id)));
   }
 
   private static Fixture weighingSize() {

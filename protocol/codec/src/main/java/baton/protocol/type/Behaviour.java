@@ -615,6 +615,8 @@ public enum Behaviour {
   STARTS_HEED_RECONFIG_FLAGS(V24_05),
   /** A reconfigure restarts slurmctld, which then computes priorities (slurmctld/controller.c). */
   RECONFIGURES_COMPUTE_PRIORITIES(V23_11),
+  /** Backfill selects no nodes if reservations delay a job beyond bf_window (backfill.c). */
+  NO_TRIALS_BEHIND_LONG_RESERVATIONS(V23_11),
   /** Started with -R, it takes nodes out of service that have gres/shard (gres.c). */
   FULL_RECOVERY_REFUSES_SHARDS(V23_11, V25_11),
   /** The cluster has a number, which stands in the ids of its jobs (controller.c). */
