@@ -206,6 +206,17 @@ class EndToEndIT {
     assertTrue(outcome.said().contains("the slurmd of n1 has stopped"), outcome::said);
   }
 
+  @Test
+  @Order(9)
+  void aRandomSessionFailsIfTheShellCannotParseACommand(@TempDir Path folder) throws Exception {
+    Path session = folder.resolve("quote.session");
+    Files.writeString(session, "alice sbatch --wrap='true\n");
+    Outcome outcome =
+        play(10, "bin/differential", "--random", "--keep", folder.toString(), session.toString());
+    assertEquals(1, outcome.status(), outcome::said);
+    assertTrue(outcome.said().contains("Syntax error"), outcome::said);
+  }
+
   private static Outcome differential(List<String> topics) throws Exception {
     List<String> words = new ArrayList<>(List.of("bin/differential", "--lanes", "4"));
     words.addAll(topics);

@@ -33,8 +33,8 @@ final class ClusterSide implements Side, AutoCloseable {
   /** Such errors would agree on two broken sides, and would look like chance on slurmctld's. */
   private static final Pattern NO_ANSWER =
       Pattern.compile(
-          "^sh: .*: not found|Unable to contact slurm controller|Socket timed out on send/recv"
-              + "|Munge encode failed");
+          "(?m)^sh: .*: (not found|Syntax error|Bad substitution)|Unable to contact slurm controller"
+              + "|Socket timed out on send/recv|Munge encode failed");
 
   private static final Pattern TRANSIENT_REFUSAL =
       Pattern.compile(

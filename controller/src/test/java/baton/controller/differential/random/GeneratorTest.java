@@ -110,6 +110,18 @@ final class GeneratorTest {
   }
 
   @Test
+  void aReusedLabelIsRefused(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("a.session");
+    Files.writeString(file, "a = alice sbatch\nnot 22.05: a = bob sbatch\n");
+
+    assertEquals(1, Session.read(file, "22.05").steps().size());
+    assertEquals(
+        file + ": an earlier job has the same name: a = bob sbatch",
+        assertThrows(IllegalArgumentException.class, () -> Session.read(file, "26.05"))
+            .getMessage());
+  }
+
+  @Test
   void aMisspeltRuleOrLabelIsRefused(@TempDir Path folder) throws IOException {
     Files.writeString(folder.resolve("a.grammar"), "\uFEFFsites:\n  1\n");
     assertEquals(

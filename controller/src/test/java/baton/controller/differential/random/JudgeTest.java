@@ -211,6 +211,22 @@ final class JudgeTest {
   }
 
   @Test
+  void aRunStopsOnceSitesOnlyFail() throws IOException {
+    Player.Result result =
+        player(side -> "CPUs=1", side -> "CPUs=1").play(SESSION, Player.Pace.FAST);
+    Report report =
+        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+    report.siteFailed(1);
+    report.played("between", result, false);
+    report.siteFailed(1);
+    report.siteFailed(1);
+    assertFalse(report.isAborted());
+
+    report.siteFailed(1);
+    assertTrue(report.isAborted());
+  }
+
+  @Test
   void aFindingIsARepeatOnlyOnceItsKindIsConfirmed() throws IOException {
     Player.Result result =
         player(side -> "CPUs=1", side -> "CPUs=2").play(SESSION, Player.Pace.FAST);

@@ -121,17 +121,21 @@ public final class RandomSessions {
       for (Map.Entry<String, Session> file = replays.poll(); file != null; file = replays.poll()) {
         lane.play(file.getKey(), file.getValue(), Player.Pace.CAREFUL, this::mayShrink);
       }
-      while (!isReplay && hasTime()) {
+      while (!isReplay && mayContinue()) {
         long seed = nextSeed.getAndIncrement();
         explore(lane, seed, generateOrReport(seed));
       }
+    } catch (RuntimeException | Error crash) {
+      // Such as a class that a rebuild has removed. The lane's Future would hide it until the end.
+      report.laneCrashed(crash);
     }
   }
 
   private void explore(Lane lane, long seed, List<Session> sessions) {
-    for (int number = 1; number <= sessions.size() && hasTime(); number++) {
+    for (int number = 1; number <= sessions.size() && mayContinue(); number++) {
       Session session = sessions.get(number - 1);
       if (!lane.play(seed + "-" + number, session, Player.Pace.FAST, this::mayShrink)) {
+        report.siteFailed(options.lanes());
         return;
       }
     }
@@ -149,11 +153,11 @@ public final class RandomSessions {
   }
 
   private boolean mayShrink() {
-    return options.shrink() && hasTime();
+    return options.shrink() && mayContinue();
   }
 
-  private boolean hasTime() {
-    return elapsed().compareTo(options.duration()) < 0;
+  private boolean mayContinue() {
+    return !report.isAborted() && elapsed().compareTo(options.duration()) < 0;
   }
 
   private Duration elapsed() {

@@ -33,6 +33,8 @@ final class Report {
   private int repeats;
   private int endedByRows;
   private int failures;
+  private int sitesFailedInARow;
+  private boolean isAborted;
 
   /** Even if chance has ended a file, its remaining steps were not compared. */
   private boolean hasUnfinishedFile;
@@ -46,6 +48,7 @@ final class Report {
    * @param isFile whether to say so if steps were not played
    */
   synchronized void played(String name, Player.Result result, boolean isFile) {
+    sitesFailedInARow = 0;
     commands += result.commands();
     endedByRows += result.endedByRow() ? 1 : 0;
     result.findings().forEach(finding -> commandsUntilKind.putIfAbsent(finding.kind(), commands));
@@ -140,6 +143,29 @@ final class Report {
     comments.add("The logs are kept in " + logs);
     out.println(write("failed", name, comments, session) + "\n  " + String.join("\n  ", comments));
     return logs;
+  }
+
+  /** Aborts a run that can play nothing. One pause of the machine may fail every lane's site. */
+  synchronized void siteFailed(int lanes) {
+    if (++sitesFailedInARow > 2 * lanes && !isAborted) {
+      isAborted = true;
+      out.println(
+          "stopping early: "
+              + sitesFailedInARow
+              + " sites failed in a row; see "
+              + results.resolve("failed"));
+    }
+  }
+
+  synchronized void laneCrashed(Throwable cause) {
+    failures++;
+    isAborted = true;
+    out.print("stopping early: a lane crashed with ");
+    cause.printStackTrace(out);
+  }
+
+  synchronized boolean isAborted() {
+    return isAborted;
   }
 
   synchronized void cannotGenerate(long seed, IllegalArgumentException mistake) {

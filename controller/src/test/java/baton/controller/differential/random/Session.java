@@ -64,7 +64,10 @@ record Session(List<String> site, List<Step> steps) {
     return text.replaceFirst("^\uFEFF", "").lines().toList();
   }
 
-  /** The player would skip a step with an unknown label, as if its job had been refused. */
+  /**
+   * The player would skip a step with an unknown label, as if its job had been refused. It would
+   * stop comparing a job whose label is reused.
+   */
   private void checkSteps() {
     if (steps.isEmpty()) {
       throw new IllegalArgumentException("no commands");
@@ -74,7 +77,9 @@ record Session(List<String> site, List<Step> steps) {
       if (!labels.containsAll(step.jobs()) || MISSPELT_LABEL.matcher(step.text()).find()) {
         throw new IllegalArgumentException("no earlier line submits the job in: " + step.text());
       }
-      step.label().ifPresent(labels::add);
+      if (step.label().isPresent() && !labels.add(step.label().get())) {
+        throw new IllegalArgumentException("an earlier job has the same name: " + step.text());
+      }
     }
   }
 
