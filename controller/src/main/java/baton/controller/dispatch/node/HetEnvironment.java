@@ -6,11 +6,13 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Qos;
+import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.step.TasksPerNode;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
@@ -67,9 +69,15 @@ final class HetEnvironment {
     set(
         variables,
         "SLURM_TASKS_PER_NODE" + suffix,
-        Behaviour.TASKS_PER_NODE_ARE_TOLD.in(release)
-            ? TasksPerNode.of(state, job.request(), Credentials.allocation(job).nodes())
-            : each(job, share -> Math.max(1, share.taskCount())));
+        TasksPerNode.of(
+            state, layoutOf(job.request(), release), Credentials.allocation(job).nodes()));
+  }
+
+  /** Before 26.05, slurmctld lays out a component's total number of tasks in blocks. */
+  private static JobRequest layoutOf(JobRequest request, Release release) {
+    return Behaviour.TASKS_PER_NODE_ARE_TOLD.in(release) || ArbitraryLayout.isAskedBy(request)
+        ? request
+        : request.toBuilder().taskDistribution(TaskDistribution.BLOCK).tasksPerNode(0).build();
   }
 
   /** Up to 23.11 slurmctld says how a QOS is described, which is its name unless somebody cared. */

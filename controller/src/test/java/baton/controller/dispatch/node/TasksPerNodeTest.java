@@ -93,6 +93,29 @@ class TasksPerNodeTest {
   }
 
   @Test
+  void aComponentWithoutANumberHasAsManyAsFit() {
+    Job job = running(twoNodes().shareMode(0));
+    assertComponentHas("16(x2)", job, Release.V24_11);
+    assertComponentHas("16(x2)", job, Release.V26_05);
+  }
+
+  @Test
+  void aComponentsDistributionCountsFrom2605() {
+    long packed = TaskDistribution.BLOCK | TaskDistribution.PACK_NODES;
+    Job job = running(twoNodes().shareMode(0).taskCount(10).minCpus(10).taskDistribution(packed));
+    assertComponentHas("5(x2)", job, Release.V24_11);
+    assertComponentHas("9,1", job, Release.V26_05);
+  }
+
+  private void assertComponentHas(String tasks, Job job, Release release) {
+    assertEquals(
+        List.of("SLURM_TASKS_PER_NODE_HET_GROUP_" + job.hetOffset() + "=" + tasks),
+        HetEnvironment.of(cluster.state(), List.of(job), release).stream()
+            .filter(variable -> variable.startsWith("SLURM_TASKS_PER_NODE_HET"))
+            .toList());
+  }
+
+  @Test
   void billionsAreNotDealtOneByOne() {
     Job job = running(twoNodes());
     JobRequest many = job.request().toBuilder().overcommit(true).taskCount(4_000_000_001L).build();
