@@ -11,6 +11,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Counts;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.StartLimits;
@@ -49,6 +50,9 @@ public final class TrialCpus {
 
   /** Only backfill finds a place on busy or reserved nodes. */
   private static boolean isSelectedFor(ClusterState state, Job job) {
+    if (job.trialNodes() != 0 && job.restartCount() == 0 && SelectPlugin.isLinear(state.config())) {
+      return JobLifecycle.isPending(job); // it counts CPUs even in the trial at submission
+    }
     boolean awaitsNodes =
         job.reason() == JobReason.RESOURCES
             || job.reason() == JobReason.PRIORITY

@@ -192,6 +192,16 @@ class MultifactorTest {
     assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id)));
   }
 
+  @Test
+  void selectLinearCountsWholeNodesAtSubmission() {
+    Fixture cluster = weighingSize();
+    cluster.configure(config -> config.selectType("select/linear"));
+    JobId later = cluster.accepted(Fixture.batch().beginTime(cluster.now().plusSeconds(60)));
+    JobId held = cluster.accepted(Fixture.batch().priorityAsked(0));
+    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(later)));
+    assertEquals(0, TrialCpus.of(cluster.state(), cluster.job(held)));
+  }
+
   private static Fixture weighingSize() {
     Fixture cluster = Fixture.withNodes(2);
     cluster.configure(
