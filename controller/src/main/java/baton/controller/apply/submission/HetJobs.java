@@ -10,6 +10,7 @@ import baton.controller.apply.job.NextRun;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -32,12 +33,16 @@ import java.util.function.Function;
 public final class HetJobs {
   private HetJobs() {}
 
+  /** Only slurmctld's backfill scheduler starts them. */
+  public static boolean areSupported(ClusterConfig config) {
+    return config.schedulerType().endsWith("backfill");
+  }
+
   public static Reply submit(Change change, SubmitHetJob command) {
     if (command.components().isEmpty()) {
       return Reply.rejected(SlurmError.SLURM_ERROR);
     }
-    if (!change.config().schedulerType().endsWith("backfill")) {
-      // slurmctld starts them by its backfill alone
+    if (!areSupported(change.config())) {
       return Reply.rejected(SlurmError.ESLURM_NOT_SUPPORTED);
     }
     List<JobId> ids = new ArrayList<>();

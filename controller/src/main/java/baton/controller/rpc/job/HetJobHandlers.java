@@ -2,6 +2,7 @@ package baton.controller.rpc.job;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.size.CommandSize;
+import baton.controller.apply.submission.HetJobs;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterConfig;
@@ -55,6 +56,9 @@ public final class HetJobHandlers {
   private CompletionStage<Answer> submit(Request request, boolean batch) {
     ClusterState state = context.snapshots().current();
     ClusterConfig config = state.config();
+    if (!HetJobs.areSupported(config)) {
+      return Replies.refusedNow(SlurmError.ESLURM_NOT_SUPPORTED);
+    }
     List<JobDescription> sent =
         ((JobDescriptionList) request.body())
             .jobs().stream()
