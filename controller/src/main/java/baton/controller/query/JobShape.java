@@ -76,7 +76,7 @@ final class JobShape {
 
   void fill(JobInfo.Builder info) {
     List<NodeName> nodes = nodes();
-    info.nodeList(job.givenAway() ? "" : NodeLists.ofJob(state, nodes))
+    info.nodeList(job.givenAway() ? "" : NodeLists.ofJob(state, job, nodes))
         .selectPluginId(SelectPlugin.idOf(state.config()))
         .nodeIndexes(shares.isEmpty() ? null : NodeLists.bits(state.order(), nodes));
     boolean started = !pending && !shares.isEmpty();

@@ -22,6 +22,7 @@ import baton.controller.model.NodeSet;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
@@ -109,6 +110,14 @@ class NodeCreationTest {
 
   private static SlurmError error(Reply reply) {
     return assertInstanceOf(Reply.Rejected.class, reply).error();
+  }
+
+  @Test
+  void aJobsRecordListsDynamicNodesLast() {
+    join("a1", "");
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2));
+    cluster.schedule();
+    assertEquals("n1,a1", JobRecords.start(cluster.state(), cluster.job(id)).nodeList());
   }
 
   @Test

@@ -116,7 +116,7 @@ public final class JobRecords {
             .requestedTres(TresNumbers.of(JobTres.requested(state, job)))
             .allocatedTres(held(state, job))
             .allocatedNodes(nodes.isEmpty() ? nodesOfLastRun(state, job) : nodes.size())
-            .nodeList(NodeLists.ofJob(state, nodes))
+            .nodeList(NodeLists.ofJob(state, job, nodes))
             .nodeIndexes(ClusterRecords.indexes(state, nodes));
     if (!StorageSettings.NO_STDIO.in(state.config())) {
       record
@@ -249,7 +249,7 @@ public final class JobRecords {
         .exitCode(job.exitCode())
         .failedNode(job.failedNode() == null ? null : job.failedNode().value())
         .jobState(outcome == JobState.PENDING ? JobFlag.REQUEUE.bit() : outcome.value())
-        .nodeList(NodeLists.ofJob(state, nodes(job)))
+        .nodeList(NodeLists.ofJob(state, job, nodes(job)))
         .requestUserId(
             state.facts().format().atLeast(Format.V5)
                 ? StepRecords.requester(job.requesterUid())

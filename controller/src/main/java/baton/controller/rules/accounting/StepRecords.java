@@ -156,7 +156,7 @@ public final class StepRecords {
     Map<GresKind, Long> gres = GresCounts.held(held.stream().map(NodeAllocation::gres).toList());
     return begun(state, job, stepId, nodes)
         .name(name)
-        .nodeList(NodeLists.ofJob(state, nodes))
+        .nodeList(NodeLists.ofJob(state, job, nodes))
         .startTime(WireTimes.seconds(job.startTime()))
         .cpuFrequencyMin(0)
         .cpuFrequencyMax(0)

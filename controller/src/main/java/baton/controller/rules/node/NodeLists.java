@@ -1,8 +1,11 @@
 package baton.controller.rules.node;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
+import baton.controller.rules.SelectPlugin;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -28,11 +31,13 @@ public final class NodeLists {
     return nodes.isEmpty() ? null : list(order, nodes).ranged();
   }
 
-  /** A job's nodes; null for none. Under a topology, the list shows the order of their ranks. */
-  public static String ofJob(ClusterState state, Collection<NodeName> nodes) {
-    return state.config().topologies().isEmpty()
-        ? text(state.order(), nodes)
-        : counted(state.order(), nodes);
+  /** A job's nodes; null for none. cons_tres lists them in table order, until a resize. */
+  public static String ofJob(ClusterState state, Job job, Collection<NodeName> nodes) {
+    boolean sorted =
+        !state.facts().format().atLeast(Format.V5)
+            || job.resizeTime() != null
+            || SelectPlugin.isLinear(state.config());
+    return sorted ? text(state.order(), nodes) : counted(state.order(), nodes);
   }
 
   private static HostList list(NodeOrder order, Collection<NodeName> nodes) {
