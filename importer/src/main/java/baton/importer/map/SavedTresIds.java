@@ -108,9 +108,9 @@ final class SavedTresIds {
     }
   }
 
-  /** Saved amounts with that energy, if any was told. */
+  /** Saved amounts with that energy, if any was used. sacct would show a saved 0. */
   String withJoules(String kept, long joules) {
-    boolean isNew = joules != NoVal.NO_VAL64 && joules != joules(kept);
+    boolean isNew = joules != 0 && joules != NoVal.NO_VAL64 && joules != joules(kept);
     return isNew ? with(kept, TresId.ENERGY, joules) : kept;
   }
 

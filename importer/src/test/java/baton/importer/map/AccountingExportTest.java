@@ -389,6 +389,10 @@ final class AccountingExportTest {
         Set.of("1=1", "2=100", "3=4711", "4=1", "5=1", "1001=1"),
         Set.of(back.tresAllocated().split(",")));
     assertEquals(4711, taken(fixture, back).consumedJoules());
+    Job unmeasured = used.toBuilder().consumedJoules(0).build();
+    assertEquals(
+        saved.tresAllocated(),
+        back(fixture, fixture.state().with(unmeasured), saved).tresAllocated());
 
     Job own = fixture.job("done").toBuilder().id(JobId.of(5000)).consumedJoules(12).build();
     assertEquals(
