@@ -326,4 +326,17 @@ final class PlacementTest {
     assertNotNull(placed(nodes(busy).shareMode(ShareMode.ALONE)));
     assertEquals(shown, cluster.job(cluster.accepted(nodes(2).maxNodes(12))).trialNodes());
   }
+
+  @ParameterizedTest
+  @CsvSource({"10, 2", "11, 1"})
+  void aCountedFeatureRaisesTheShownSizeOnlyIfItsNodesAreOpen(int busy, int shown) {
+    List<NodeDefinition> fast =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.toBuilder().features("fast").build())
+            .toList();
+    cluster.configure(config -> config.nodes(fast));
+    assertNotNull(placed(nodes(busy).shareMode(ShareMode.ALONE)));
+    assertEquals(
+        shown, cluster.job(cluster.accepted(Fixture.batch().features("fast*2"))).trialNodes());
+  }
 }

@@ -46,7 +46,7 @@ public final class StoredCounts {
               allowed,
               partition,
               NodeRanges.takesFewest(job),
-              () -> new NodeTrial(change.state(), job, partition, change.now()).countedNodes()));
+              () -> new NodeTrial(change.state(), job, partition, change.now()).availableNodes()));
     }
   }
 

@@ -17,6 +17,7 @@ import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -88,9 +89,9 @@ public final class NodeTrial {
     return hasOpenNodes() ? SlurmError.SLURM_SUCCESS : failure();
   }
 
-  /** The nodes that give a waiting job its shown size: the available ones if enough are open. */
-  public Predicate<NodeName> countedNodes() {
-    return isAffordable(partition) && hasOpenNodes() ? this::isAvailable : node -> true;
+  /** The available nodes; empty if too few of them are open to the job now. */
+  public Optional<Predicate<NodeName>> availableNodes() {
+    return hasOpenNodes() ? Optional.of(this::isAvailable) : Optional.empty();
   }
 
   private boolean hasOpenNodes() {

@@ -12,6 +12,7 @@ import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.topology.Topologies;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -26,16 +27,20 @@ public final class TrialSize {
    * Looks at nodes only if the request leaves their number open.
    *
    * @param fewest whether the job takes the start of its range, although it did not ask for that
-   * @param counted the nodes that the trial may select
+   * @param available the nodes to select from; if too few are open, empty, and all nodes count
    */
   public static long of(
       ClusterState state,
       JobRequest asked,
       Partition partition,
       boolean fewest,
-      Supplier<Predicate<NodeName>> counted) {
+      Supplier<Optional<Predicate<NodeName>>> available) {
     JobRequest request = RequiredNodes.covered(state, asked);
     if (partition == null || request.maxNodes() == request.minNodes()) {
+      return request.minNodes();
+    }
+    // a trial that fails at a counted feature selects nothing
+    if (countedByFeatures(request) > 0 && available.get().isEmpty()) {
       return request.minNodes();
     }
     long least = Math.max(request.minNodes(), countedByFeatures(request));
@@ -59,7 +64,11 @@ public final class TrialSize {
     JobRequest tried = takesMost ? request.toBuilder().minNodes(most).build() : request;
     long found =
         new Feasibility(state)
-            .nodesNeeded(tried, partition, candidates(state, request, partition), counted.get());
+            .nodesNeeded(
+                tried,
+                partition,
+                candidates(state, request, partition),
+                available.get().orElse(node -> true));
     return Math.max(least, Math.min(most, found));
   }
 
