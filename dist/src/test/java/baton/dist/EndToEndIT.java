@@ -186,6 +186,19 @@ class EndToEndIT {
 
   @Test
   @Order(9)
+  void aChangeThatSurvivesTheResetDoesNotHideADifference(@TempDir Path folder) throws Exception {
+    String differsOnce =
+        "root scontrol create Reservation=maint Users=bob Nodes=n1 Start=now Duration=9"
+            + " && grep -c slurmctld ${SLURM_CONF%/conf/*}/run/side";
+    String file = Files.writeString(folder.resolve("once.session"), differsOnce).toString();
+    Outcome outcome =
+        play(10, "bin/differential", "--random", "--no-shrink", "--keep", folder.toString(), file);
+    assertEquals(3, outcome.status(), outcome::said);
+    assertTrue(Files.exists(folder.resolve("replayed/once-logs/here/transcript.log")));
+  }
+
+  @Test
+  @Order(9)
   void aRandomSessionFailsIfAScriptRunsTwice(@TempDir Path folder) throws Exception {
     Path session = folder.resolve("twice.session");
     Files.writeString(session, "alice sbatch --wait --wrap='programs/brief; programs/brief'\n");

@@ -110,6 +110,13 @@ final class GeneratorTest {
   }
 
   @Test
+  void filesOfOneNameGetSeparateResults() {
+    List<String> files = List.of("a/x.session", "b/x.session", "a/x.session");
+    assertEquals(
+        List.of("x", "x.2", "x.3"), List.copyOf(RandomSessions.byResultName(files).keySet()));
+  }
+
+  @Test
   void aReusedLabelIsRefused(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("a.session");
     Files.writeString(file, "a = alice sbatch\nnot 22.05: a = bob sbatch\n");

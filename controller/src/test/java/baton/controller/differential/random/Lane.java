@@ -16,6 +16,7 @@ final class Lane implements AutoCloseable {
   private final Player player;
   private final Report report;
   private Optional<Session> previous = Optional.empty();
+  private boolean isFile;
 
   Lane(
       int number, Options options, AcceptedDifferences accepted, Report report, Executor executor) {
@@ -29,9 +30,13 @@ final class Lane implements AutoCloseable {
 
   /** Plays a session and judges what it finds. Returns false if a cluster failed. */
   boolean play(String name, Session session, Player.Pace pace, BooleanSupplier mayShrink) {
+    isFile = pace == Player.Pace.CAREFUL;
     try {
       Player.Result result = playOrReport(name, session, pace, cause -> true);
-      report.played(name, result, pace == Player.Pace.CAREFUL);
+      report.played(name, result, isFile);
+      if (isFile) {
+        copyLogs(report.logsOfFile(name));
+      }
       for (Finding finding : result.findings()) {
         if (!report.countIfRepeat(finding)) {
           String file = name + "-" + finding.session().steps().size();
@@ -65,6 +70,11 @@ final class Lane implements AutoCloseable {
 
   private Player.Result playOrReport(
       String name, Session session, Player.Pace pace, Predicate<IOException> counts) {
+    // The reset undoes only what the grammar can change, and a file may change anything. Fast
+    // attempts at shrinking may share clusters, because a careful one checks their result.
+    if (isFile && pace == Player.Pace.CAREFUL) {
+      close();
+    }
     Session before = previous.orElse(session);
     previous = Optional.of(session);
     try {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -47,10 +48,23 @@ public final class RandomSessions {
       throw new IllegalArgumentException(
           "--only takes one of " + String.join(", ", grammar.areas()));
     }
-    for (Path file : files.stream().map(Path::of).toList()) {
-      String name = file.getFileName().toString().replace(".session", "");
-      replays.add(Map.entry(name, Session.read(file, options.release())));
+    for (Map.Entry<String, Path> file : byResultName(files).entrySet()) {
+      replays.add(Map.entry(file.getKey(), Session.read(file.getValue(), options.release())));
     }
+  }
+
+  /** Numbers files of the same name, whose results would overwrite each other. */
+  static Map<String, Path> byResultName(List<String> files) {
+    Map<String, Path> named = new LinkedHashMap<>();
+    for (Path file : files.stream().map(Path::of).toList()) {
+      String base = file.getFileName().toString().replace(".session", "");
+      String name = base;
+      for (int number = 2; named.containsKey(name); number++) {
+        name = base + "." + number;
+      }
+      named.put(name, file);
+    }
+    return named;
   }
 
   /** Exits with the codes of bin/differential. */

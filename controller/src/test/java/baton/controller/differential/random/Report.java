@@ -61,6 +61,11 @@ final class Report {
     }
   }
 
+  /** Two sides also agree on a mistyped command. Only the transcript shows that. */
+  Path logsOfFile(String name) {
+    return results.resolve("replayed").resolve(name + "-logs");
+  }
+
   /** Only a confirmed difference has repeats. The caller must judge any other finding. */
   synchronized boolean countIfRepeat(Finding finding) {
     boolean isRepeat = confirmedKinds.contains(finding.kind());
