@@ -16,6 +16,8 @@ import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.protocol.type.Behaviour;
 
@@ -56,12 +58,29 @@ public final class TrialCpus {
     boolean awaitsNodes =
         job.reason() == JobReason.RESOURCES
             || job.reason() == JobReason.PRIORITY
+            || isDeniedAfterSelection(state, job)
             || (job.reason() == JobReason.NODE_NOT_AVAILABLE
                 && isTriedBehindReservations(state, job));
     return JobLifecycle.isPending(job)
         && (awaitsNodes
             ? !state.config().schedulerType().endsWith("builtin")
             : StartLimits.followsSelection(job.reason()));
+  }
+
+  /** Backfill checks a partition's groups and accounts only once it has found a place. */
+  private static boolean isDeniedAfterSelection(ClusterState state, Job job) {
+    if (job.reason() != JobReason.PARTITION_CONFIG
+        && job.reason() != JobReason.ACCOUNT_NOT_ALLOWED) {
+      return false;
+    }
+    PartitionAdmission admission = new PartitionAdmission(state);
+    PartitionAdmission.Denial denial =
+        admission.denial(
+            PartitionAdmission.Candidate.of(state, job),
+            JobsPartition.of(state, job, state.partitions().get(job.partition()).orElse(null)));
+    return denial != null
+        && admission.isFoundLate(denial)
+        && denial.reason() != JobReason.QOS_NOT_ALLOWED;
   }
 
   private static boolean isTriedBehindReservations(ClusterState state, Job job) {

@@ -193,6 +193,17 @@ class MultifactorTest {
   }
 
   @Test
+  void aJobOutsideAllowGroupsCountsWholeNodes() {
+    Fixture cluster = weighingSize();
+    Partition closed =
+        cluster.state().config().partitions().get(0).toBuilder().allowGroups("others").build();
+    cluster.configure(config -> config.release("26.05").partitions(List.of(closed)));
+    JobId id = cluster.accepted(Fixture.batch().shareMode(0));
+    cluster.schedule();
+    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(id)));
+  }
+
+  @Test
   void selectLinearCountsWholeNodesAtSubmission() {
     Fixture cluster = weighingSize();
     cluster.configure(config -> config.selectType("select/linear"));
