@@ -220,6 +220,13 @@ public enum JobRule implements FormatRule {
   /** A held job loses its age only where limits count, and then also if a requeue held it. */
   HOLDS_COST_AGE_UNDER_LIMITS(Format.V5),
 
+  /**
+   * A partition's limits do not stop a job's age. A new begin time or dependency resets it only if
+   * limits are enforced. Under an accrue limit, deferred jobs do not count and moved ones start
+   * over.
+   */
+  ACCRUAL_FOLLOWS_LIMITS(Format.V5),
+
   /** PrologSlurmctld and EpilogSlurmctld are told the QOS, and the reservation that a job got. */
   SCRIPTS_KNOW_QOS_AND_RESERVATION(Format.V5),
 

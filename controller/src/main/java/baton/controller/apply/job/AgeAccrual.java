@@ -3,6 +3,7 @@ package baton.controller.apply.job;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.model.Job;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.JobArrays;
@@ -10,6 +11,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.AccrueLimits;
 import baton.controller.rules.priority.Multifactor;
 import baton.protocol.type.JobId;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
 
@@ -34,9 +36,42 @@ public final class AgeAccrual {
   private static void update(Change change, AccrueLimits limits, JobId id) {
     Job job = change.job(id);
     boolean begins = ages(job) && !ages(change.jobBefore(id));
-    if (begins && limits.room(job) < 0) {
+    if (begins && mustWait(change, job, limits.room(job))) {
       change.put(job.toBuilder().accrueTime(null));
       limits.add(job, -JobArrays.jobCount(job));
+    }
+  }
+
+  /** A deferred job would take the place of one that can start. */
+  private static boolean mustWait(Change change, Job job, long room) {
+    Instant begin = job.request().beginTime();
+    boolean isDeferred = begin != null && begin.isAfter(change.now());
+    return room < 0
+        || (isDeferred && room != Long.MAX_VALUE && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS));
+  }
+
+  /** The accrue time that outlasts a new begin time or dependency, or else {@code otherwise}. */
+  public static Instant keptOr(Change change, Job job, Instant otherwise) {
+    boolean isKept =
+        job.accrueTime() != null
+            && !job.accrueTime().isAfter(change.now())
+            && !AccountingSettings.enforcesLimits(change.config())
+            && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS);
+    return isKept ? job.accrueTime() : otherwise;
+  }
+
+  /** A moved job waits for its turn again. It could otherwise gain age where no limit applies. */
+  public static void resetIfMoved(Change change, Job before, Job.Builder next) {
+    if (!ages(before) || !areLimited(change) || !change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {
+      return;
+    }
+    Job job = next.build();
+    boolean isMoved =
+        !job.associationId().equals(before.associationId())
+            || !job.qosId().equals(before.qosId())
+            || !job.request().partitions().equals(before.request().partitions());
+    if (isMoved && new AccrueLimits(change::state).room(job) != Long.MAX_VALUE) {
+      next.accrueTime(null);
     }
   }
 

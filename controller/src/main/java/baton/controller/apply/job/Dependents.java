@@ -192,7 +192,7 @@ public final class Dependents {
       next.reason(now.never() ? JobReason.DEPENDENCY_NEVER_SATISFIED : JobReason.DEPENDENCY)
           .stateDescription(null)
           .eligibleTime(null)
-          .accrueTime(null);
+          .accrueTime(AgeAccrual.keptOr(change, job, null));
     } else if (now.remaining() == null && waited) {
       next.reason(JobReason.NONE).stateDescription(null);
       eligible(change, request, next);
@@ -213,7 +213,7 @@ public final class Dependents {
   private static void eligible(Change change, JobRequest request, Job.Builder next) {
     boolean later = request.beginTime() != null && request.beginTime().isAfter(change.now());
     Instant from = later ? request.beginTime() : change.now();
-    next.eligibleTime(from).accrueTime(from);
+    next.eligibleTime(from).accrueTime(AgeAccrual.keptOr(change, next.build(), from));
   }
 
   private static boolean isKilled(Change change, JobRequest request) {

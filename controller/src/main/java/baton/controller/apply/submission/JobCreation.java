@@ -185,7 +185,8 @@ final class JobCreation {
       job.eligibleTime(request.beginTime()).accrueTime(request.beginTime());
     } else if (free && Priorities.mayAge(change, request)) {
       job.eligibleTime(change.now());
-      job.accrueTime(limit == null ? change.now() : null);
+      boolean accrues = limit == null || change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS);
+      job.accrueTime(accrues ? change.now() : null);
     }
     JobReason reason;
     if (held) {

@@ -3,6 +3,7 @@ package baton.controller.apply.update;
 import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobUpdateRule;
+import baton.controller.apply.job.AgeAccrual;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.NextRun;
 import baton.controller.apply.submission.FeatureCheck;
@@ -255,7 +256,7 @@ final class JobPlacement {
             && !begin.isAfter(change.now())
             && job.priority() != 0
             && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
-    next.eligibleTime(waits ? null : begin).accrueTime(null);
+    next.eligibleTime(waits ? null : begin).accrueTime(AgeAccrual.keptOr(change, job, null));
     return null;
   }
 

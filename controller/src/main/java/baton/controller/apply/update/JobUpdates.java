@@ -5,6 +5,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.job.AgeAccrual;
 import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.job.Priorities;
 import baton.controller.command.JobChanges;
@@ -133,6 +134,7 @@ final class JobUpdates {
     NewAssociation.limitTime(change, job, next);
     NewPartitions.fitMemory(change, next);
     endKeptReason(change, next);
+    AgeAccrual.resetIfMoved(change, job, next);
     change.put(Priorities.updated(change, job, updated, next));
     return bar == null
         ? Reply.ACCEPTED

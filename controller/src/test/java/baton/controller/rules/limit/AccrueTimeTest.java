@@ -1,0 +1,83 @@
+package baton.controller.rules.limit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
+import baton.controller.model.JobReason;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.protocol.type.JobId;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Since when a job accrues age. The differential tests mask this time. */
+class AccrueTimeTest {
+  @Test
+  void aJobAccruesWhileItsPartitionStopsIt() {
+    Fixture cluster = new LimitedCluster().partition(main -> main.maxTimeMinutes(10)).cluster;
+    JobId job = cluster.accepted(Fixture.batch().timeLimitMinutes(20));
+    assertEquals(JobReason.PARTITION_CONFIG, cluster.job(job).reason());
+    assertEquals(cluster.now(), cluster.job(job).accrueTime());
+  }
+
+  @Test
+  void withoutLimitsANewBeginTimeKeepsTheAge() {
+    Fixture cluster = Fixture.withNodes(2);
+    JobId job = cluster.accepted(Fixture.batch());
+    Instant submitted = cluster.now();
+    cluster.pass(600);
+    assertEquals(
+        Reply.ACCEPTED, cluster.update(job, JobChanges.builder().beginTime(cluster.now())));
+    assertEquals(submitted, cluster.job(job).accrueTime());
+  }
+
+  @Test
+  void withoutLimitsANewDependencyKeepsTheAge() {
+    Fixture cluster = Fixture.withNodes(2);
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId job = cluster.accepted(Fixture.batch());
+    Instant submitted = cluster.now();
+    cluster.pass(600);
+    cluster.update(job, JobChanges.builder().dependency("afterok:" + first));
+    assertEquals(JobReason.DEPENDENCY, cluster.job(job).reason());
+    cluster.schedule();
+    cluster.end(first, 0);
+    assertEquals(submitted, cluster.job(job).accrueTime());
+  }
+
+  @Test
+  void aMovedJobLosesItsAgeOnlyUnderAnAccrueLimit() {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition other = main.toBuilder().name(PartitionName.of("other")).build();
+    cluster.configure(config -> config.partitions(List.of(main, other)));
+    JobId job = cluster.accepted(Fixture.batch().partitions(List.of(main.name())));
+    Instant submitted = cluster.now();
+    cluster.pass(600);
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().partitions("other")));
+    assertEquals(submitted, cluster.job(job).accrueTime());
+    limited.alice(one -> one.maxJobsAccrue(1));
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().partitions("main")));
+    assertNull(cluster.job(job).accrueTime());
+  }
+
+  @Test
+  void aDeferredJobDoesNotCountAgainstMaxJobsAccrue() {
+    Fixture cluster = new LimitedCluster().alice(one -> one.maxJobsAccrue(1)).cluster;
+    JobId deferred =
+        cluster.accepted(
+            Fixture.batch().minNodes(2).minCpus(8).beginTime(cluster.now().plusSeconds(600)));
+    JobId ready = cluster.accepted(Fixture.batch());
+    assertEquals(cluster.now(), cluster.job(ready).accrueTime());
+    assertNull(cluster.job(deferred).accrueTime());
+    cluster.schedule();
+    cluster.pass(601);
+    cluster.schedule();
+    assertEquals(cluster.now(), cluster.job(deferred).accrueTime());
+  }
+}
