@@ -59,6 +59,7 @@ await_start() {
   local round
   for ((round = 0; round < 1800; round++)); do
     ! grep -qs "$2" "$3" || return 0
+    [ -d "${3%/*}" ] || die "the cluster was destroyed while $1 started"
     sleep 0.1
   done
   die "$1 does not start ($3)"

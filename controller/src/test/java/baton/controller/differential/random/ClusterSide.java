@@ -138,13 +138,22 @@ final class ClusterSide implements Side, AutoCloseable {
       checkHealth(); // Its message names a daemon that has crashed.
       throw new IOException(name + ": " + step.text() + ": " + output.err().strip());
     }
-    Matcher accepted = ACCEPTED.matcher(output.out() + output.err());
-    if (output.status() == 0 && accepted.find()) {
-      step.label().ifPresent(label -> jobIds.put(label, accepted.group(1)));
+    if (output.status() == 0 && step.label().isPresent()) {
+      jobIds.put(step.label().get(), submittedJobId(step, output.out() + output.err()));
     }
     List<String> lines = Mask.withLabels(jobIds).lines(output.out(), output.err(), output.status());
     // scancel asks for each job in its own thread.
     return step.program().equals("scancel") ? lines.stream().sorted().toList() : lines;
+  }
+
+  /** Without its id, a job would count as refused, and its states would never be compared. */
+  static String submittedJobId(Step step, String output) throws IOException {
+    Matcher accepted = ACCEPTED.matcher(output);
+    if (!accepted.find()) {
+      throw new IOException(
+          step.text() + ": succeeded without a job id; let it print one, or remove the job's name");
+    }
+    return accepted.group(1);
   }
 
   @Override

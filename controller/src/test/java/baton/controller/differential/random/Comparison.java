@@ -47,7 +47,7 @@ final class Comparison {
     List<String> allTheirs = Fields.of(expected);
     List<String> allOurs = Fields.of(actual);
     if (allTheirs.equals(allOurs)) {
-      return new Outcome(Optional.empty(), false);
+      return ofHeaders(Fields.headerOf(expected), Fields.headerOf(actual), allTheirs);
     }
     Map<String, List<String>> agreed =
         allTheirs.stream()
@@ -89,6 +89,15 @@ final class Comparison {
     }
     return new Outcome(
         Optional.of(new Finding(played, difference.expected(), difference.actual(), allTheirs)),
+        false);
+  }
+
+  /** With --noheader, a first row such as {@code RUNNING|n1} looks like a header. */
+  private Outcome ofHeaders(List<String> theirs, List<String> ours, List<String> fields) {
+    return new Outcome(
+        theirs.equals(ours)
+            ? Optional.empty()
+            : Optional.of(new Finding(played, theirs, ours, fields)),
         false);
   }
 

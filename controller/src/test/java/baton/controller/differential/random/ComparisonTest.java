@@ -27,6 +27,15 @@ final class ComparisonTest {
   }
 
   @Test
+  void aFirstRowThatLooksLikeAHeaderIsCompared() throws IOException {
+    row("*", "Extra=");
+    assertFalse(accepts("RUNNING|n1;exit code 0", "FAILED|n1;exit code 0"));
+    assertFalse(accepts("RUNNING|n1;exit code 0", "exit code 0"));
+    assertFalse(accepts("RUNNING|n1;RUNNING|n2", "FAILED|n1;RUNNING|n2"));
+    assertTrue(accepts("Id |State;{a}|RUNNING", "Id  |State;{a} |RUNNING"));
+  }
+
+  @Test
   void recordsOfOneNamePairInOrder() throws IOException {
     row("*", "Limit=none => =30");
     assertTrue(accepts("Id|Limit;{a}|none;{a}|none", "Id|Limit;{a}|30;{a}|none"));

@@ -30,8 +30,15 @@ final class Fields {
 
   /** Understands tables with bars and a header, and scontrol's records. Other lines stay. */
   static List<String> of(List<String> lines) {
-    boolean isTable = HEADER.matcher(lines.get(0)).matches();
-    return isTable ? ofTable(lines) : ofRecords(lines);
+    return headerOf(lines).isEmpty() ? ofRecords(lines) : ofTable(lines);
+  }
+
+  /** The line that {@link #of} takes for a header, without its padding; empty if there is none. */
+  static List<String> headerOf(List<String> lines) {
+    String first = lines.get(0);
+    return HEADER.matcher(first).matches()
+        ? List.of(first.strip().replaceAll(" *\\| *", "|"))
+        : List.of();
   }
 
   static String recordOf(String field) {
