@@ -200,7 +200,7 @@ final class AlternativesTest {
   }
 
   @Test
-  void componentsThatTogetherExceedANodeLimitBlockNoPartition() {
+  void componentsThatTogetherExceedANodeLimitLeaveNodesToBackfill() {
     JobRequest.Builder half = Fixture.batch().minCpus(2).timeLimitMinutes(10);
     limited.alice(alice -> alice.groupTres(TresAmounts.of("4=1")));
     cluster.accepted(half);
@@ -210,7 +210,7 @@ final class AlternativesTest {
         SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE).request(node).build();
     cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
     JobId later = cluster.accepted(half);
-    Plan inOrder = Scheduler.quickPlan(cluster.state(), cluster.now(), Budget.unlimited());
-    assertEquals(List.of(later), inOrder.starts().stream().map(JobStart::jobId).toList());
+    Plan plan = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+    assertEquals(List.of(later), plan.starts().stream().map(JobStart::jobId).toList());
   }
 }
