@@ -33,7 +33,7 @@ final class GeneratorTest {
   @Test
   void sessionsAreFullyExpandedAndSurviveTheirFile() throws IOException {
     Grammar grammar = Grammar.read(RULES);
-    for (int seed = 0; seed < 300; seed++) {
+    for (int seed = 0; seed < 3000; seed++) {
       Session session = session(grammar, seed, Optional.empty());
       assertEquals(session, Session.parse(session.lines()));
       assertEquals(List.of(), session.lines().stream().filter(line -> line.contains("<")).toList());
