@@ -134,9 +134,9 @@ final class ClusterSide implements Side, AutoCloseable {
     }
     UserShell.Output output = runClient(step);
     transcribe(("exit code " + output.status() + "\n" + output.out() + output.err()).strip());
-    if (NO_ANSWER.matcher(output.err()).find()) {
+    if (gotNoAnswer(step, output)) {
       checkHealth(); // Its message names a daemon that has crashed.
-      throw new IOException(name + ": " + step.text() + ": " + output.err().strip());
+      throw new IOException(name + ": " + step.text() + ": " + errorsOf(step, output).strip());
     }
     if (output.status() == 0 && step.label().isPresent()) {
       jobIds.put(step.label().get(), submittedJobId(step, output.out() + output.err()));
@@ -144,6 +144,15 @@ final class ClusterSide implements Side, AutoCloseable {
     List<String> lines = Mask.withLabels(jobIds).lines(output.out(), output.err(), output.status());
     // scancel asks for each job in its own thread.
     return step.program().equals("scancel") ? lines.stream().sorted().toList() : lines;
+  }
+
+  static boolean gotNoAnswer(Step step, UserShell.Output output) {
+    return NO_ANSWER.matcher(errorsOf(step, output)).find();
+  }
+
+  /** A named salloc or srun redirects its errors. Other output may be a job's old messages. */
+  private static String errorsOf(Step step, UserShell.Output output) {
+    return step.label().isPresent() ? output.out() + output.err() : output.err();
   }
 
   /** Without its id, a job would count as refused, and its states would never be compared. */
