@@ -163,6 +163,17 @@ class RebootTest {
         .count();
   }
 
+  @Test
+  void aSecondRebootDoesNotRepeatItsNote() {
+    Fixture cluster = cluster("24.11");
+    reboot(cluster, true, NodeState.DOWN.value());
+    assertEquals(NodeState.DOWN, afterReboot(cluster));
+    cluster.apply(
+        RebootNodes.builder().time(cluster.now()).caller(Fixture.ROOT).nodes(List.of(N1)).build());
+    assertEquals(1, owed(cluster));
+    assertEquals("new kernel : reboot issued : reboot complete", node(cluster).reason());
+  }
+
   /** Told twice, it would reboot twice. */
   @Test
   void aNodeThatIsToldToRebootIsBackWhenItRegisters() {

@@ -57,6 +57,8 @@ public enum NodeRule implements FormatRule {
    * or is powered down. A waking node that is drained or invalid loses its jobs.
    */
   POWER_AND_REBOOT_STATES_END(Format.V5),
+  /** A node's reason gets each note about a reboot once; it grew with every reboot. */
+  REBOOT_NOTES_ARE_NOT_REPEATED(Format.V5),
 
   /** A cloud node may register with 90 % of its RealMemory; before, it needed all of it. */
   CLOUD_NODES_MAY_LACK_MEMORY(Format.V5),

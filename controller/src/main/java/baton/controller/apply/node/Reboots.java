@@ -193,9 +193,13 @@ public final class Reboots {
   /** A reason that comes to those that the node has. */
   private static Node.Builder because(Change change, Node.Builder next, String more) {
     String known = next.build().reason();
-    return next.reason(known == null ? more : known + " : " + more)
-        .reasonTime(change.now())
-        .reasonUid(change.config().slurmUserUid());
+    if (known == null) {
+      next.reason(more);
+    } else if (!known.contains(" : " + more)
+        || !change.follows(NodeRule.REBOOT_NOTES_ARE_NOT_REPEATED)) {
+      next.reason(known + " : " + more);
+    }
+    return next.reasonTime(change.now()).reasonUid(change.config().slurmUserUid());
   }
 
   /** True if a node was to be down after its reboot. */
