@@ -32,10 +32,14 @@ final class Shrinker {
           "^gres |^conf (NodeName|PartitionName|GresTypes|FirstJobId|SchedulerParameters"
               + "|AccountingStorage(Type|Host))=");
 
-  /** Without the excluded options, a command would hang or lose its subject. */
+  /**
+   * Without the excluded options, a command would hang, lose its subject or print no job id. Half
+   * of a command substitution would be a syntax error.
+   */
   private static final Pattern OPTION =
       Pattern.compile(
           " (?!--(immediate|no-shell|jobid)|(JobId|Nodes|Default|[A-Za-z]+Name|name|format)=)"
+              + "(?!(?<=in-background srun )--hold|\\S*\\$\\()"
               + "(--[a-z]|[A-Za-z]+[-+]?=)[^ '\"]*('[^']*')?(?=[ \"]|$)");
 
   private final Predicate<Session> stillDiffers;

@@ -1,0 +1,33 @@
+package baton.controller.differential.random;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** An attempt that cannot be played would fail the whole run. */
+final class ShrinkerTest {
+  @Test
+  void keepsTheHoldThatMakesSrunPrintItsJobId() {
+    assertEquals(
+        "a = bob programs/in-background srun --hold programs/brief",
+        shrink("a = bob programs/in-background srun --hold --time=5 programs/brief"));
+    assertEquals("a = bob sbatch programs/stay", shrink("a = bob sbatch --hold programs/stay"));
+  }
+
+  @Test
+  void keepsACommandSubstitutionWhole() {
+    assertEquals(
+        "root sacctmgr show reservation Start=$(cat out/session-start)",
+        shrink("root sacctmgr show reservation Start=$(cat out/session-start) End=now"));
+  }
+
+  private static String shrink(String step) {
+    Session session = Session.parse(List.of(step));
+    for (UnaryOperator<Session> stage : new Shrinker(attempt -> true).stages()) {
+      session = stage.apply(session);
+    }
+    return session.last().text();
+  }
+}
