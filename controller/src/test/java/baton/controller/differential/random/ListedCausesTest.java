@@ -65,6 +65,94 @@ final class ListedCausesTest {
     assertFalse(new Results("24.11", theirs, "JobID|State;{a}+0|CANCELLED by 0").passAfter(steps));
   }
 
+  @Test
+  void socketMemoryExcusesAStartOnlyOnSeveralSockets() throws IOException {
+    Results start = earlyStart("24.11", "Resources");
+    String steps =
+        "conf SelectTypeParameters=CR_Socket_Memory;conf NodeName=n1 Sockets=%d CoresPerSocket=2"
+            + ";a = bob sbatch --mem-per-cpu=1000 --ntasks=%d x";
+    assertTrue(start.passAfter(steps.formatted(2, 2)));
+    assertFalse(start.passAfter(steps.formatted(1, 2)));
+    assertFalse(start.passAfter(steps.formatted(2, 1)));
+  }
+
+  @Test
+  void socketMemoryExcusesARefusalOnlyForPartOfASocket() throws IOException {
+    Results refusal =
+        new Results(
+            "24.11",
+            "Submitted batch job {a}",
+            "stderr: Requested node configuration is not available");
+    String steps =
+        "conf SelectTypeParameters=CR_Socket_Memory;a = bob sbatch --mem-per-cpu=1000 %s x";
+    assertTrue(refusal.passAfter(steps.formatted("--ntasks-per-node=1")));
+    assertFalse(refusal.passAfter(steps.formatted("")));
+  }
+
+  @Test
+  void oneTaskPerCoreExcusesOnlyMoreCpusForGpus() throws IOException {
+    String steps =
+        "conf SelectTypeParameters=CR_Core,CR_ONE_TASK_PER_CORE;conf NodeName=n1 ThreadsPerCore=2"
+            + ";conf DefCpuPerGPU=2;a = bob sbatch --hint=%s x";
+    String cpus = "JOBID|STATE|CPUS;{a}|RUNNING|";
+    Results more = new Results("24.11", cpus + 2, cpus + 4);
+    Results fewer = new Results("24.11", cpus + 2, cpus + 1);
+    assertTrue(more.passAfter(steps.formatted("nomultithread --gpus=1")));
+    assertFalse(fewer.passAfter(steps.formatted("nomultithread --gpus=1")));
+    assertFalse(more.passAfter(steps.formatted("multithread --gpus=1")));
+    assertFalse(more.passAfter(steps.formatted("nomultithread")));
+  }
+
+  @Test
+  void oneTaskPerCoreExcusesAStartOnlyOnSeveralNodes() throws IOException {
+    Results start = earlyStart("24.11", "Resources");
+    String steps =
+        "conf SelectTypeParameters=CR_Core,CR_ONE_TASK_PER_CORE"
+            + ";conf NodeName=n1 Sockets=1 CoresPerSocket=%d ThreadsPerCore=2"
+            + ";a = bob sbatch --gpus=2 --ntasks-per-gpu=2 x";
+    assertTrue(start.passAfter(steps.formatted(2)));
+    assertFalse(start.passAfter(steps.formatted(4)));
+  }
+
+  @Test
+  void aHiddenHoldExcusesNoLostHoldOrRelease() throws IOException {
+    String steps = "a = bob sbatch --hold -n1 : -n1 x";
+    String pending = STATES + "PENDING||";
+    String held = pending + "JobHeldUser";
+    String excluded = pending + "uid 2002 not in group permitted to use this partition";
+    assertTrue(new Results("24.11", excluded, held).passAfter(steps));
+    assertFalse(new Results("24.11", held, pending + "Resources").passAfter(steps));
+    assertFalse(new Results("24.11", pending + "Resources", held).passAfter(steps));
+  }
+
+  @Test
+  void aRunningComponentMustBeCancelled() throws IOException {
+    String steps = "a = bob sbatch -n1 : -n1 x;bob scancel --ctld {a}+1";
+    String state = "JOBID|STATE;{a}+1|";
+    assertTrue(new Results("24.11", state + "CANCELLED", state + "PENDING").passAfter(steps));
+    assertFalse(new Results("24.11", state + "CANCELLED", state + "RUNNING").passAfter(steps));
+  }
+
+  @Test
+  void aStoppedJobExcusesNoStartDuringMaintenance() throws IOException {
+    String steps = "conf SchedulerType=sched/builtin;a = bob sbatch x";
+    String stopped = ";{b}|PENDING||Licenses";
+    String theirs = STATES + "PENDING||ReqNodeNotAvail, %s" + stopped;
+    String ours = STATES + "RUNNING|n1|None" + stopped;
+    assertTrue(
+        new Results("24.11", theirs.formatted("UnavailableNodes:n1"), ours).passAfter(steps));
+    assertFalse(
+        new Results("24.11", theirs.formatted("Reserved for maintenance"), ours).passAfter(steps));
+  }
+
+  @Test
+  void aThrottledArrayKeepsItsEligibleTime() throws IOException {
+    String steps = "a = bob sbatch --array=1-3%1 x";
+    String time = "JobId={a} EligibleTime=";
+    assertTrue(new Results("24.11", time + "Unknown", time + "TIME").passAfter(steps));
+    assertFalse(new Results("24.11", time + "TIME", time + "Unknown").passAfter(steps));
+  }
+
   private static Results earlyStart(String release, String reason) {
     return new Results(release, STATES + "PENDING||" + reason, STATES + "RUNNING|n1|None");
   }
