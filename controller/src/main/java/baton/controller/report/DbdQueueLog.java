@@ -65,7 +65,7 @@ public final class DbdQueueLog implements StateFollower<ClusterState, Delta> {
       warn.accept(
           ("%d records for slurmdbd were dropped (MaxDBDMsgs=%d), and sacct will lack them."
                   + " When slurmdbd is back, run: sacctmgr show runawayjobs")
-              .formatted(dropped - droppedTold, AccountingSettings.mostMessages(state.config())));
+              .formatted(dropped - droppedTold, AccountingSettings.mostMessages(state)));
       droppedTold = dropped;
       droppedNanos = now;
     }
@@ -78,7 +78,7 @@ public final class DbdQueueLog implements StateFollower<ClusterState, Delta> {
       first = oldest;
       firstSinceNanos = now;
     }
-    long most = AccountingSettings.mostMessages(state.config());
+    long most = AccountingSettings.mostMessages(state);
     boolean standsStill = now - firstSinceNanos >= EVERY_NANOS;
     if ((standsStill || waiting > most / 2) && now - warnedNanos >= EVERY_NANOS) {
       warn.accept(

@@ -1,7 +1,10 @@
 package baton.controller.rules;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.flag.EnforceFlag;
+import baton.controller.rules.setting.Settings;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.controller.rules.setting.StorageSettings;
 
@@ -61,8 +64,13 @@ public final class AccountingSettings {
   }
 
   /** How many messages may wait for slurmdbd. */
-  public static long mostMessages(ClusterConfig config) {
-    long usual = 2 * config.maxJobCount() + MESSAGES_OF_A_NODE * (long) config.nodes().size();
+  public static long mostMessages(ClusterState state) {
+    ClusterConfig config = state.config();
+    // AccountingRule.QUEUES_COUNT_FUTURE_NODES
+    int allowed =
+        state.facts().format().atLeast(Format.V5) ? Settings.MAX_NODE_COUNT.in(config) : 0;
+    long nodes = Math.max(config.nodes().size(), allowed);
+    long usual = 2 * config.maxJobCount() + MESSAGES_OF_A_NODE * nodes;
     long given = StorageSettings.MAX_DBD_MSGS.in(config);
     return Math.max(LEAST_MESSAGES, given < 0 ? usual : given);
   }

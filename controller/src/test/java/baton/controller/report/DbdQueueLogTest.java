@@ -3,18 +3,23 @@ package baton.controller.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.dispatch.HandTime;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DbdMessage;
+import baton.controller.model.Format;
 import baton.controller.model.Parameter;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.replication.state.StateAt;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.snapshot.LogPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An administrator learns from the log that accounting records are at risk, or lost. */
 final class DbdQueueLogTest {
@@ -71,5 +76,14 @@ final class DbdQueueLogTest {
     assertEquals(List.of(), told(1, 3));
     leads = true;
     assertEquals(List.of("1 records for slurmdbd"), told(1, 4));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V4, 20012", "V5, 20024"})
+  void theDefaultLimitCountsNodesThatMayJoin(Format format, long limit) {
+    Parameter nodes = Parameter.builder().name("MaxNodeCount").value("6").build();
+    Fixture cluster = Fixture.withNodes(3, format);
+    cluster.configure(config -> config.maxJobCount(10_000).parameters(List.of(nodes)));
+    assertEquals(limit, AccountingSettings.mostMessages(cluster.state()));
   }
 }

@@ -69,7 +69,7 @@ public final class DbdQueue {
   }
 
   private static boolean isFull(Change change) {
-    return change.dbdMessages().size() >= AccountingSettings.mostMessages(change.config())
+    return change.dbdMessages().size() >= AccountingSettings.mostMessages(change.state())
         && !AccountingSettings.endsWhenFull(change.config());
   }
 

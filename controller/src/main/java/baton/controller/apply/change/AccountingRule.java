@@ -10,6 +10,9 @@ public enum AccountingRule implements FormatRule {
   /** Jobs, steps, nodes and reservations are told to slurmdbd, where slurm.conf names one. */
   SLURMDBD_IS_TOLD(Format.V2),
 
+  /** The default of MaxDBDMsgs counts the nodes that MaxNodeCount allows. */
+  QUEUES_COUNT_FUTURE_NODES(Format.V5),
+
   /** What an operator changes of a job holds whatever limits say. */
   OPERATORS_LIFT_LIMITS(Format.V2),
 

@@ -188,7 +188,7 @@ public final class ShownConfiguration {
     if (conf.values().isSet("MaxDBDMsgs") || !keepsAccounts()) {
       return values.u32("MaxDBDMsgs");
     }
-    return Math.max(LEAST_DBD_MESSAGES, 2 * conf.maxJobCount() + 4L * conf.nodes().size());
+    return Math.max(LEAST_DBD_MESSAGES, 2 * conf.maxJobCount() + 4L * maxNodeCount());
   }
 
   private boolean keepsAccounts() {
@@ -265,6 +265,8 @@ public final class ShownConfiguration {
   /** Where it is not set, it is the number of nodes. */
   private long maxNodeCount() {
     long count = values.u32("MaxNodeCount");
-    return count == 0 || count == NoVal.NO_VAL ? conf.nodes().size() : count;
+    return count == 0 || count == NoVal.NO_VAL
+        ? conf.nodes().size()
+        : Math.max(count, conf.nodes().size());
   }
 }

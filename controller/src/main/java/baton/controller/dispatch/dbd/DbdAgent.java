@@ -220,7 +220,7 @@ public final class DbdAgent implements Worker {
   private void endIfFull(ClusterState state) {
     int waiting = state.dbdMessages().size();
     if (AccountingSettings.endsWhenFull(state.config())
-        && waiting >= AccountingSettings.mostMessages(state.config())) {
+        && waiting >= AccountingSettings.mostMessages(state)) {
       LOG.error(
           "{} messages are queued for slurmdbd, which reaches MaxDBDMsgs. This controller"
               + " is stopping because of SlurmctldParameters=max_dbd_msg_action=exit. Start"

@@ -171,7 +171,7 @@ class DbdAgentTest {
     submit();
     work();
     assertFalse(stopped);
-    long most = AccountingSettings.mostMessages(log.state().config());
+    long most = AccountingSettings.mostMessages(log.state());
     while (log.state().dbdMessages().size() <= most) {
       submit();
     }
