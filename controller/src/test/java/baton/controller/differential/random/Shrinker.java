@@ -45,7 +45,14 @@ final class Shrinker {
   private final Predicate<Session> stillDiffers;
 
   Shrinker(Predicate<Session> stillDiffers) {
-    this.stillDiffers = stillDiffers;
+    this.stillDiffers = attempt -> isPlayable(attempt) && stillDiffers.test(attempt);
+  }
+
+  /** An event for a daemon that the site lacks would fail the whole run. */
+  private static boolean isPlayable(Session attempt) {
+    return attempt.hasAccounting()
+        || attempt.steps().stream()
+            .noneMatch(step -> step.isEvent() && step.program().matches("slurmdbd|database"));
   }
 
   /**

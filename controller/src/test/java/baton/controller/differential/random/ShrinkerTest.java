@@ -23,11 +23,23 @@ final class ShrinkerTest {
         shrink("root sacctmgr show reservation Start=$(cat out/session-start) End=now"));
   }
 
+  @Test
+  void keepsAccountingOnlyForEventsThatNeedIt() {
+    String accounting = "conf AccountingStorageType=accounting_storage/slurmdbd";
+    assertEquals(List.of(accounting), shrink(List.of(accounting, "event database away 8")).site());
+    assertEquals(List.of(accounting), shrink(List.of(accounting, "event slurmdbd start")).site());
+    assertEquals(List.of(), shrink(List.of(accounting, "event reconfigure")).site());
+  }
+
   private static String shrink(String step) {
-    Session session = Session.parse(List.of(step));
+    return shrink(List.of(step)).last().text();
+  }
+
+  private static Session shrink(List<String> lines) {
+    Session session = Session.parse(lines);
     for (UnaryOperator<Session> stage : new Shrinker(attempt -> true).stages()) {
       session = stage.apply(session);
     }
-    return session.last().text();
+    return session;
   }
 }
