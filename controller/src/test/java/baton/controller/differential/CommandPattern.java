@@ -13,7 +13,7 @@ final class CommandPattern {
   /** A choice of words, such as {@code <hold|release>}. */
   private static final Pattern CHOICE = Pattern.compile("<[\\w =-]+(\\|[\\w =-]+)+>");
 
-  private static final Pattern TOKEN = Pattern.compile(CHOICE.pattern() + "|\\p{Punct}");
+  private static final Pattern TOKEN = Pattern.compile(CHOICE.pattern() + "| \\*$|\\p{Punct}");
 
   private CommandPattern() {}
 
@@ -53,6 +53,8 @@ final class CommandPattern {
   private static String regexOf(String token) {
     return switch (token) {
       case "*" -> ".*";
+      // The last option of a waiting salloc ends its line.
+      case " *" -> "( .*)?";
       case "?" -> "\\S*";
       default -> token.length() == 1 ? "\\" + token : token.replace('<', '(').replace('>', ')');
     };

@@ -153,6 +153,25 @@ final class ListedCausesTest {
     assertFalse(new Results("24.11", time + "TIME", time + "Unknown").passAfter(steps));
   }
 
+  @Test
+  void anOptionAtTheEndOfALineMakesARowApply() throws IOException {
+    String steps = "a = bob programs/in-background salloc --no-shell --ntasks-per-node=4 --ntasks=";
+    Results start = earlyStart("26.05", "Resources");
+    assertTrue(start.passAfter(steps + 1));
+    assertFalse(start.passAfter(steps + 16));
+  }
+
+  @Test
+  void anOptionAtTheEndOfALineExcludesARow() throws IOException {
+    String steps =
+        "conf SelectTypeParameters=CR_Core,CR_LLN"
+            + ";a = bob programs/in-background salloc --no-shell --ntasks=";
+    Results placement =
+        new Results("26.05", STATES + "RUNNING|n1|None", STATES + "RUNNING|n2|None");
+    assertTrue(placement.passAfter(steps + 16));
+    assertFalse(placement.passAfter(steps + 1));
+  }
+
   private static Results earlyStart(String release, String reason) {
     return new Results(release, STATES + "PENDING||" + reason, STATES + "RUNNING|n1|None");
   }
