@@ -45,7 +45,6 @@ import picocli.CommandLine.Spec;
 final class AgentCommand implements Runnable {
   private static final int MAX_CONF_LINES_BYTES = 15 << 10;
 
-  private static final String HOW_TO_CLEAR = "To clear the setting, pass /dev/null";
   private static final String FORCE =
       "Proceed even if jobs may be harmed or Kubernetes may lose its data.";
 
@@ -261,8 +260,7 @@ final class AgentCommand implements Runnable {
       @Option(
               names = "--conf-lines",
               paramLabel = "FILE",
-              description =
-                  "Extra lines for the generated slurm.conf; - for standard input, /dev/null for none.")
+              description = "Extra lines for the generated slurm.conf; - for none.")
           Path lines,
       @Option(
               names = "--mesh-port",
@@ -299,17 +297,11 @@ final class AgentCommand implements Runnable {
     Map<String, String> fields = new HashMap<>();
     fields.put(ControlField.OPERATION, MachineWire.SET);
     put(fields, MachineWire.SOURCE, source);
-    put(
-        fields,
-        MachineWire.SLURM_CONF,
-        lines == null ? null : confLines(spec, text(spec, lines, HOW_TO_CLEAR)));
+    put(fields, MachineWire.SLURM_CONF, lines == null ? null : confLines(spec, text(lines)));
     put(fields, MachineWire.PORT, port);
     put(fields, MachineWire.K3S_VERSION, k3s);
     put(fields, MachineWire.K3S_FOLLOWS, follows);
-    put(
-        fields,
-        MachineWire.K3S_DATASTORE,
-        datastore == null ? null : text(spec, datastore, HOW_TO_CLEAR).strip());
+    put(fields, MachineWire.K3S_DATASTORE, datastore == null ? null : text(datastore).strip());
     put(fields, MachineWire.K3S_EXCLUSIVE, exclusive);
     put(fields, MachineWire.K3S_TOKEN, token == null ? null : fileText(spec, token).strip());
     if (fields.size() == 1) {
@@ -346,7 +338,7 @@ final class AgentCommand implements Runnable {
     }
     Map<String, String> fields = about(MachineWire.SET_FILE, name, false);
     if (!remove) {
-      String text = text(spec, file, "To remove the file, use --remove");
+      String text = file.toString().equals("-") ? inputText(spec, System.in) : fileText(spec, file);
       fields.put(
           MachineWire.BODY,
           SiteFiles.pack(text)
@@ -387,20 +379,17 @@ final class AgentCommand implements Runnable {
     }
   }
 
-  /** The content of a file, or of standard input for "-". */
-  static String text(CommandSpec spec, Path file, String adviceIfEmpty) {
-    return file.toString().equals("-")
-        ? inputText(spec, System.in, adviceIfEmpty)
-        : fileText(spec, file);
+  private String text(Path file) {
+    return file.toString().equals("-") ? "" : fileText(spec, file);
   }
 
   /** Refuses empty input: a failed command in a pipe must not empty a file on all machines. */
-  static String inputText(CommandSpec spec, InputStream in, String adviceIfEmpty) {
+  static String inputText(CommandSpec spec, InputStream in) {
     try {
       String text = decode(in.readAllBytes());
       if (text.isBlank()) {
         throw new ParameterException(
-            spec.commandLine(), "standard input is empty. " + adviceIfEmpty);
+            spec.commandLine(), "standard input is empty. To remove the file, use --remove");
       }
       return text;
     } catch (IOException e) {

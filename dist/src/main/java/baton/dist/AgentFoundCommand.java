@@ -81,8 +81,7 @@ final class AgentFoundCommand implements Callable<Integer> {
   @Option(
       names = "--conf-lines",
       paramLabel = "FILE",
-      description =
-          "Extra lines for slurm.conf; - for standard input. They override Baton's defaults.")
+      description = "Extra lines for slurm.conf. They override Baton's defaults.")
   private Path lines;
 
   @Option(
@@ -137,10 +136,7 @@ final class AgentFoundCommand implements Callable<Integer> {
       settings.put(MachineWire.SOURCE, "site");
     } else {
       String own =
-          lines == null
-              ? null
-              : AgentCommand.confLines(
-                  spec, AgentCommand.text(spec, lines, "For no extra lines, omit --conf-lines"));
+          lines == null ? null : AgentCommand.confLines(spec, AgentCommand.fileText(spec, lines));
       MachineSettings known =
           MachineSettings.builder()
               .clusterName(cluster)

@@ -56,11 +56,10 @@ final class AgentCommandTest {
   @Test
   void standardInputIsReadButMustNotBeEmpty() {
     byte[] line = "SwitchName=s\n".getBytes(StandardCharsets.UTF_8);
-    assertEquals(
-        "SwitchName=s\n", AgentCommand.inputText(SPEC, new ByteArrayInputStream(line), ""));
+    assertEquals("SwitchName=s\n", AgentCommand.inputText(SPEC, new ByteArrayInputStream(line)));
     assertThrows(
         ParameterException.class,
-        () -> AgentCommand.inputText(SPEC, InputStream.nullInputStream(), ""));
+        () -> AgentCommand.inputText(SPEC, InputStream.nullInputStream()));
   }
 
   @Test
@@ -69,20 +68,5 @@ final class AgentCommandTest {
     ParameterException refused =
         assertThrows(ParameterException.class, () -> AgentCommand.fileText(SPEC, missing));
     assertTrue(refused.getMessage().startsWith(missing + " cannot be read"));
-  }
-
-  @Test
-  void aDashReadsStandardInputAndNeverClearsASetting() {
-    InputStream before = System.in;
-    String data = "--data=" + directory;
-    try {
-      System.setIn(new ByteArrayInputStream("#".repeat(16 << 10).getBytes(StandardCharsets.UTF_8)));
-      assertTrue(refusal("set", data, "--conf-lines", "-").contains("exceeds 15 KiB"));
-      assertTrue(refusal("set", data, "--conf-lines", "-").contains("pass /dev/null"));
-      assertTrue(refusal("set", data, "--k3s-datastore-file", "-").contains("pass /dev/null"));
-    } finally {
-      System.setIn(before);
-    }
-    assertEquals("", AgentCommand.text(SPEC, Path.of("/dev/null"), ""));
   }
 }
