@@ -100,7 +100,6 @@ public final class ImmediateStart {
 
   /** Why a new job may not start yet, whatever nodes there are; null if it may. */
   public static SlurmError whyNotNext(ClusterState snapshot, Job job, Instant now) {
-
     if (Eligibility.reason(snapshot.config(), job, now) != null
         || !Reservations.areUsable(snapshot.reservations(), job.request(), now)) {
       return SlurmError.ESLURM_DEPENDENCY;

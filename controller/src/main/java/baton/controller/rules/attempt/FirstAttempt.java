@@ -82,14 +82,12 @@ public final class FirstAttempt {
   private record Turn(Job job, Partition partition, PartitionAdmission.Denial denial) {}
 
   private final ClusterState state;
-
   private final Selection selection;
   private final PartitionAdmission admission;
   private final Release release;
 
   public FirstAttempt(ClusterState state, Selection selection) {
     this.state = state;
-
     this.selection = selection;
     this.admission = new PartitionAdmission(state);
     this.release = EmulatedRelease.of(state.config());

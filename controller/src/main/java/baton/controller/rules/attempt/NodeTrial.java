@@ -89,8 +89,14 @@ public final class NodeTrial {
     return hasOpenNodes() ? SlurmError.SLURM_SUCCESS : failure();
   }
 
-  /** The available nodes; empty if too few of them are open to the job now. */
+  /**
+   * The available nodes; empty if too few of them are open to the job now. In a large partition,
+   * all count as available.
+   */
   public Optional<Predicate<NodeName>> availableNodes() {
+    if (!isAffordable(partition)) {
+      return Optional.of(node -> true);
+    }
     return hasOpenNodes() ? Optional.of(this::isAvailable) : Optional.empty();
   }
 
