@@ -211,6 +211,23 @@ final class JudgeTest {
   }
 
   @Test
+  void aFindingThatWasNotJudgedCanBeReplayed() throws IOException {
+    Finding finding =
+        player(side -> "CPUs=1", side -> "CPUs=2")
+            .play(SESSION, Player.Pace.FAST)
+            .findings()
+            .get(0);
+    Report report =
+        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+    report.notJudged("one", finding);
+
+    List<String> lines = Files.readAllLines(folder.resolve("failed/one.session"));
+    assertEquals(SESSION, Session.parse(lines));
+    assertTrue(lines.stream().anyMatch(line -> line.matches("# here: .*CPUs=2")));
+    assertFalse(report.countIfRepeat(finding));
+  }
+
+  @Test
   void aRunStopsOnceSitesOnlyFail() throws IOException {
     Player.Result result =
         player(side -> "CPUs=1", side -> "CPUs=1").play(SESSION, Player.Pace.FAST);

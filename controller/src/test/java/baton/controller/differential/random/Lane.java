@@ -4,6 +4,8 @@ import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -31,15 +33,17 @@ final class Lane implements AutoCloseable {
   /** Plays a session and judges what it finds. Returns false if a cluster failed. */
   boolean play(String name, Session session, Player.Pace pace, BooleanSupplier mayShrink) {
     isFile = pace == Player.Pace.CAREFUL;
+    List<Finding> unjudged = new ArrayList<>();
     try {
       Player.Result result = playOrReport(name, session, pace, cause -> true);
       report.played(name, result, isFile);
       if (isFile) {
         copyLogs(report.logsOfFile(name));
       }
+      unjudged.addAll(result.findings());
       for (Finding finding : result.findings()) {
         if (!report.countIfRepeat(finding)) {
-          String file = name + "-" + finding.session().steps().size();
+          String file = fileOf(name, finding);
           Judge judge =
               new Judge(
                   (attempt, how) -> replay(name, session, attempt, how),
@@ -48,11 +52,17 @@ final class Lane implements AutoCloseable {
                   confirmed -> report.claimForShrinking(file, finding, confirmed));
           report.judged(file, finding, judge.judge(finding)).ifPresent(this::copyLogs);
         }
+        unjudged.remove(finding);
       }
       return true;
     } catch (UncheckedIOException reported) {
+      unjudged.forEach(finding -> report.notJudged(fileOf(name, finding), finding));
       return false;
     }
+  }
+
+  private static String fileOf(String session, Finding finding) {
+    return session + "-" + finding.session().steps().size();
   }
 
   /** Shrinking may leave settings that slurmctld refuses. Any other failure counts. */

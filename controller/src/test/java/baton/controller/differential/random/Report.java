@@ -150,6 +150,16 @@ final class Report {
     return logs;
   }
 
+  /** Keeps a finding after a failed replay, whose own file does not show what differed. */
+  synchronized void notJudged(String name, Finding finding) {
+    List<String> comments = new ArrayList<>();
+    comments.add("not judged, because a replay failed: " + finding.session().last().unlabelled());
+    comments.addAll(finding.describe());
+    comments.add("To judge it, replay this file.");
+    Path file = write("failed", name, comments, finding.session());
+    out.println(file + "\n  " + String.join("\n  ", comments));
+  }
+
   /** Aborts a run that can play nothing. One pause of the machine may fail every lane's site. */
   synchronized void siteFailed(int lanes) {
     if (++sitesFailedInARow > 2 * lanes && !isAborted) {
