@@ -84,8 +84,6 @@ final class ClusterSide implements Side, AutoCloseable {
       STARTS.acquireUninterruptibly();
       try {
         script(withLongJobIds(session.site()), "start", name, options.release(), controller, owner);
-      } catch (IOException e) {
-        throw controller.equals("slurmctld") ? new SiteRefusedException(e) : e;
       } finally {
         STARTS.release();
       }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.differential.AcceptedDifferences;
@@ -335,6 +336,21 @@ final class JudgeTest {
 
     Player agreeing = player(frozen, new ScriptedSide(side -> "Error=timeout"));
     assertThrows(UncheckedIOException.class, () -> agreeing.play(SESSION, Player.Pace.FAST));
+  }
+
+  @Test
+  void aFailureIsBatonsOnlyIfSlurmctldsSideWorks() throws IOException {
+    ScriptedSide frozen = new ScriptedSide(side -> "CPUs=1");
+    frozen.isFrozen = true;
+    ScriptedSide reference = new ScriptedSide(side -> "CPUs=1");
+    reference.isFrozen = true;
+    Player both = player(reference, frozen);
+    Player onlyBaton = player(new ScriptedSide(side -> "CPUs=1"), frozen);
+
+    assertThrowsExactly(
+        Player.ReferenceFailedException.class, () -> both.play(SESSION, Player.Pace.FAST));
+    assertThrowsExactly(
+        UncheckedIOException.class, () -> onlyBaton.play(SESSION, Player.Pace.FAST));
   }
 
   @Test

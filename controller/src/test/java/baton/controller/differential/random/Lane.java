@@ -35,7 +35,7 @@ final class Lane implements AutoCloseable {
     isFile = pace == Player.Pace.CAREFUL;
     List<Finding> unjudged = new ArrayList<>();
     try {
-      Player.Result result = playOrReport(name, session, pace, cause -> true);
+      Player.Result result = playOrReport(name, session, pace, failure -> true);
       report.played(name, result, isFile);
       if (isFile) {
         copyLogs(report.logsOfFile(name));
@@ -46,7 +46,7 @@ final class Lane implements AutoCloseable {
           String file = fileOf(name, finding);
           Judge judge =
               new Judge(
-                  (attempt, how) -> replay(name, session, attempt, how),
+                  (attempt, how) -> replay(name, attempt, how),
                   this::close,
                   mayShrink,
                   confirmed -> report.claimForShrinking(file, finding, confirmed));
@@ -65,21 +65,22 @@ final class Lane implements AutoCloseable {
     return session + "-" + finding.session().steps().size();
   }
 
-  /** Shrinking may leave settings that slurmctld refuses. Any other failure counts. */
-  private Player.Result replay(String name, Session original, Session attempt, Player.Pace pace) {
-    boolean isSameSite = attempt.site().equals(original.site());
+  /** A fast attempt at shrinking may be invalid even for slurmctld. Any other failure counts. */
+  private Player.Result replay(String name, Session attempt, Player.Pace pace) {
     Player.Result result =
         playOrReport(
             name + "-replay",
             attempt,
             pace,
-            cause -> isSameSite || !(cause instanceof Side.SiteRefusedException));
+            failure ->
+                pace == Player.Pace.CAREFUL
+                    || !(failure instanceof Player.ReferenceFailedException));
     report.replayed(result);
     return result;
   }
 
   private Player.Result playOrReport(
-      String name, Session session, Player.Pace pace, Predicate<IOException> counts) {
+      String name, Session session, Player.Pace pace, Predicate<UncheckedIOException> counts) {
     // The reset undoes only what the grammar can change, and a file may change anything. Fast
     // attempts at shrinking may share clusters, because a careful one checks their result.
     if (isFile && pace == Player.Pace.CAREFUL) {
@@ -90,7 +91,7 @@ final class Lane implements AutoCloseable {
     try {
       return player.play(session, pace);
     } catch (UncheckedIOException failure) {
-      if (counts.test(failure.getCause())) {
+      if (counts.test(failure)) {
         Session cause = failure.getCause() instanceof Side.ResetException ? before : session;
         copyLogs(report.failed(name, cause, failure.getCause()));
       }

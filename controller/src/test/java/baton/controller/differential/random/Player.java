@@ -57,6 +57,15 @@ final class Player {
       int stepsLeft,
       int stepsSkipped) {}
 
+  /** slurmctld's side has failed, so the session says nothing about Baton. */
+  static final class ReferenceFailedException extends UncheckedIOException {
+    private static final long serialVersionUID = 1;
+
+    ReferenceFailedException(IOException cause) {
+      super(cause);
+    }
+  }
+
   private record Outputs(List<String> expected, List<String> actual) {}
 
   private interface Action {
@@ -288,7 +297,9 @@ final class Player {
           try {
             return action.on(side);
           } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw side.equals(expected)
+                ? new ReferenceFailedException(e)
+                : new UncheckedIOException(e);
           }
         },
         executor);

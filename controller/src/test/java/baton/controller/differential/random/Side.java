@@ -6,15 +6,6 @@ import java.util.Set;
 
 /** One of the two clusters that a session is played to. */
 interface Side {
-  /** slurmctld does not start with a session's configuration. */
-  final class SiteRefusedException extends IOException {
-    private static final long serialVersionUID = 1;
-
-    SiteRefusedException(IOException cause) {
-      super(cause.getMessage(), cause);
-    }
-  }
-
   /** What the previous session did to the cluster cannot be undone. */
   final class ResetException extends IOException {
     private static final long serialVersionUID = 1;
