@@ -172,6 +172,36 @@ final class ListedCausesTest {
     assertFalse(placement.passAfter(steps + 1));
   }
 
+  @Test
+  void onlyALateRefusalExcusesAnotherSize() throws IOException {
+    String cpus = "JOBID|STATE|CPUS;{a}|RUNNING|";
+    Results size = new Results("24.11", cpus + 2, cpus + 1);
+    assertTrue(size.passAfter(refused("TasksPerNode=2", "Access/permission denied for job {a}")));
+    assertTrue(size.passAfter(refused("TasksPerNode=2", "{a}_1-3: Access/permission denied")));
+    assertTrue(
+        size.passAfter(refused("NumTasks=2", "Task count specification invalid for job {a}")));
+    assertFalse(size.passAfter(refused("NumNodes=1", "Invalid user id for job {a}")));
+    assertFalse(
+        size.passAfter(refused("NumNodes=1-2", "Job is no longer pending execution for job {a}")));
+  }
+
+  @Test
+  void onlyAnAssociationsWallLimitReplacesAnOperatorsTimeLimit() throws IOException {
+    String limit = "JOBID|TIME_LIMIT;{a}|";
+    Results time = new Results("24.11", limit + "30:00", limit + "1:30:00");
+    String steps =
+        "conf AccountingStorageEnforce=limits;a = bob sbatch x"
+            + ";root scontrol update JobId={a} TimeLimit=90;root sacctmgr -i modify ";
+    assertTrue(time.passAfter(steps + "account science set MaxWall=30"));
+    assertFalse(time.passAfter(steps + "qos normal set MaxWall=30"));
+    assertFalse(time.passAfter(steps + "user bob set MaxTRESMinsPerJob=cpu=30"));
+  }
+
+  private static String refused(String field, String error) {
+    Step update = new Step("bob scontrol update JobId={a} " + field);
+    return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
+  }
+
   private static Results earlyStart(String release, String reason) {
     return new Results(release, STATES + "PENDING||" + reason, STATES + "RUNNING|n1|None");
   }

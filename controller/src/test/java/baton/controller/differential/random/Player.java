@@ -21,9 +21,6 @@ import java.util.stream.Stream;
 final class Player {
   static final String SUCCESS = "exit code 0";
 
-  /** Lets a row of differences.md ask for a command that slurmctld has refused. */
-  private static final String REFUSED = " (refused)";
-
   private static final List<Integer> POLL_MILLIS = List.of(150, 350, 500, 500, 1000, 1000, 1500);
 
   /** slurmctld sends some accounting records only every five seconds. */
@@ -187,7 +184,7 @@ final class Player {
       if (succeeded || !step.isAboutNoJob()) {
         effective.add(step);
         if (!succeeded) {
-          effective.add(new Step(step.text() + REFUSED));
+          effective.add(step.refusedWith(outputs.expected()));
         }
       }
       if (endedByRow

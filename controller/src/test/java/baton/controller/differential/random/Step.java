@@ -1,6 +1,7 @@
 package baton.controller.differential.random;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -18,6 +19,10 @@ record Step(String text) {
       Pattern.compile("^sbatch .*--(hold|begin=now\\+1hour) ");
   private static final Pattern SINGLE_UPDATE =
       Pattern.compile("^scontrol (update JobId=|\\w+ )\\{[a-z]+}( |$)");
+
+  /** Leaves out job ids, which a row would take for the command's own. */
+  private static final Pattern UPDATE_ERROR =
+      Pattern.compile("^stderr: (?:\\S+: )?([A-Z][A-Za-z/ ]+?)(?: for job .*)?$");
 
   /** The name that later steps use for the job that this step submits. */
   Optional<String> label() {
@@ -74,6 +79,16 @@ record Step(String text) {
    */
   boolean startsNothing(boolean succeeded) {
     return (succeeded ? DEFERRED_SUBMISSION : SINGLE_UPDATE).matcher(command()).find();
+  }
+
+  /** Lets a row of differences.md ask for a refusal by slurmctld, and for an update's error. */
+  Step refusedWith(List<String> output) {
+    String errors =
+        output.stream()
+            .flatMap(line -> UPDATE_ERROR.matcher(line).results())
+            .map(error -> " (" + error.group(1) + ")")
+            .collect(Collectors.joining());
+    return new Step(text + (command().startsWith("scontrol update ") ? errors : "") + " (refused)");
   }
 
   /** A query changes nothing, so it may be repeated or left out. */
