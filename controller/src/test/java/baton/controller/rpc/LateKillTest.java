@@ -3,10 +3,13 @@ package baton.controller.rpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.NodeRegistered;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.error.SlurmError;
@@ -17,8 +20,11 @@ import baton.protocol.net.server.Answer;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -65,6 +71,31 @@ final class LateKillTest {
     assertEquals(afterwards, asked.state().jobs().require(JOB).state());
   }
 
+  /** No name server knows these addresses, and slurm.conf does not name them. */
+  @ParameterizedTest
+  @CsvSource({
+    "true, 192.0.2.1, PENDING",
+    "true, 192.0.2.200, CANCELLED",
+    "false, 192.0.2.200, PENDING",
+  })
+  void onlyAnAddressThatNoNodeCanHaveIsAPersons(
+      boolean allHaveRegistered, String sender, JobState afterwards) throws UnknownHostException {
+    List<NodeName> nodes = List.copyOf(asked.state().order().names());
+    for (int i = allHaveRegistered ? 0 : 1; i < nodes.size(); i++) {
+      NodeRegistration last = asked.state().nodes().require(nodes.get(i)).registration().get(0);
+      asked.apply(
+          NodeRegistered.builder()
+              .time(asked.now())
+              .registration(last)
+              .address("192.0.2." + (i + 1))
+              .build());
+    }
+    requeue();
+    asked.ask(
+        InetAddress.getByName(sender), Release.V22_05, MessageType.REQUEST_KILL_JOB, request(0), 0);
+    assertEquals(afterwards, asked.state().jobs().require(JOB).state());
+  }
+
   private void requeue() {
     asked.apply(
         SubmitJob.builder()
@@ -79,13 +110,15 @@ final class LateKillTest {
   }
 
   private Answer kill(Release release, int flags) {
-    JobStepKill kill =
-        JobStepKill.builder()
-            .stepId(StepId.builder().jobId(JobId.of(NoVal.NO_VAL)).stepId(NoVal.NO_VAL).build())
-            .jobIdString("1")
-            .signal((int) SIGKILL)
-            .flags(flags)
-            .build();
-    return asked.ask(release, MessageType.REQUEST_KILL_JOB, kill, 0);
+    return asked.ask(release, MessageType.REQUEST_KILL_JOB, request(flags), 0);
+  }
+
+  private static JobStepKill request(int flags) {
+    return JobStepKill.builder()
+        .stepId(StepId.builder().jobId(JobId.of(NoVal.NO_VAL)).stepId(NoVal.NO_VAL).build())
+        .jobIdString("1")
+        .signal((int) SIGKILL)
+        .flags(flags)
+        .build();
   }
 }

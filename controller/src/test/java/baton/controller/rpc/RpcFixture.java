@@ -199,13 +199,17 @@ final class RpcFixture implements ClusterLog {
 
   /** The answer; fails if there is none soon. */
   Answer ask(Release release, MessageType type, Object body, long uid) {
+    return ask(InetAddress.getLoopbackAddress(), release, type, body, uid);
+  }
+
+  Answer ask(InetAddress from, Release release, MessageType type, Object body, long uid) {
     Request request =
         new Request(
             release,
             type,
             body,
             new Caller(Uid.of(uid), Gid.of(uid), Optional.empty()),
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 4711),
+            new InetSocketAddress(from, 4711),
             Optional.empty(),
             0);
     try {

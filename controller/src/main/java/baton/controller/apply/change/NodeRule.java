@@ -140,6 +140,9 @@ public enum NodeRule implements FormatRule {
   /** A fault replaces the reason of a temporary drain, and that reason ends with its drain. */
   TEMPORARY_DRAINS_HIDE_NO_FAULT(Format.V5),
 
+  /** A node remembers the address that it registered from. */
+  SOURCE_ADDRESSES_ARE_KEPT(Format.V5),
+
   /** SlurmdParameters=config_override counts like config_overrides. */
   CONFIG_OVERRIDE_MAY_BE_SINGULAR(Format.V5);
 

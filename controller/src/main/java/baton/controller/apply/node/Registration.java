@@ -86,6 +86,9 @@ public final class Registration {
     fault = joined(ReportedFeatures.register(change.config(), said, next), fault);
     fault = joined(fault, misplaced);
     next.definition(NodeAddresses.registered(change, node, command, fault == null));
+    if (change.follows(NodeRule.SOURCE_ADDRESSES_ARE_KEPT)) {
+      next.sourceAddress(command.address());
+    }
     boolean wasUp = !NodeLifecycle.has(node, NodeFlag.POWERING_UP);
     boolean rebooted =
         wasUp

@@ -44,12 +44,10 @@ public final class JobHandlers {
       Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
 
   private final RpcContext context;
-  private final NodeKills nodeKills;
   private final RefusedKills refusedKills = new RefusedKills();
   private final IncomingJob incoming;
 
   public JobHandlers(RpcContext context, SubmitHosts hosts) {
-    this.nodeKills = new NodeKills(hosts);
     this.context = context;
     this.incoming = new IncomingJob(context, hosts);
   }
@@ -131,9 +129,8 @@ public final class JobHandlers {
                 .get(target.get().jobId())
                 .filter(job -> refusedKills.isInsistedOn(job, context.now()))
                 .isPresent();
-    return nodeKills
-        .mayBe(request, asked, state)
-        .thenCompose(ofNode -> kill(command.alone(alone).ofNode(ofNode && !isPerson).build()));
+    boolean ofNode = !isPerson && NodeKills.mayBe(request, asked, state);
+    return kill(command.alone(alone).ofNode(ofNode).build());
   }
 
   private CompletionStage<Answer> kill(SignalJob command) {
