@@ -116,16 +116,16 @@ final class BlockedPartitions {
   /** Blocks the nodes of a job that names all that it needs; false for any other job. */
   private boolean blockNamed(JobRequest request) {
     BitSet own = new BitSet();
-    List<String> hosts = hostsOf(request);
-    for (String host : hosts) {
-      int place = snapshot.order().indexOf(NodeName.of(host));
+    List<NodeName> hosts = RequiredNodes.needed(snapshot, request);
+    for (NodeName host : hosts) {
+      int place = snapshot.order().indexOf(host);
       if (place >= 0) {
         own.set(place);
       }
     }
     boolean namesAll = !own.isEmpty() && own.cardinality() >= request.minNodes();
     if (namesAll) {
-      hosts.forEach(host -> block(NodeName.of(host)));
+      hosts.forEach(this::block);
     }
     return namesAll;
   }
@@ -134,13 +134,9 @@ final class BlockedPartitions {
   void blockNamedIfLeft(JobRequest request) {
     if (request.requiredNodes() != null
         && triedLists.add(new NodeList(request.requiredNodes(), request.minNodes()))
-        && hostsOf(request).stream().map(NodeName::of).allMatch(this::isLeft)) {
+        && RequiredNodes.needed(snapshot, request).stream().allMatch(this::isLeft)) {
       blockNamed(request);
     }
-  }
-
-  private List<String> hostsOf(JobRequest request) {
-    return RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts();
   }
 
   /** Blocks the nodes of a reservation that has not begun, as if the job had named them. */

@@ -45,7 +45,7 @@ public final class NodeTrial {
     this.request = job.request();
     this.partition = partition;
     this.reserved = ReservedNodes.forTimeLimit(state, job, partition, now, now);
-    this.named = namedBy(state, request);
+    this.named = RequiredNodes.needed(state, request);
     this.exclusivity = new NodeExclusivity(state);
     this.mayPreempt = PreemptionPolicy.of(state).isEnabled();
   }
@@ -55,16 +55,10 @@ public final class NodeTrial {
     return partition.members().size() <= MOST_SEARCHED_NODES;
   }
 
-  private static List<NodeName> namedBy(ClusterState state, JobRequest request) {
-    return RequiredNodes.of(RequiredNodes.covered(state, request)).all().hosts().stream()
-        .map(NodeName::of)
-        .toList();
-  }
-
   /** True if a required node is outside the partition, too small, or lacks a feature. */
   public static boolean namesWrongNode(
       ClusterState state, JobRequest request, Partition partition) {
-    return namedBy(state, request).stream()
+    return RequiredNodes.needed(state, request).stream()
         .anyMatch(
             node ->
                 !state.has(partition.name(), node)

@@ -3,10 +3,12 @@ package baton.controller.rules.fit;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
+import java.util.List;
 
 /**
  * The nodes that a job names (--nodelist). It gets all of them; if it asks for fewer than it names,
@@ -59,6 +61,11 @@ public record RequiredNodes(HostList all, HostList any) {
     return state.facts().format().atLeast(Format.V5) && of(covered(state, request)).all().isEmpty()
         ? null
         : request.requiredNodes();
+  }
+
+  /** The nodes that the job must have under the emulated release. */
+  public static List<NodeName> needed(ClusterState state, JobRequest request) {
+    return of(covered(state, request)).all().hosts().stream().map(NodeName::of).toList();
   }
 
   /** True if the job may have the node at all. */

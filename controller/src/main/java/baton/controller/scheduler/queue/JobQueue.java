@@ -219,10 +219,7 @@ public final class JobQueue {
     if (all.size() < 2 || request.requiredNodes() == null) {
       return all;
     }
-    List<NodeName> named =
-        RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts().stream()
-            .map(NodeName::of)
-            .toList();
+    List<NodeName> named = RequiredNodes.needed(snapshot, request);
     List<PartitionName> fitting =
         all.stream()
             .filter(name -> named.stream().allMatch(node -> snapshot.has(name, node)))
