@@ -29,6 +29,12 @@ public enum AccountingRule implements FormatRule {
    */
   OPEN_JOBS_FOLLOW_LIMITS(Format.V5),
 
+  /** UsageThreshold is checked with a partition's limits, whether or not limits are enforced. */
+  THRESHOLDS_BAR_JOBS(Format.V5),
+
+  /** Where the release does so, components that limits never let run together are refused. */
+  COMPONENTS_MUST_FIT_LIMITS(Format.V5),
+
   /**
    * A reservation that has ended keeps its record, and one that is changed while it is in force
    * begins another.

@@ -1,5 +1,6 @@
 package baton.controller.apply.submission;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
@@ -15,10 +16,12 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -50,7 +53,7 @@ public final class HetJobs {
       if (component.request().arrayIndexes() != null) {
         return Reply.rejected(SlurmError.ESLURM_INVALID_ARRAY);
       }
-      Reply reply = Submission.submit(change, component);
+      Reply reply = Submission.component(change, component);
       if (reply instanceof Reply.JobFailed failed) {
         return new Reply.Rejected(failed.error(), failed.text());
       }
@@ -60,9 +63,9 @@ public final class HetJobs {
       ids.add(accepted.jobId());
     }
     List<Job> components = ids.stream().map(change::job).toList();
-    JobReason limit = SubmitLimits.refusalOfAll(change.state(), components, change.now());
-    if (limit != null) {
-      return new Reply.Rejected(SlurmError.ESLURM_ACCOUNTING_POLICY, limit.limit());
+    if (exceedLimits(change, components)) {
+      // slurmctld names the limit only if one component exceeds it alone
+      return Reply.rejected(SlurmError.ESLURM_ACCOUNTING_POLICY);
     }
     JobId leader = ids.get(0);
     String all = HostList.of(ids.stream().map(JobId::toString).toList()).ranged();
@@ -78,6 +81,15 @@ public final class HetJobs {
               .hetJobIds(set));
     }
     return new Reply.JobAccepted(leader, null);
+  }
+
+  private static boolean exceedLimits(Change change, List<Job> components) {
+    boolean mustFit =
+        change.follows(AccountingRule.COMPONENTS_MUST_FIT_LIMITS)
+            && Behaviour.COMPONENTS_MUST_FIT_LIMITS.in(EmulatedRelease.of(change.config()));
+    return mustFit
+        ? SubmitLimits.neverRunTogether(change.state(), components, change.now())
+        : SubmitLimits.refusalOfAll(change.state(), components, change.now()) != null;
   }
 
   /**

@@ -37,13 +37,15 @@ final class JobCreation {
 
   /**
    * @param follows whether limits gave it its time limit
+   * @param mayStart whether it is of a kind that may start at its submission
    */
   static Reply accept(
       Change change,
       JobRequest request,
       boolean follows,
       Dependencies.Parsed parsed,
-      JobAssociation standing) {
+      JobAssociation standing,
+      boolean mayStart) {
     Optional<JobId> given = JobIds.next(change);
     if (given.isEmpty()) {
       return Reply.rejected(SlurmError.SLURM_ERROR);
@@ -65,7 +67,7 @@ final class JobCreation {
     change.put(facts.toBuilder().submitted(facts.submitted() + count));
     TrialSelection.Verdict verdict =
         change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
-            ? TrialSelection.of(change, job)
+            ? TrialSelection.of(change, job, mayStart)
             : RunnableCheck.ofAllPartitions(change, job);
     if (verdict.refusal() != null) {
       return failed(change, job, verdict.refusal(), verdict.text());

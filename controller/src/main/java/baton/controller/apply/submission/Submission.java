@@ -38,6 +38,15 @@ public final class Submission {
   private Submission() {}
 
   public static Reply submit(Change change, SubmitJob command) {
+    return submit(change, command, !command.request().batch());
+  }
+
+  /** A component of a heterogeneous job never starts at its submission. */
+  static Reply component(Change change, SubmitJob command) {
+    return submit(change, command, false);
+  }
+
+  private static Reply submit(Change change, SubmitJob command, boolean mayStart) {
     Access caller = change.access(command.caller());
     SlurmError refusal = callerMay(caller, command.caller().gid(), command.request());
     if (refusal == SlurmError.ESLURM_ACCESS_DENIED
@@ -89,7 +98,7 @@ public final class Submission {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    return completeAndAccept(change, command, caller, asked, choice, standing);
+    return completeAndAccept(change, command, caller, asked, choice, standing, mayStart);
   }
 
   /** Adds defaults and limits to an admitted request, and checks the result. */
@@ -99,7 +108,8 @@ public final class Submission {
       Access caller,
       JobRequest asked,
       PartitionChoice.Choice choice,
-      JobAssociation standing) {
+      JobAssociation standing,
+      boolean mayStart) {
     CountedFor whose = new CountedFor(standing.association(), standing.qos());
     JobRequest given =
         change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN) ? command.request() : asked;
@@ -150,7 +160,7 @@ public final class Submission {
     request = withinMinuteLimits(change, request, whose, isOpen);
     boolean follows =
         full.timeLimitMinutes() != open.timeLimitMinutes() || request.timeLimitMinutes() != minutes;
-    Reply reply = JobCreation.accept(change, request, follows, dependency, standing);
+    Reply reply = JobCreation.accept(change, request, follows, dependency, standing, mayStart);
     if (reply instanceof Reply.JobFailed failed) {
       return withFirstError(change, command, failed);
     }

@@ -48,10 +48,10 @@ final class TrialSelection implements FirstAttempt.Selection {
   }
 
   /** Also stores in the job what the trial leaves behind, such as its current partition. */
-  static Verdict of(Change change, Job.Builder job) {
+  static Verdict of(Change change, Job.Builder job, boolean mayStart) {
     PartitionOrder.submitted(change, job);
     TrialSelection trial = new TrialSelection(change);
-    FirstAttempt.Result result = trial.run(job.build());
+    FirstAttempt.Result result = trial.run(job.build(), mayStart);
     job.partition(result.partition());
     if (!result.isBarred()) {
       job.request(
@@ -75,7 +75,7 @@ final class TrialSelection implements FirstAttempt.Selection {
   }
 
   /** For most batch jobs, limits matter only if they avert a refusal. Checking them is costly. */
-  private FirstAttempt.Result run(Job job) {
+  private FirstAttempt.Result run(Job job, boolean mayStart) {
     FirstAttempt attempt = new FirstAttempt(change.state(), this);
     JobRequest request = job.request();
     long mostNodes = request.maxNodes() == 0 ? request.minCpus() : request.maxNodes();
@@ -89,7 +89,7 @@ final class TrialSelection implements FirstAttempt.Selection {
     // An allocation may start before it meets a partition that would refuse it.
     boolean isEligible =
         job.priority() != 0 && job.dependencySatisfied() && request.beginTime() == null;
-    return attempt.of(job, !request.batch() && isEligible);
+    return attempt.of(job, mayStart && isEligible);
   }
 
   @Override

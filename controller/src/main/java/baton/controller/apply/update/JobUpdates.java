@@ -39,7 +39,10 @@ final class JobUpdates {
   private static final int USER_HOLD = 2;
   private static final Set<JobReason> BARS =
       Set.of(
-          JobReason.PARTITION_CONFIG, JobReason.PARTITION_INACTIVE, JobReason.MAX_MEMORY_PER_LIMIT);
+          JobReason.PARTITION_CONFIG,
+          JobReason.PARTITION_INACTIVE,
+          JobReason.QOS_USAGE_THRESHOLD,
+          JobReason.MAX_MEMORY_PER_LIMIT);
 
   private JobUpdates() {}
 
@@ -136,9 +139,13 @@ final class JobUpdates {
     endKeptReason(change, next);
     AgeAccrual.resetIfMoved(change, job, next);
     change.put(Priorities.updated(change, job, updated, next));
-    return bar == null
-        ? Reply.ACCEPTED
-        : new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
+    return bar == null ? Reply.ACCEPTED : new Reply.Accepted(errorOf(bar));
+  }
+
+  private static SlurmError errorOf(JobReason bar) {
+    return bar == JobReason.QOS_USAGE_THRESHOLD
+        ? SlurmError.ESLURM_QOS_THRES
+        : SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
   }
 
   /** Even a running job shows what would bar it from its partition, until its next update. */

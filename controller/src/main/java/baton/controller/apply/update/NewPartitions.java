@@ -151,7 +151,7 @@ final class NewPartitions {
         denial != null
             && switch (denial.reason()) {
               case PARTITION_CONFIG -> isBarred(change, job, partition.name());
-              case PARTITION_INACTIVE, MAX_MEMORY_PER_LIMIT -> true;
+              case PARTITION_INACTIVE, QOS_USAGE_THRESHOLD, MAX_MEMORY_PER_LIMIT -> true;
               default -> false;
             };
     return barred ? denial.reason() : null;

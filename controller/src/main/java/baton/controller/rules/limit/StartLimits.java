@@ -3,8 +3,8 @@ package baton.controller.rules.limit;
 import baton.controller.model.Accounting;
 import baton.controller.model.Allocation;
 import baton.controller.model.Association;
-import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
+import baton.controller.model.CountedFor;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -18,6 +18,7 @@ import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.accounting.UsageThreshold;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.setting.SchedulerParameters;
@@ -106,7 +107,9 @@ public final class StartLimits {
       full.put(alike, first);
       return first;
     }
-    if (isBelowThreshold(job)) {
+    // from format 5, PartitionAdmission has kept such a job out
+    if (!state.facts().format().atLeast(Format.V5)
+        && UsageThreshold.holds(state, CountedFor.of(job))) {
       return JobReason.QOS_USAGE_THRESHOLD;
     }
     if (wall != null) {
@@ -304,24 +307,6 @@ public final class StartLimits {
   private void restore(LimitUse before) {
     books.restore(before);
     full.clear();
-  }
-
-  /** UsageThreshold: who used too much of his share waits. */
-  private boolean isBelowThreshold(Job job) {
-    Qos own = accounting.qos().get(job.qosId()).orElse(null);
-    return own != null
-        && QosFlag.ENFORCE_USAGE_THRESHOLD.isIn(own.flags())
-        && own.usageThreshold() < NoVal.NO_VAL
-        && fairShare(job) < own.usageThreshold();
-  }
-
-  private double fairShare(Job job) {
-    return state
-        .usages()
-        .associations()
-        .get(job.associationId())
-        .map(AssociationUsage::fairShare)
-        .orElse(1.0);
   }
 
   /** False for a job that may start at once, but for which no nodes are kept free. */

@@ -14,7 +14,9 @@ import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.tres.JobTres;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,32 @@ public final class SubmitLimits {
       }
     }
     return null;
+  }
+
+  /** True if limits would stop one of these jobs if they alone ran, on separate nodes. */
+  public static boolean neverRunTogether(ClusterState state, List<Job> jobs, Instant now) {
+    if (!AccountingSettings.enforcesLimits(state.config())) {
+      return false;
+    }
+    LimitLedger books = LimitLedger.unused(state, now);
+    int taken = 0;
+    for (Job job : jobs) {
+      LimitedJob limited = LimitedJob.of(books, job, job.partition());
+      Amounts asked = Amounts.of(JobTres.asked(state, job));
+      BitSet nodes = new BitSet();
+      // a held job may ask for more nodes than there are
+      nodes.set(taken, taken + (int) Math.min(asked.nodes(), state.nodes().size()));
+      taken += nodes.cardinality();
+      CountLimits counts = new CountLimits(books, limited);
+      if (counts.jobs() != null
+          || counts.walls() != null
+          || new TresLimits(books, limited, asked, nodes).met() != null) {
+        return true;
+      }
+      long minutes = LimitedJob.minutes(job, state.partitions().get(job.partition()).orElse(null));
+      books.use().add(job, job.partition(), asked, Duration.ofMinutes(minutes).toSeconds(), nodes);
+    }
+    return false;
   }
 
   /**

@@ -10,6 +10,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.accounting.UsageThreshold;
 import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.fit.RequiredNodes;
@@ -35,6 +36,7 @@ public final class PartitionAdmission {
       List.of(
           PartitionAdmission::limits,
           PartitionAdmission::state,
+          PartitionAdmission::usage,
           PartitionAdmission::memory,
           PartitionAdmission::accountAndQos,
           PartitionAdmission::groups);
@@ -274,6 +276,13 @@ public final class PartitionAdmission {
   private Denial state(Candidate job, Partition partition) {
     JobReason down = PartitionLimits.downReason(partition);
     return down == null ? null : new Denial(down, SlurmError.ESLURM_PARTITION_DOWN);
+  }
+
+  /** AccountingRule.THRESHOLDS_BAR_JOBS. */
+  private Denial usage(Candidate job, Partition partition) {
+    return keepsOrder && UsageThreshold.holds(state, job.whose())
+        ? new Denial(JobReason.QOS_USAGE_THRESHOLD, SlurmError.ESLURM_QOS_THRES)
+        : null;
   }
 
   /** Whether the partition gives a job as much memory as it asks for, or gets there by default. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
@@ -245,5 +246,26 @@ final class FirstAttemptTest {
     Job job =
         cluster.job(cluster.accepted(job("one,rest"))).toBuilder().partition(one.name()).build();
     assertEquals(cpus, WillRun.of(cluster.state(), job, cluster.now()).orElseThrow().cpus());
+  }
+
+  @Test
+  void aComponentOfAnAllocationIsTriedInAllItsPartitions() {
+    cluster.configure(config -> config.schedulerType("sched/backfill"));
+    rest.maxMemoryMiB(50).defaultMemoryMiB(100);
+    configure("22.05", ALL);
+    SubmitJob component =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .request(job("one,rest").batch(false).script(null).memoryMiB(NoVal.NO_VAL64).build())
+            .build();
+    SubmitHetJob both =
+        SubmitHetJob.builder()
+            .time(cluster.now())
+            .components(List.of(component, component))
+            .build();
+
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE, error(cluster.apply(both).reply()));
   }
 }

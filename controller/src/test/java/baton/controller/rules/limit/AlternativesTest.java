@@ -1,8 +1,10 @@
 package baton.controller.rules.limit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.JobStart;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
@@ -17,10 +19,12 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.QosFlag;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -212,5 +216,42 @@ final class AlternativesTest {
     JobId later = cluster.accepted(half);
     Plan plan = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
     assertEquals(List.of(later), plan.starts().stream().map(JobStart::jobId).toList());
+  }
+
+  private Reply pair(String release, JobRequest.Builder request) {
+    limited.configure(config -> config.release(release));
+    SubmitJob one =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .request(request.build())
+            .build();
+    return cluster
+        .apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build())
+        .reply();
+  }
+
+  @Test
+  void componentsThatAreTooLargeTogetherAreRefusedWithoutTheLimitsName() {
+    limited.qos(qos -> qos.flags(QosFlag.DENY_ON_LIMIT.bit()).maxTresPerJob(TresAmounts.of("1=1")));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_ACCOUNTING_POLICY), pair("24.11", Fixture.batch()));
+    assertInstanceOf(Reply.JobAccepted.class, pair("26.05", Fixture.batch()));
+  }
+
+  @Test
+  void newReleasesRefuseComponentsThatCanNeverRunTogether() {
+    Reply refused = Reply.rejected(SlurmError.ESLURM_ACCOUNTING_POLICY);
+    limited.alice(alice -> alice.maxJobs(1));
+    assertInstanceOf(Reply.JobAccepted.class, pair("24.11", Fixture.batch()));
+    assertEquals(refused, pair("26.05", Fixture.batch()));
+
+    limited.alice(alice -> alice.maxJobs(2).groupTres(TresAmounts.of("4=1")));
+    assertEquals(refused, pair("26.05", Fixture.batch()));
+
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("4=2")));
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertInstanceOf(Reply.JobAccepted.class, pair("26.05", Fixture.batch()));
   }
 }

@@ -648,6 +648,11 @@ public enum Behaviour {
   /** A heterogeneous job asks for licences in its first component only (proc_req.c). */
   LICENSES_ARE_THE_LEADERS(V23_02),
   /**
+   * A heterogeneous job is refused if limits would stop it on an idle cluster, even without
+   * DenyOnLimit. Before, the sum of its components counted as one submission (proc_req.c).
+   */
+  COMPONENTS_MUST_FIT_LIMITS(V26_05),
+  /**
    * An allocation that must start at once is told that there are no licences, and only if its
    * priority is the highest; before, that it depends on others (job_mgr.c, node_scheduler.c).
    */
