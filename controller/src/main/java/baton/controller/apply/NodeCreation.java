@@ -23,6 +23,7 @@ import baton.controller.rules.setting.Settings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -153,9 +154,11 @@ final class NodeCreation {
     ClusterConfig config = DynamicNodes.withCreated(change.config(), nodes);
     change.put(config);
     for (NodeDefinition definition : nodes) {
+      // slurmctld clears a reason's user when a node comes up, and a new slurmd -Z is up already
       Node node =
           Configuration.created(config, definition, change.now()).toBuilder()
               .createdAtRuntime(true)
+              .reasonUid(Uid.ROOT)
               .build();
       change.put(NodeDevices.counted(change, config, node));
     }

@@ -27,6 +27,7 @@ import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -225,5 +226,12 @@ class NodeCreationTest {
       })
   void invalidLinesDefineNoNodes(String line) {
     assertEquals(List.of(), Fixture.NODE_LINES.read(line));
+  }
+
+  @Test
+  void aNewNodeWithoutAReasonShowsRootAsItsAuthor() {
+    cluster.configure(config -> config.release("26.05"));
+    join("a1", "");
+    assertEquals(Uid.ROOT, cluster.state().nodes().require(A1).reasonUid());
   }
 }
