@@ -7,6 +7,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.limit.StartLimits;
@@ -20,6 +21,7 @@ import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
+import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -107,13 +109,20 @@ final class PartitionFilter {
       boolean first =
           late == null
               || (limit == JobReason.LICENSES
-                  ? late.isKnownToBackfill()
+                  ? hidesLicenses(job, late)
                   : !limits().holdsBeforeSelection(job, name));
       if (!first) {
         return false;
       }
     }
     return true;
+  }
+
+  /** From 23.02, the selection finds missing licenses. A silent exclusion leaves an old reason. */
+  private boolean hidesLicenses(Job job, Exclusion late) {
+    return late.isKnownToBackfill()
+        || (Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(snapshot.config()))
+            && (late.text() != null || job.reason() != JobReason.LICENSES));
   }
 
   /** With --time-min, a job is shortened to MaxTime unless another partition can run it whole. */

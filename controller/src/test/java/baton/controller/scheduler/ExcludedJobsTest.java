@@ -127,6 +127,16 @@ final class ExcludedJobsTest {
   }
 
   @Test
+  void groupsComeBeforeLicensesInLaterReleases() {
+    cluster.configure(config -> config.release("24.11").accountingStorageEnforce(0));
+    scheduled(Fixture.batch().licenses("a:9"));
+    JobId id = scheduled(Fixture.batch().licenses("a:1"));
+    assertEquals(JobReason.LICENSES, reason(id));
+    limited.partition(main -> main.allowGroups("staff"));
+    assertEquals(JobReason.PARTITION_CONFIG, reason(id));
+  }
+
+  @Test
   void afterAnUpdateThePlanTellsADenialOrAHoldAgain() {
     JobId id = cluster.accepted(everything());
     limited.partition(main -> main.allowAccounts("others"));
