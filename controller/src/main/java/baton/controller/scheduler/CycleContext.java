@@ -62,14 +62,6 @@ final class CycleContext {
     this.preemptions = new PlannedPreemptions(snapshot, now, pool, schedule, limits, arrays);
     this.blocked = new BlockedPartitions(snapshot);
     this.reasons = new PendingReasons(snapshot, now, pool, partitionFilter, schedule, blocked);
-    this.hetTurns =
-        new HetBackfill(
-            now,
-            new HetPlacement(snapshot, now, partitionFilter),
-            schedule,
-            places,
-            limits,
-            starts,
-            pendingReport);
+    this.hetTurns = new HetBackfill(this);
   }
 }

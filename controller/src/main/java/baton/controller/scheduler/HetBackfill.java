@@ -37,6 +37,7 @@ final class HetBackfill {
   private final LimitsAndLicenses limits;
   private final PlannedStarts starts;
   private final PendingReport pendingReport;
+  private final PendingReasons reasons;
 
   private final Set<JobId> hadTurn = new HashSet<>();
 
@@ -69,21 +70,15 @@ final class HetBackfill {
     }
   }
 
-  HetBackfill(
-      Instant now,
-      HetPlacement run,
-      BackfillSchedule schedule,
-      BackfillLimits places,
-      LimitsAndLicenses limits,
-      PlannedStarts starts,
-      PendingReport pendingReport) {
-    this.now = now;
-    this.run = run;
-    this.schedule = schedule;
-    this.places = places;
-    this.limits = limits;
-    this.starts = starts;
-    this.pendingReport = pendingReport;
+  HetBackfill(CycleContext cycle) {
+    this.now = cycle.now;
+    this.run = new HetPlacement(cycle.snapshot, now, cycle.partitionFilter);
+    this.schedule = cycle.schedule;
+    this.places = cycle.places;
+    this.limits = cycle.limits;
+    this.starts = cycle.starts;
+    this.pendingReport = cycle.pendingReport;
+    this.reasons = cycle.reasons;
   }
 
   /**
@@ -373,18 +368,34 @@ final class HetBackfill {
     }
   }
 
-  /** Only a job at the front of its partitions is examined for nodes that are down or reserved. */
   private void tell(Job component, JobReason ofAll, Instant start, String nodes) {
-    if (ofAll == JobReason.RESOURCES) {
-      List<Partition> partitions = run.partitionsOf(component);
-      NodeSelector.Selected alone =
-          schedule.chooseNow(component, partitions.get(partitions.size() - 1));
-      if (alone.reason() != null) {
-        pendingReport.put(component, alone.reason(), alone.text(), start, nodes, null);
-        return;
-      }
+    PendingReasons.Shown shown = shown(component, ofAll);
+    pendingReport.put(component, shown.reason(), shown.text(), start, nodes, null);
+  }
+
+  /** Only a job at the front of its partitions is examined for other obstacles than its nodes. */
+  private PendingReasons.Shown shown(Job component, JobReason ofAll) {
+    if (ofAll != JobReason.RESOURCES && ofAll != JobReason.PRIORITY) {
+      return new PendingReasons.Shown(ofAll, null);
     }
-    pendingReport.put(component, ofAll, null, start, nodes, null);
+    // Only its submission gives a component Priority. After any other wait it shows Resources.
+    boolean mayBeBehind =
+        PendingReasons.isNew(component) || component.reason() == JobReason.PRIORITY;
+    PendingReasons.Shown plain =
+        mayBeBehind ? new PendingReasons.Shown(ofAll, null) : PendingReasons.RESOURCES;
+    PendingReasons.Shown missed = reasons.missedAtSubmission(component, lastPartition(component));
+    if (missed != null || ofAll == JobReason.PRIORITY) {
+      return Objects.requireNonNullElse(missed, plain);
+    }
+    NodeSelector.Selected alone = schedule.chooseNow(component, lastPartition(component));
+    return alone.reason() == null || alone.reason() == JobReason.NODE_NOT_AVAILABLE
+        ? plain
+        : new PendingReasons.Shown(alone.reason(), alone.text());
+  }
+
+  private Partition lastPartition(Job component) {
+    List<Partition> partitions = run.partitionsOf(component);
+    return partitions.get(partitions.size() - 1);
   }
 
   /** Reports a job that free nodes would not help. */
@@ -405,8 +416,15 @@ final class HetBackfill {
     PendingJob denied = run.denial(job).orElse(null);
     if (denied != null) {
       pendingReport.put(job, denied.reason(), denied.text());
+      return;
+    }
+    JobReason limit = limitOf(job);
+    PendingReasons.Shown missed =
+        limit == null ? reasons.missedAtSubmission(job, lastPartition(job)) : null;
+    if (missed != null) {
+      pendingReport.put(job, missed.reason(), missed.text());
     } else {
-      pendingReport.put(job, Objects.requireNonNullElse(limitOf(job), JobReason.RESOURCES), null);
+      pendingReport.put(job, Objects.requireNonNullElse(limit, JobReason.RESOURCES), null);
     }
   }
 }

@@ -23,6 +23,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -260,12 +261,12 @@ final class PendingReasons {
     if (isPlain || searchesInFront++ >= MOST_SEARCHES) {
       return new Shown(found.reason(), found.text());
     }
-    return search(entry, shape, closed);
+    return search(entry.asked(), entry.partition(), shape, closed);
   }
 
-  private Shown search(JobQueue.Entry entry, RequestShape shape, BitSet closed) {
+  private Shown search(Job job, Partition partition, RequestShape shape, BitSet closed) {
     NodePool open = pool.during(now, now.plus(shape.time())).without(closed);
-    Selected answer = NodeSelector.explain(open, entry.asked(), entry.partition());
+    Selected answer = NodeSelector.explain(open, job, partition);
     return new Shown(answer.reason(), answer.text());
   }
 
@@ -284,22 +285,38 @@ final class PendingReasons {
     if (lasts) {
       return new Shown(job.reason(), job.stateDescription());
     }
-    boolean lacksNodes = partitionFilter.needsUnavailableNodes(job, entry.partition());
+    return Objects.requireNonNullElse(missedAlone(entry.asked(), entry.partition()), PRIORITY);
+  }
+
+  /**
+   * slurmctld looks for a component's missing nodes only at its submission, and keeps that answer.
+   * Null if it missed none.
+   */
+  Shown missedAtSubmission(Job component, Partition partition) {
+    if (component.reason() == JobReason.NODE_NOT_AVAILABLE) {
+      return new Shown(component.reason(), component.stateDescription());
+    }
+    return isNew(component) ? missedAlone(component, partition) : null;
+  }
+
+  /** Null unless nodes that are down or reserved would stop the job with nobody in front. */
+  private Shown missedAlone(Job job, Partition partition) {
+    boolean lacksNodes = partitionFilter.needsUnavailableNodes(job, partition);
     if (!lacksNodes && !hasReservations) {
-      return PRIORITY;
+      return null;
     }
     Shown tried =
         alone.computeIfAbsent(
-            RequestShape.of(entry.asked(), entry.partition()),
-            shape -> maySearch() ? search(entry, shape, new BitSet()) : null);
+            RequestShape.of(job, partition),
+            shape -> maySearch() ? search(job, partition, shape, new BitSet()) : null);
     if (tried == null && lacksNodes) {
-      return new Shown(JobReason.NODE_NOT_AVAILABLE, missingNodes(job, entry.partition()));
+      return new Shown(JobReason.NODE_NOT_AVAILABLE, missingNodes(job, partition));
     }
-    return tried != null && tried.reason() == JobReason.NODE_NOT_AVAILABLE ? tried : PRIORITY;
+    return tried != null && tried.reason() == JobReason.NODE_NOT_AVAILABLE ? tried : null;
   }
 
   /** True for a job that no plan has seen since its submission. */
-  private static boolean isNew(Job job) {
+  static boolean isNew(Job job) {
     return job.reason() == JobReason.NONE
         && job.restartCount() == 0
         && job.submitTime().equals(job.eligibleTime());

@@ -30,6 +30,7 @@ import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +99,42 @@ class HetBackfillTest {
     JobId later = cluster.accepted(wholeNodes("main", 1, 5 * 24 * 60));
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(later).state());
+  }
+
+  @Test
+  void aComponentKeepsWhatItsSubmissionFoundAboutMissingNodes() {
+    started(wholeNodes("main", 3, 10));
+    cluster.accepted(wholeNodes("main", 3, 10));
+    cluster.setNode(NodeName.of("n6"), NodeState.DOWN.value());
+    List<JobId> het = submitted(wholeNodes("main", 2, 10), wholeNodes("side", 2, 10));
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(het.get(1)).reason());
+    cluster.setNode(NodeName.of("n6"), NodeState.IDLE.value());
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(het.get(1)).reason());
+  }
+
+  @Test
+  void aComponentDoesNotNoticeNodesThatFailLater() {
+    started(wholeNodes("main", 3, 10));
+    List<JobId> het = submitted(wholeNodes("main", 2, 10), wholeNodes("side", 2, 10));
+    cluster.schedule();
+    cluster.setNode(NodeName.of("n6"), NodeState.DOWN.value());
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(het.get(1)).reason());
+  }
+
+  @Test
+  void aComponentBehindOthersShowsResourcesAfterItsBeginTime() {
+    started(wholeNodes("main", 4, 10));
+    cluster.accepted(wholeNodes("main", 3, 10));
+    Instant begin = cluster.now().plusSeconds(5);
+    List<JobId> het =
+        submitted(
+            wholeNodes("main", 1, 10).beginTime(begin), wholeNodes("main", 1, 10).beginTime(begin));
+    cluster.pass(5);
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(het.get(0)).reason());
   }
 
   @Test
