@@ -44,10 +44,11 @@ quietly() { as_root sh -c "$1" >/dev/null 2>&1 || true; }
 
 cancel_all() { as_root sh -c 'jobs=$(squeue -a -h -o %F) || exit; [ -z "$jobs" ] || { scancel -f $jobs 2>/dev/null; false; }'; }
 
-# The value -1 clears a limit. slurmctld takes it for an endless GraceTime, though.
+# The value -1 clears a limit. slurmctld takes it for an endless GraceTime, though, and an older
+# one for the highest priority of a QOS.
 reset_accounting() {
   local limit='sacctmgr -i (modify .* set (Max|Min|Grp|Fair|Priority|Flags|UsageFactor|LimitFactor)\S*)=\S+$' commands
-  commands=$(sed -nE "s/^\\S+ $limit/\\1=-1/p" <<<"$played")
+  commands=$(sed -nE "s/^\\S+ $limit/\\1=-1/p" <<<"$played" | sed -E 's/^(modify qos .* Priority)=-1$/\1=0/')
   [[ ! $played =~ set\ (Preempt|GraceTime) ]] ||
     commands+=$'\nmodify qos high set Preempt=\nmodify qos normal set PreemptMode=cluster GraceTime=0 PreemptExemptTime=-1'
   [[ $played != *' resource '* ]] || commands+=$'\ndelete resource Name=nastran'
