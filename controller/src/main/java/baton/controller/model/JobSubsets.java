@@ -19,7 +19,8 @@ import java.util.function.Predicate;
  * @param timed those for which something may fall due: all but those that wait without a deadline
  * @param unfit those that wait for nodes of a kind that the cluster lacks
  * @param cron those of crontabs
- * @param delayed those that wait until another has run for some time
+ * @param delayed those that wait until another has run for some time, or until they are cancelled
+ *     for their dependency
  * @param gangSuspended those that gang scheduling has suspended
  * @param afterTasks those that wait for single tasks of arrays
  */
@@ -104,8 +105,9 @@ public record JobSubsets(
   private static boolean isDelayed(Job job) {
     String dependency = StateIndex.openDependency(job);
     return dependency != null
-        && dependency.indexOf('+') >= 0
-        && !DependencyExpression.of(dependency).waitsFor().isEmpty();
+        && (job.dependencyKillTime() != null
+            || (dependency.indexOf('+') >= 0
+                && !DependencyExpression.of(dependency).waitsFor().isEmpty()));
   }
 
   private static TaskDependents.Dependent dependent(Job job) {

@@ -18,6 +18,7 @@ import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.LaunchState;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -121,6 +122,47 @@ class DependencyTest {
     JobId stays = cluster.accepted(Fixture.batch().dependency(text).bitFlags(2));
     assertEquals(JobState.CANCELLED, cluster.job(later).state());
     assertEquals(JobState.PENDING, cluster.job(stays).state());
+  }
+
+  @Test
+  void aHeldJobIsKilledForItsDependencyOnlyAfterAMinuteOrItsRelease() {
+    settings("DependencyParameters", "kill_invalid_depend");
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId left = heldAfterOk(first);
+    JobId released = heldAfterOk(first);
+    JobId mended = heldAfterOk(first);
+    cluster.schedule();
+    end(first, 256);
+    assertEquals(JobReason.HELD_BY_USER, cluster.job(left).reason());
+    cluster.update(released, JobChanges.builder().priority(NoVal.INFINITE));
+    assertEquals(JobState.CANCELLED, cluster.job(released).state());
+    update(mended, "");
+    cluster.pass(59);
+    assertEquals(false, Deadlines.isDependencyDue(cluster.state(), cluster.now()));
+    cluster.pass(1);
+    assertEquals(true, Deadlines.isDependencyDue(cluster.state(), cluster.now()));
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.CANCELLED, cluster.job(left).state());
+    assertEquals(JobReason.DEPENDENCY_NEVER_SATISFIED, cluster.job(left).reason());
+    assertEquals(JobState.PENDING, cluster.job(mended).state());
+    assertEquals(false, Deadlines.isDependencyDue(cluster.state(), cluster.now()));
+  }
+
+  @Test
+  void aJobThatIsSubmittedOnHoldAfterTheFailureIsKilledToo() {
+    settings("DependencyParameters", "kill_invalid_depend");
+    JobId first = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    end(first, 256);
+    JobId held = heldAfterOk(first);
+    assertEquals(JobState.PENDING, cluster.job(held).state());
+    cluster.update(held, JobChanges.builder().priority(NoVal.INFINITE));
+    assertEquals(JobState.CANCELLED, cluster.job(held).state());
+  }
+
+  private JobId heldAfterOk(JobId other) {
+    return cluster.accepted(
+        Fixture.batch().priorityAsked(0).dependency("afterok:" + other.value()));
   }
 
   @Test

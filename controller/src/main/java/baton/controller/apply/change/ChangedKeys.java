@@ -104,6 +104,7 @@ final class ChangedKeys {
   private static boolean stirs(Job old, Job job) {
     return old.state() != job.state()
         || old.stateFlags() != job.stateFlags()
+        || (job.dependencyKillTime() != null && old.priority() != job.priority())
         || !Objects.equals(old.request().name(), job.request().name());
   }
 

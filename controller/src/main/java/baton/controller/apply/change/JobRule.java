@@ -315,6 +315,9 @@ public enum JobRule implements FormatRule {
   /** A new allocation's singleton dependency is judged before the job may start at once. */
   SINGLETONS_ARE_JUDGED_AT_SUBMISSION(Format.V5),
 
+  /** A held job is cancelled for an invalid dependency after a minute, or at its release. */
+  HOLDS_DELAY_DEPENDENCY_KILLS(Format.V5),
+
   /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
   STARTS_ARE_ADMITTED_AGAIN(Format.V5);
 

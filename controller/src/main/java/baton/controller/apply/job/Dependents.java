@@ -23,8 +23,10 @@ import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -38,6 +40,19 @@ public final class Dependents {
 
   /** For more stirred jobs, reading a long dependency once costs less than searching it. */
   private static final int FEW = 8;
+
+  /**
+   * slurmctld judges a held job's dependency only when it purges old jobs, at most this much later.
+   * Until then, the owner can still correct it.
+   */
+  private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
+
+  private static final Set<JobReason> UNJUDGED_HOLDS =
+      Set.of(
+          JobReason.HELD_BY_USER,
+          JobReason.HELD_BY_ADMIN,
+          JobReason.MAX_REQUEUE,
+          JobReason.RESERVATION_DELETED);
 
   private Dependents() {}
 
@@ -128,11 +143,11 @@ public final class Dependents {
         id -> update(change, change.job(id)));
   }
 
-  /** True if a dependency is fulfilled at {@code now} by time alone. */
+  /** True if a dependency is fulfilled at {@code now} by time alone, or a held job must end. */
   public static boolean isDue(ClusterState state, Instant now) {
     for (Job job : state.index().subsets().delayed().values()) {
       String remaining = Dependencies.judge(Dependencies.Known.of(state), job, now).remaining();
-      if (!job.request().dependency().equals(remaining)) {
+      if (!job.request().dependency().equals(remaining) || isKillDue(job, now)) {
         return true;
       }
     }
@@ -158,13 +173,36 @@ public final class Dependents {
   }
 
   private static void store(Change change, Job job, Dependencies.Parsed now) {
-    if (!job.request().dependency().equals(now.remaining())) {
+    if (!job.request().dependency().equals(now.remaining()) || hasNewFate(change, job, now)) {
       JobRequest request = job.request().toBuilder().dependency(now.remaining()).build();
       Job.Builder next = job.toBuilder().request(request);
       stands(change, request, now, next);
       change.put(next);
       tell(change, change.job(job.id()));
     }
+  }
+
+  /** True if a held job's last minute begins or ends, though its dependency has not changed. */
+  private static boolean hasNewFate(Change change, Job job, Dependencies.Parsed now) {
+    boolean isSpared = isSpared(change, job) && isDoomed(change, job, job.request(), now);
+    return isSpared != (job.dependencyKillTime() != null);
+  }
+
+  private static boolean isSpared(Change change, Job job) {
+    return change.follows(JobRule.HOLDS_DELAY_DEPENDENCY_KILLS)
+        && job.priority() == 0
+        && UNJUDGED_HOLDS.contains(job.reason())
+        && !isKillDue(job, change.now());
+  }
+
+  private static boolean isKillDue(Job job, Instant now) {
+    return job.dependencyKillTime() != null && !job.dependencyKillTime().isAfter(now);
+  }
+
+  /** After a restore the job may run, and the other one only seem to have failed. */
+  private static boolean isDoomed(
+      Change change, Job job, JobRequest request, Dependencies.Parsed now) {
+    return now.never() && isKilled(change, request) && !BackedUpRuns.isInDoubt(change.facts(), job);
   }
 
   /**
@@ -179,8 +217,12 @@ public final class Dependents {
         job.reason() == JobReason.DEPENDENCY
             || job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED;
     next.dependencySatisfied(now.remaining() == null);
-    // after a restore it may run, and the other job only seem to have failed
-    if (now.never() && isKilled(change, request) && !BackedUpRuns.isInDoubt(change.facts(), job)) {
+    next.dependencyKillTime(null);
+    boolean isDoomed = isDoomed(change, job, request, now);
+    if (isDoomed && isSpared(change, job)) {
+      next.dependencyKillTime(
+          Objects.requireNonNullElse(job.dependencyKillTime(), change.now().plus(PURGE_INTERVAL)));
+    } else if (isDoomed) {
       // with these times, even while nodes clean up after an earlier run
       Transitions.bring(change, next, JobState.CANCELLED)
           .reason(JobReason.DEPENDENCY_NEVER_SATISFIED)
