@@ -14,6 +14,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
@@ -360,7 +361,7 @@ public final class JobView {
         .delayBoot(request.delayBootSeconds())
         .profile(request.profile())
         .scheduledNodeList(job.expectedNodes())
-        .requiredNodes(request.requiredNodes())
+        .requiredNodes(RequiredNodes.written(request))
         .requiredNodeIndexes(NodeLists.bits(state.order(), request.requiredNodes()))
         .excludedNodes(request.excludedNodes())
         .excludedNodeIndexes(NodeLists.bits(state.order(), request.excludedNodes()))

@@ -318,6 +318,7 @@ class AnyJobTest {
             asked.toBuilder()
                 .addedCpus(0)
                 .originalSize(null)
+                .writtenNodes(null)
                 .addedEnvironment(
                     asked.addedEnvironment().stream()
                         .filter(variable -> !array && variable.indexOf('=') > 0)

@@ -133,6 +133,11 @@ public enum JobRule implements FormatRule {
   ONLY_WHOLE_TASKS_FIT(Format.V5),
 
   /**
+   * With --contiguous, a new job's list of nodes has no gaps, and one run of nodes must hold it.
+   */
+  CONTIGUOUS_JOBS_HAVE_NO_GAPS(Format.V5),
+
+  /**
    * A job does not fit where it needs more of a node than MaxCPUsPerNode, or where a whole node of
    * an exclusive partition lacks the memory for its CPUs; it was let in.
    */

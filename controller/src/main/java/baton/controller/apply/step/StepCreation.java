@@ -315,7 +315,7 @@ public final class StepCreation {
     boolean repeats =
         change.follows(StepRule.STEPS_MAY_REPEAT_A_CHOICE_OF_NODES)
             && asked.nodes() != null
-            && asked.nodes().equals(job.request().requiredNodes())
+            && asked.nodes().equals(RequiredNodes.written(job.request()))
             && TaskDistribution.base(asked.taskDistribution()) != TaskDistribution.ARBITRARY
             && !RequiredNodes.of(job.request()).any().isEmpty();
     return repeats ? asked.toBuilder().nodes(null).build() : asked;

@@ -132,7 +132,7 @@ final class JobFields {
       if (unknown != null) {
         return unknown;
       }
-      request.requiredNodes(orNull(wanted.requiredNodes()));
+      request.requiredNodes(orNull(wanted.requiredNodes())).writtenNodes(null);
     }
     if (JobPlacement.isChanged(change, wanted.excludedNodes(), job.request().excludedNodes())) {
       if (!JobLifecycle.isPending(job)) {

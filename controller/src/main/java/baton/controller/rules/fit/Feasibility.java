@@ -10,6 +10,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeOrder;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -19,6 +20,7 @@ import baton.controller.model.resource.GresKind;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
@@ -26,6 +28,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.placement.NodeCounts;
+import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
@@ -39,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** Whether the nodes of a partition could ever hold a request, were they all idle and up. */
@@ -125,7 +129,8 @@ public record Feasibility(ClusterState state) {
             wanted,
             LargeSets.copyOf(required.hosts()),
             NodeCounts.of(request).orElse(null),
-            counted);
+            counted,
+            near.isContiguous());
     for (NodeName name : among) {
       Node node = state.nodes().get(name).orElse(null);
       if (node == null
@@ -266,7 +271,7 @@ public record Feasibility(ClusterState state) {
     for (List<NodeName> names :
         List.of(
             named.all().hosts().stream().map(NodeName::of).toList(),
-            preferred(request, partition, gres, among),
+            preferred(request, partition, gres, among, named.all()),
             among)) {
       for (NodeName name : names) {
         Node node = state.nodes().get(name).orElse(null);
@@ -291,26 +296,51 @@ public record Feasibility(ClusterState state) {
   }
 
   /**
-   * The first of these nodes as a selection would rank them: by weight, by GPUs, and then by
-   * whether one suffices. A submission cannot afford to sort all.
+   * The first of these nodes as a selection would rank them: by weight, by GPUs, and then by the
+   * job's method. A submission cannot afford to sort all.
    */
   private List<NodeName> preferred(
-      JobRequest request, Partition partition, GresFit gres, List<NodeName> among) {
+      JobRequest request, Partition partition, GresFit gres, List<NodeName> among, HostList named) {
     long gpus =
         GresRequest.of(request).needs().stream()
             .filter(need -> GresKind.isGpu(need.kind().name()))
             .mapToLong(need -> need.perNode() > 0 ? 0 : need.total(request))
             .sum();
     boolean memory = allocatesMemory(partition);
+    int cpusOfGpu =
+        GresRequest.of(request).needs().stream().mapToInt(GresNeed::cpusEach).max().orElse(0);
+    ToLongFunction<Node> served =
+        node -> cpusOfGpu == 0 ? gpus : Math.min(gpus, node.definition().cpus() / cpusOfGpu);
+    PlacementPolicy.Method method = new PlacementPolicy(state).method(request, partition, false);
+    boolean inOrder =
+        (method == PlacementPolicy.Method.LEAST_LOADED || method == PlacementPolicy.Method.SPREAD)
+            && !SelectPlugin.isLinear(state.config());
+    Comparator<Node> bestFit =
+        named.isEmpty()
+            ? Comparator.comparing(
+                node -> gres.idleCpus(node, partition, memory) < request.minCpus())
+            : outwardsFrom(named);
+    Comparator<Node> rank =
+        Comparator.<Node>comparingLong(Node::weight)
+            .thenComparingLong(node -> -Math.min(served.applyAsLong(node), gpusOf(node)));
     return among.stream()
         .limit(MOST_RANKED)
         .flatMap(name -> state.nodes().get(name).stream())
-        .sorted(
-            Comparator.<Node>comparingLong(Node::weight)
-                .thenComparingLong(node -> -Math.min(gpus, gpusOf(node)))
-                .thenComparing(node -> gres.idleCpus(node, partition, memory) < request.minCpus()))
+        .sorted(inOrder ? rank : rank.thenComparing(bestFit))
         .map(Node::name)
         .toList();
+  }
+
+  /** Best fit goes up from the first required node, and then down. */
+  private Comparator<Node> outwardsFrom(HostList named) {
+    NodeOrder order = state.order();
+    int first =
+        named.hosts().stream().mapToInt(host -> order.indexOf(NodeName.of(host))).min().orElse(0);
+    return Comparator.comparingInt(
+        node -> {
+          int distance = order.indexOf(node.name()) - first;
+          return distance >= 0 ? distance : order.size() - distance;
+        });
   }
 
   private static long gpusOf(Node node) {

@@ -23,14 +23,26 @@ final class FeatureFit {
   private final boolean anyWillDo;
   private final long mostCounted;
 
-  private final LargestSum cpusSoFar;
+  private final boolean contiguous;
+
+  /** The first candidate of the last run. Unless the job is contiguous, all are one run. */
+  private int runStart;
+
+  private LargestSum cpusSoFar;
 
   /**
    * @param required names of nodes that the job must have
    * @param listed the numbers of nodes that it may have; null for any
    * @param mostCounted of how many nodes the CPUs count together
+   * @param contiguous whether the job's nodes must follow each other in the cluster's order
    */
-  FeatureFit(Constraints wanted, Set<String> required, NodeCounts listed, long mostCounted) {
+  FeatureFit(
+      Constraints wanted,
+      Set<String> required,
+      NodeCounts listed,
+      long mostCounted,
+      boolean contiguous) {
+    this.contiguous = contiguous && wanted.counts().isEmpty();
     this.mostCounted = mostCounted;
     this.cpusSoFar = new LargestSum(mostCounted);
     this.listed = listed;
@@ -50,6 +62,12 @@ final class FeatureFit {
    * @param order the node's place in the cluster
    */
   void add(Node node, int cpus, int order) {
+    if (contiguous
+        && !candidates.isEmpty()
+        && candidates.get(candidates.size() - 1).order() != order - 1) {
+      runStart = candidates.size();
+      cpusSoFar = new LargestSum(mostCounted);
+    }
     cpusSoFar.add(cpus);
     candidates.add(
         new Candidate(
@@ -66,7 +84,7 @@ final class FeatureFit {
 
   /** True if the nodes so far are enough whatever else there is: most jobs are small. */
   boolean sufficesAlready(long leastNodes, long minCpus) {
-    return anyWillDo && candidates.size() >= leastNodes && cpusSoFar.sum() >= minCpus;
+    return anyWillDo && candidates.size() - runStart >= leastNodes && cpusSoFar.sum() >= minCpus;
   }
 
   /** True if the nodes are enough. */
@@ -83,7 +101,7 @@ final class FeatureFit {
     }
     long cpus = counted.isEmpty() ? minCpus : Math.max(minCpus, all.size());
     if (wanted.alternatives() == 0 || wanted.isApart()) {
-      return holds(candidates, all, least, mostNodes, cpus);
+      return anyRunHolds(candidates, all, least, mostNodes, cpus);
     }
     for (int i = 0; i < wanted.alternatives(); i++) {
       int alternative = i;
@@ -91,11 +109,31 @@ final class FeatureFit {
           candidates.stream()
               .filter(one -> all.contains(one.name()) || wanted.isOf(alternative, one.features()))
               .toList();
-      if (holds(fit, all, least, mostNodes, cpus)) {
+      if (anyRunHolds(fit, all, least, mostNodes, cpus)) {
         return true;
       }
     }
     return false;
+  }
+
+  private boolean anyRunHolds(
+      List<Candidate> some, Set<String> all, long least, long most, long minCpus) {
+    if (!contiguous) {
+      return holds(some, all, least, most, minCpus);
+    }
+    List<Candidate> sorted = some.stream().sorted(Comparator.comparing(Candidate::order)).toList();
+    int start = 0;
+    for (int end = 1; end <= sorted.size(); end++) {
+      if (end == sorted.size() || sorted.get(end).order() != sorted.get(end - 1).order() + 1) {
+        if (holds(sorted.subList(start, end), all, least, most, minCpus)) {
+          return true;
+        }
+        start = end;
+      }
+    }
+    // An update may name nodes with gaps. If they suffice, the job gets them wherever they are.
+    List<Candidate> named = some.stream().filter(one -> all.contains(one.name())).toList();
+    return holds(named, all, least, most, minCpus);
   }
 
   private boolean holds(

@@ -68,6 +68,11 @@ public record RequiredNodes(HostList all, HostList any) {
     return of(covered(state, request)).all().hosts().stream().map(NodeName::of).toList();
   }
 
+  /** The list as clients know it, with the gaps that --contiguous fills; null for none. */
+  public static String written(JobRequest request) {
+    return request.writtenNodes() == null ? request.requiredNodes() : request.writtenNodes();
+  }
+
   /** True if the job may have the node at all. */
   public boolean allows(String node) {
     return any.isEmpty() || any.contains(node);

@@ -178,4 +178,13 @@ final class TopologyFit {
         ? SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE
         : SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
   }
+
+  /** True if the job's method obeys --contiguous (JobRule.CONTIGUOUS_JOBS_HAVE_NO_GAPS). */
+  boolean isContiguous() {
+    return request.contiguous()
+        && placement == null
+        && state.facts().format().atLeast(Format.V5)
+        && new PlacementPolicy(state).method(request, partition, false)
+            == PlacementPolicy.Method.CONSECUTIVE;
+  }
 }

@@ -40,7 +40,8 @@ public final class ArbitraryLayout {
 
   /** The CPUs that a node needs for so many of a job's tasks. */
   public static long cpus(JobRequest request, int tasks) {
-    long running = request.overcommit() ? 1 : tasks;
+    // --overcommit does not take away what --cpus-per-task or --tres-per-task gives each task
+    long running = request.overcommit() && request.tresPerTask() == null ? 1 : tasks;
     return Math.max(running * NodeCapacity.cpusPerTask(request), request.minCpusPerNode());
   }
 

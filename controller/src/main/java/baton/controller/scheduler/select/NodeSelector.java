@@ -554,7 +554,10 @@ public final class NodeSelector {
     for (NodeOffer offer : offers) {
       Integer tasks = tasksByNode.get(offer.node().name());
       if (tasks != null && ArbitraryLayout.fits(request, tasks, offer.cpus())) {
-        taken.merge(offer.index(), (int) ArbitraryLayout.cpus(request, tasks), Math::max);
+        // even overcommitted tasks get the other threads of the first one's core
+        int threads = Math.min(offer.cpus(), NodeCapacity.cpusOfCore(offer.node().definition()));
+        long cpus = Math.max(ArbitraryLayout.cpus(request, tasks), Math.min(tasks, threads));
+        taken.merge(offer.index(), (int) cpus, Math::max);
         missing--;
       }
     }
@@ -657,7 +660,7 @@ public final class NodeSelector {
     for (int n = 0; n < chosen.size(); n++) {
       cores.add(coresOf(chosen.get(n), layout.cpus[n]));
     }
-    List<Gres> devices = gres.on(chosen, cores, layout.tasks, taken.keySet());
+    List<Gres> devices = gres.on(chosen, cores, layout.tasksWithDevices(), taken.keySet());
     if (devices == null) {
       return null;
     }

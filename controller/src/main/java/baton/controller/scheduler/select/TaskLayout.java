@@ -179,6 +179,32 @@ final class TaskLayout {
     cpus[n] = Math.min(available[n], cpus[n] + cpusPerTask);
   }
 
+  /**
+   * The tasks for which each node needs devices. Under --overcommit, those that have no CPUs of
+   * their own go around the nodes, as far as their devices reach.
+   */
+  int[] tasksWithDevices() {
+    if (!request.overcommit() || request.taskCount() == NoVal.NO_VAL) {
+      return tasks;
+    }
+    int[] all = tasks.clone();
+    long left = request.taskCount() - IntStream.of(tasks).sum();
+    boolean progress = true;
+    while (left > 0 && progress) {
+      progress = false;
+      for (int n = 0; n < all.length && left > 0; n++) {
+        GresOffer.Share share = offers.get(n).share();
+        boolean limited = request.tasksPerNode() > 0 && all[n] >= request.tasksPerNode();
+        if (share != null && all[n] < share.mostTasks() && !limited) {
+          all[n]++;
+          left--;
+          progress = true;
+        }
+      }
+    }
+    return all;
+  }
+
   /** The tasks that the job has asked for, as far as they were laid out here. */
   int taskCount(int n) {
     return request.taskCount() == NoVal.NO_VAL ? 1 : Math.min(tasks[n], 0xffff);

@@ -108,4 +108,18 @@ final class ArbitraryLayoutTest {
         new Reply.JobFailed(JobId.of(1), SlurmError.ESLURM_NOT_SUPPORTED, null),
         cluster.submit(job("n2,n1,n2", 2, 3).bitFlags(RequestFlag.SPREAD.bit()).build()));
   }
+
+  @Test
+  void overcommittedTasksThatNameTheirCpusGetThem() {
+    standInFor("24.11");
+    JobId id =
+        cluster.accepted(
+            job("n2,n1,n2", 2, 3).overcommit(true).cpusPerTask(2).tresPerTask("cpu=2"));
+    cluster.schedule();
+    assertEquals(
+        List.of(2, 4),
+        cluster.job(id).allocation().get(0).nodes().stream()
+            .map(NodeAllocation::cpuCount)
+            .toList());
+  }
 }

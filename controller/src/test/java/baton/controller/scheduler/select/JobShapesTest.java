@@ -392,4 +392,10 @@ class JobShapesTest {
         "8/2 32/1",
         given(nodes(1, 0).requiredNodes("n3").taskCount(40).minCpus(40).tresPerJob("gres/gpu:3")));
   }
+
+  @Test
+  void overcommittedTasksEachGetTheirGpu() {
+    cluster.configure(config -> config.release("22.05"));
+    assertEquals("2/3", given(nodes(1, 0).taskCount(3).overcommit(true).tresPerTask("gres:gpu:1")));
+  }
 }
