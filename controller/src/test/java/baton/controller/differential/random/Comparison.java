@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Compares the two outputs of a session's last step, apart from the listed differences. */
@@ -25,6 +26,8 @@ final class Comparison {
   private static final Set<String> ACTIVE =
       Set.of("PENDING", "CONFIGURING", "RUNNING", "SUSPENDED");
   private static final String ABSENT = "";
+  private static final Pattern BARRED =
+      Pattern.compile("\\S+: (Reason|REASON)=(JobHeld\\w+|.*\\bpermitted\\b.*)");
 
   private final AcceptedDifferences accepted;
   private final Session played;
@@ -84,7 +87,10 @@ final class Comparison {
                                 agreed.getOrDefault(Fields.recordOf(field), List.of()),
                                 output)))
             .toList();
-    if (!ending.isEmpty() && !losesJob(difference, ending)) {
+    if (!ending.isEmpty()
+        && !losesJob(difference, ending)
+        && !runsBarredJob(allTheirs, allOurs, ending)
+        && !runsBarredJob(allOurs, allTheirs, ending)) {
       return new Outcome(Optional.empty(), true);
     }
     return new Outcome(
@@ -171,6 +177,19 @@ final class Comparison {
                     job.getValue(),
                     ours.getOrDefault(job.getKey(), ABSENT),
                     excused.contains(job.getKey())));
+  }
+
+  /** One job's start may delay or advance others, but it changes no hold or access list. */
+  private static boolean runsBarredJob(List<String> one, List<String> other, List<String> ending) {
+    Set<String> excused = Step.jobsIn(String.join(" ", ending));
+    Map<String, String> states = Fields.jobStates(one);
+    Map<String, String> otherStates = Fields.jobStates(other);
+    return one.stream()
+        .filter(BARRED.asMatchPredicate())
+        .map(Fields::recordOf)
+        .filter(job -> !excused.containsAll(Step.jobsIn(job)))
+        .filter(job -> "PENDING".equals(states.get(job)))
+        .anyMatch(job -> otherStates.getOrDefault(job, ABSENT).matches("RUNNING|COMPLETED|FAILED"));
   }
 
   private boolean isLoss(String job, String theirs, String ours, boolean isExcused) {

@@ -197,6 +197,201 @@ final class ListedCausesTest {
     assertFalse(time.passAfter(steps + "user bob set MaxTRESMinsPerJob=cpu=30"));
   }
 
+  @Test
+  void anExcludedJobMustNotStartWithTheJobBehindIt() throws IOException {
+    String steps = "conf PartitionName=main AllowAccounts=science;a = bob sbatch x";
+    String excluded = ";{b}|PENDING||Job's account not permitted to use this partition";
+    String theirs = STATES + "PENDING||Priority" + excluded;
+    String ours = STATES + "RUNNING|n1|None";
+    assertTrue(new Results("22.05", theirs, ours + excluded).passAfter(steps));
+    assertFalse(new Results("22.05", theirs, ours + ";{b}|RUNNING|n2|None").passAfter(steps));
+  }
+
+  @Test
+  void oneJobsStartExcusesNoHoldOfAnother() throws IOException {
+    String steps = "a = bob sbatch --ntasks=1 --ntasks-per-node=2 x";
+    String theirs = STATES + "PENDING||Resources;{b}|";
+    String ours = STATES + "RUNNING|n1|None;{b}|";
+    String runs = "RUNNING|n2|None";
+    String held = "PENDING||JobHeldUser";
+    assertTrue(new Results("26.05", theirs + runs, ours + "PENDING||Resources").passAfter(steps));
+    assertFalse(new Results("26.05", theirs + held, ours + runs).passAfter(steps));
+    assertFalse(new Results("26.05", theirs + runs, ours + held).passAfter(steps));
+  }
+
+  @Test
+  void aStaleLabelExcusesNoStartOfTheUpdatedJob() throws IOException {
+    String steps =
+        "conf MCSParameters=enforced,select;a = bob sbatch x;bob scontrol update JobId={a} NumNodes=1"
+            + ";root scontrol show node n2";
+    String label = "NodeName=n2 MCS_label=";
+    assertTrue(new Results("24.11", label + "bob", label + "N/A").passAfter(steps));
+    assertFalse(earlyStart("24.11", "Resources").passAfter(steps));
+  }
+
+  @Test
+  void aClosedPartitionExcusesOnlyItsOwnNodeCount() throws IOException {
+    Results start = earlyStart("22.05", "PartitionNodeLimit");
+    Results refusal = new Results("22.05", "stderr: Invalid time-min specification", "exit code 0");
+    for (String closed : List.of("RootOnly=YES", "AllowGroups=bob,users")) {
+      String steps = "conf PartitionName=short " + closed + ";a = alice sbatch %s x";
+      assertTrue(start.passAfter(steps.formatted("--partition=short,long")));
+      assertFalse(start.passAfter(steps.formatted("--partition=short,long --nodes=2")));
+      assertTrue(
+          refusal.passAfter(steps.formatted("--partition=short,long --nodes=2 --time-min=10")));
+    }
+  }
+
+  @Test
+  void allowGroupsExcusesOnlyTheJobsOfOthers() throws IOException {
+    Results start = earlyStart("22.05", "PartitionNodeLimit");
+    String steps = "conf PartitionName=short AllowGroups=%s;a = %s sbatch --partition=short,long x";
+    assertTrue(start.passAfter(steps.formatted("alice", "bob")));
+    assertFalse(start.passAfter(steps.formatted("alice", "alice")));
+    assertFalse(start.passAfter(steps.formatted("alice", "root")));
+    assertFalse(start.passAfter(steps.formatted("ALL", "bob")));
+  }
+
+  @Test
+  void aCancelledRebootExcusesOnlyAWaitForTheNode() throws IOException {
+    String steps = "root scontrol reboot ASAP n2;root scontrol cancel_reboot n2;a = bob sbatch x";
+    String waits = STATES + "PENDING||";
+    String runs = STATES + "RUNNING|n2|None";
+    Results start = new Results("22.05", waits + "Resources", runs);
+    assertTrue(start.passAfter(steps));
+    assertFalse(start.passAfter(steps + ";root scontrol update NodeName=n2 State=RESUME"));
+    assertFalse(new Results("22.05", waits + "Dependency", runs).passAfter(steps));
+    String error = "stderr: srun: error: Unable to allocate resources: ";
+    String granted = "exit code 0";
+    assertTrue(new Results("22.05", error + "Requested nodes are busy", granted).passAfter(steps));
+    assertFalse(new Results("22.05", error + "Invalid account", granted).passAfter(steps));
+  }
+
+  @Test
+  void aCancelledRebootExcusesAnIdleNodeOnlyIfItWasDrained() throws IOException {
+    Results wait = new Results("24.11", STATES + "RUNNING|n2|None", STATES + "PENDING||Resources");
+    String steps = "root %s;root scontrol reboot ASAP %s;root scontrol cancel_reboot n2";
+    String drain = "scontrol update NodeName=%s State=DRAIN Reason=one";
+    assertTrue(wait.passAfter(steps.formatted(drain.formatted("n[1-3]"), "n2")));
+    assertTrue(wait.passAfter(steps.formatted("touch out/fail-epilog_slurmd-n2", "n2")));
+    assertFalse(wait.passAfter(steps.formatted(drain.formatted("n1"), "n2")));
+    assertFalse(wait.passAfter(steps.formatted(drain.formatted("n2"), "NextState=DOWN n2")));
+  }
+
+  @Test
+  void anUnsetDefaultTimeExcusesAStartOnlyIfMaxTimeFits() throws IOException {
+    Results start = earlyStart("24.11", "AssocMaxCpuMinutesPerJobLimit");
+    String steps =
+        "conf PartitionName=long MaxTime=%s;root sacctmgr -i modify user bob set %s"
+            + ";a = bob sbatch --partition=long x";
+    assertTrue(start.passAfter(steps.formatted("60", "MaxTRESMinsPerJob=cpu=100")));
+    assertTrue(start.passAfter(steps.formatted("24:00:00", "GrpTRESMins=cpu=5000000")));
+    assertFalse(start.passAfter(steps.formatted("60", "MaxTRESMinsPerJob=cpu=25")));
+    assertFalse(start.passAfter(steps.formatted("24:00:00", "MaxTRESMinsPerJob=cpu=100")));
+  }
+
+  @Test
+  void busyNodesExcuseAStartOnlyWhereTheOptionApplies() throws IOException {
+    String first = ";{b}|PENDING||Resources";
+    Results start =
+        new Results(
+            "24.11", STATES + "PENDING||Priority" + first, STATES + "RUNNING|n1|None" + first);
+    String steps = "conf SchedulerParameters=bf_busy_nodes;%s;a = bob sbatch x";
+    assertTrue(start.passAfter(steps.formatted("")));
+    assertFalse(start.passAfter(steps.formatted("conf SchedulerType=sched/builtin")));
+    assertFalse(start.passAfter(steps.formatted("conf SelectType=select/linear")));
+  }
+
+  @Test
+  void aListOfQosMayBeRefusedOnlyForOneOfItsMembers() throws IOException {
+    Results refusal =
+        new Results("24.11", "Submitted batch job {a}", "stderr: Invalid qos specification");
+    String steps =
+        "conf AccountingStorageEnforce=%s"
+            + ";root sacctmgr -i modify qos %s set Flags=RequiresReservation"
+            + ";a = bob sbatch --qos=high,low x";
+    assertTrue(refusal.passAfter(steps.formatted("limits", "low")));
+    assertFalse(refusal.passAfter(steps.formatted("limits", "normal")));
+    assertFalse(refusal.passAfter(steps.formatted("limits,qos", "low")));
+  }
+
+  @Test
+  void aChangeOfLimitsExcusesNoLostHoldOfAnAdministrator() throws IOException {
+    String held = STATES + "PENDING||JobHeld";
+    Results hold = new Results("24.11", held + "Admin", held + "User");
+    for (String limit : List.of("GrpSubmitJobs=1", "Flags=DenyOnLimit")) {
+      String steps =
+          "conf AccountingStorageEnforce=limits;a = bob sbatch x;%s scontrol hold {a}"
+              + ";root sacctmgr -i modify qos normal set %s";
+      assertTrue(hold.passAfter(steps.formatted("bob", limit)));
+      assertFalse(hold.passAfter(steps.formatted("root", limit)));
+    }
+  }
+
+  @Test
+  void aSubmitLimitExcusesNoMissedMaxWall() throws IOException {
+    String limit = "JOBID|TIME_LIMIT;{a}|";
+    String site =
+        "conf AccountingStorageEnforce=limits;root sacctmgr -i modify user bob set MaxSubmitJobs=1";
+    String job = ";a = bob sbatch x";
+    String wall = ";root sacctmgr -i modify user bob set MaxWall=10";
+    Results lowered = new Results("24.11", limit + "30:00", limit + "10:00");
+    assertTrue(lowered.passAfter(site + job + wall));
+    assertFalse(lowered.passAfter(site + wall + job));
+    assertFalse(
+        new Results("24.11", limit + "10:00", limit + "30:00").passAfter(site + job + wall));
+  }
+
+  @Test
+  void largerTasksExcuseNoStartBeyondAnyNode() throws IOException {
+    Results start = earlyStart("24.11", "BadConstraints");
+    String steps = "a = bob sbatch --ntasks=2 x;bob scontrol update JobId={a} CPUsPerTask=";
+    assertTrue(start.passAfter(steps + 4));
+    assertFalse(start.passAfter(steps + 99));
+  }
+
+  @Test
+  void maxCpusPerNodeExcusesNoReservationBeyondTheCluster() throws IOException {
+    Results created =
+        new Results(
+            "24.11",
+            "stderr: Error creating the reservation: Requested nodes are busy",
+            "exit code 0");
+    String steps =
+        "conf PartitionName=main MaxCPUsPerNode=2"
+            + ";root scontrol create ReservationName=one NodeCnt=%d Users=bob";
+    assertTrue(created.passAfter(steps.formatted(2)));
+    assertFalse(created.passAfter(steps.formatted(4)));
+  }
+
+  @Test
+  void maxCpusPerNodeExcusesARefusalOnlyBeyondIt() throws IOException {
+    Results refusal =
+        new Results(
+            "24.11",
+            "Submitted batch job {a}",
+            "stderr: Requested node configuration is not available");
+    String steps = "conf PartitionName=main MaxCPUsPerNode=%d;a = bob sbatch --mincpus=%d x";
+    assertTrue(refusal.passAfter(steps.formatted(2, 3)));
+    assertTrue(refusal.passAfter(steps.formatted(4, 5)));
+    assertFalse(refusal.passAfter(steps.formatted(4, 4)));
+  }
+
+  @Test
+  void aLimitOnMinutesExcusesOnlyTheMinimumTime() throws IOException {
+    String limit = "JOBID|TIME_LIMIT;{a}|";
+    String steps =
+        "root sacctmgr -i modify user bob set MaxTRESMinsPerJob=cpu=100"
+            + ";a = bob sbatch --time-min=%d x";
+    Results tenMinutes = new Results("26.05", limit + "365-00:00:00", limit + "10:00");
+    assertTrue(tenMinutes.passAfter(steps.formatted(10)));
+    assertFalse(tenMinutes.passAfter(steps.formatted(40)));
+    assertTrue(
+        new Results("26.05", limit + "1:30:00", limit + "40:00").passAfter(steps.formatted(40)));
+    assertFalse(
+        new Results("26.05", limit + "10:00", limit + "UNLIMITED").passAfter(steps.formatted(10)));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
