@@ -123,6 +123,9 @@ public enum NodeRule implements FormatRule {
   /** A node that is brought back into service is not sent a reboot that had not reached it. */
   RESUMED_NODES_OWE_NO_REBOOT(Format.V5),
 
+  /** An order to reboot is repeated only if it may be lost, and its node has the old boot time. */
+  REBOOTS_ARE_SENT_ONCE(Format.V5),
+
   /** A job's --reboot reboots its nodes; it had no effect. */
   JOBS_MAY_ASK_FOR_REBOOTS(Format.V5),
 

@@ -28,10 +28,6 @@ import java.util.Optional;
  * Reboots the nodes of a starting job that lack its features, or all of them for --reboot. They are
  * POWERING_UP until they register with a later boot time, and the job is CONFIGURING.
  *
- * <p>A repeated order could reach a node that is back and runs the job. So the dispatcher sends
- * each order once at most. If it may be lost, the node is asked to register, and gets a new order
- * only if it shows that it has not rebooted.
- *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c.
  */
 public final class FeatureReboots {
@@ -127,35 +123,20 @@ public final class FeatureReboots {
   }
 
   private static void order(Change change, Node node, String features) {
-    change.put(node.toBuilder().registrationOwed(false).build());
+    change.put(node.toBuilder().registrationOwed(false).rebootInDoubt(false).build());
     change.owe(PowerActions.reboot(change.state(), node.name(), null, features));
   }
 
-  /** True for the effects that must not be delivered twice. */
+  /** True for the effects that reboot a node for a job. */
   public static boolean isOrder(Effect effect) {
     return (effect.kind() == EffectKind.REBOOT && effect.text() != null)
         || (effect.kind() == EffectKind.RUN_POWER_PROGRAM && effect.arguments().size() > 1);
   }
 
-  /** The node's order may be lost. */
-  public static void doubt(Change change, NodeName name) {
-    Node node = change.node(name);
-    if (node != null) {
-      change.put(node.toBuilder().registrationOwed(true).build());
-    }
-  }
-
-  /** The node has registered with its old boot time. */
-  public static void repeatIfInDoubt(Change change, Node node) {
-    if (ChangeableFeatures.isRebooting(change.state(), node) && node.registrationOwed()) {
-      withdraw(change, node.name());
-      order(
-          change,
-          node,
-          Objects.requireNonNullElse(
-              ChangeableFeatures.changeableOf(change.config(), node.featuresActive()),
-              NO_FEATURES));
-    }
+  /** Orders the reboot again, with the features of the first order. */
+  static void repeat(Change change, Node node) {
+    String features = ChangeableFeatures.changeableOf(change.config(), node.featuresActive());
+    order(change, node, Objects.requireNonNullElse(features, NO_FEATURES));
   }
 
   /** Ends the reboot of a node that is back or timed out, if it has one, and returns the node. */

@@ -4,7 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.health.FeatureReboots;
+import baton.controller.apply.health.LostReboots;
 import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.Signalling;
 import baton.controller.command.EffectAnswered;
@@ -42,8 +42,8 @@ public final class EffectResponses {
     if (effect.kind() == EffectKind.SIGNAL_JOB) {
       Signalling.passed(change, effect);
     }
-    if (FeatureReboots.isOrder(effect) && command.returnCode() != 0) {
-      nodes.forEach(node -> FeatureReboots.doubt(change, node));
+    if (LostReboots.isSentOnce(change.state(), effect) && command.returnCode() != 0) {
+      nodes.forEach(node -> LostReboots.doubt(change, effect, node));
     }
     if (!effect.kind().isKill()) {
       Effects.answeredBy(change, effect, nodes);

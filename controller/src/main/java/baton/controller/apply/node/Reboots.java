@@ -178,7 +178,12 @@ public final class Reboots {
     if (change.follows(NodeRule.JOBS_MAY_ASK_FOR_REBOOTS)) {
       flags &= ~NodeFlag.POWERING_UP.bit(); // Both flags together mean a reboot for a job.
     }
-    Node.Builder next = node.toBuilder().flags(flags).powerTime(change.now()).powerAction(null);
+    Node.Builder next =
+        node.toBuilder()
+            .flags(flags)
+            .powerTime(change.now())
+            .powerAction(null)
+            .rebootInDoubt(false);
     NodeTransitions.bring(change, because(change, next, "reboot issued"), NodeState.DOWN);
     change.owe(PowerActions.reboot(change.state(), node.name(), node.powerAction(), null));
   }

@@ -6,6 +6,7 @@ import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.FeatureReboots;
+import baton.controller.apply.health.LostReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.job.RestoredJobs;
@@ -58,7 +59,7 @@ public final class Registration {
         change.follows(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP)
             && UnknownWork.mayBeUp(change.facts(), node, change.now());
     if (!mayBeUp && NodePowerUp.isOutdated(node, said.bootTime())) {
-      FeatureReboots.repeatIfInDoubt(change, node);
+      LostReboots.repeatIfInDoubt(change, node);
       return Reply.ACCEPTED;
     }
     node = FeatureReboots.end(change, node);

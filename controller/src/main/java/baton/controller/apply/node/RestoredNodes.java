@@ -40,7 +40,7 @@ public final class RestoredNodes {
       Reboots.cancel(change, saved);
       Node node = change.node(saved.name());
       // SuspendTime counts from lastBusy, which the next registration sets.
-      Node.Builder next = node.toBuilder().lastBusy(null);
+      Node.Builder next = node.toBuilder().lastBusy(null).rebootInDoubt(false);
       if (NodeLifecycle.has(node, NodeFlag.POWER_DOWN)) {
         // The power-down would have ended the drain too.
         next.flags(node.flags() & ~(NodeFlag.POWER_DOWN.bit() | NodeFlag.DRAIN.bit()))

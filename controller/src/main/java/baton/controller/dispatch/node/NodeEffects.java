@@ -1,6 +1,6 @@
 package baton.controller.dispatch.node;
 
-import baton.controller.apply.health.FeatureReboots;
+import baton.controller.apply.health.LostReboots;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.KillRepeated;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delivers node effects other than launches. Each is resent until its nodes answer, a kill until
- * its epilogs finish. All are idempotent. Dispatcher thread only.
+ * its epilogs finish. All but reboots are idempotent. Dispatcher thread only.
  */
 public final class NodeEffects {
   private static final Logger LOG = LoggerFactory.getLogger(NodeEffects.class);
@@ -201,7 +201,7 @@ public final class NodeEffects {
       due.forEach(node -> debt.shares.get(node).dueNanos = now + JobGoneCheck.LOOK_NANOS);
       return;
     }
-    if (FeatureReboots.isOrder(effect)
+    if (LostReboots.isSentOnce(state, effect)
         && due.stream().map(debt.shares::get).anyMatch(NodeEffect.Share::wasTried)) {
       due.forEach(node -> answered(debt, node, SlurmError.SLURM_ERROR.wireNumber()));
       return;

@@ -1,5 +1,6 @@
 package baton.controller.dispatch.node;
 
+import baton.controller.apply.health.LostReboots;
 import baton.controller.clock.TimeSource;
 import baton.controller.clock.WakeSignal;
 import baton.controller.clock.Worker;
@@ -296,7 +297,9 @@ public final class NodeWatch implements Worker {
             && !NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION)
             && !UnknownWork.mayBeUp(state.facts(), node, log.now());
     boolean owed =
-        (node.registrationOwed() && !returnsUnasked) || node.baseState() == NodeState.UNKNOWN;
+        (node.registrationOwed() && !returnsUnasked)
+            || LostReboots.isInDoubt(state, node)
+            || node.baseState() == NodeState.UNKNOWN;
     if (wanted || (owed && sight.askNanos - now <= 0)) {
       if (mayBeStartingScript(state, node.name()) && sight.postponed < MOST_POSTPONED) {
         sight.postponed++;
@@ -319,6 +322,7 @@ public final class NodeWatch implements Worker {
   /** A lost controller may have heard that it is up, and it says so only once. */
   private boolean mayBeUp(ClusterState state, Node node) {
     if (UnknownWork.mayBeUp(state.facts(), node, log.now())
+        || LostReboots.isInDoubt(state, node)
         || (node.registrationOwed() && ChangeableFeatures.isRebooting(state, node))) {
       return true;
     }

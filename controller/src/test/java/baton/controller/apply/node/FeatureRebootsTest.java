@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.FeatureReboots;
+import baton.controller.command.Configure;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Effect;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.JobRequest;
@@ -370,5 +372,21 @@ class FeatureRebootsTest {
                     .flags(NodeFlag.POWERED_DOWN.bit())
                     .build()));
     assertEquals(NodeName.of(chosen), cluster.job(scheduled(modeB())).batchHost());
+  }
+
+  /** The first RebootProgram may still be at work. */
+  @Test
+  void aRestartRepeatsNoOrderThatWasDelivered() {
+    scheduled(modeB());
+    cluster.apply(
+        EffectAnswered.builder()
+            .time(cluster.now())
+            .effectId(orders().get(0).id())
+            .nodes(List.of(N1))
+            .build());
+    ClusterConfig config = cluster.state().config();
+    cluster.apply(Configure.builder().time(cluster.now()).config(config).start(true).build());
+    register(N1, "a", firstBoot);
+    assertEquals(List.of(), orders());
   }
 }

@@ -317,4 +317,19 @@ final class NodeWatchTest {
     pass(2);
     assertEquals(1, asked());
   }
+
+  @Test
+  void aRebootingNodeIsAskedOnlyIfItsOrderMayBeLost() {
+    Node rebooting =
+        log.state().nodes().require(N1).toBuilder()
+            .baseState(NodeState.DOWN)
+            .flags(NodeFlag.REBOOT_ISSUED.bit())
+            .build();
+    log.show(state -> state.with(rebooting));
+    pass(10);
+    assertEquals(0, asked());
+    log.show(state -> state.with(rebooting.toBuilder().rebootInDoubt(true).build()));
+    pass(10);
+    assertEquals(1, asked());
+  }
 }
