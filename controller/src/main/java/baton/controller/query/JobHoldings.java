@@ -19,6 +19,7 @@ import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.partition.SharingAtStart;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.step.StepResources;
 import baton.controller.rules.topology.TaskRanks;
@@ -197,8 +198,7 @@ public final class JobHoldings {
    * row. After a handback to 26.05, only this keeps other jobs off its cores.
    */
   private static long requirement(ClusterState state, Job job, Allocation allocation) {
-    int maxShare =
-        state.partitions().get(job.partition()).map(partition -> partition.maxShare()).orElse(1);
+    int maxShare = SharingAtStart.maxShare(state, job);
     if (maxShare == 0) {
       return RESERVED;
     }

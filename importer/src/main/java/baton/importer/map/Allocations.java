@@ -19,6 +19,8 @@ import java.util.List;
  */
 final class Allocations {
   private static final long OPEN_TO_OTHERS = 0;
+  private static final long ONE_ROW = 1;
+  private static final long RESERVED = 64_000;
 
   private Allocations() {}
 
@@ -71,6 +73,12 @@ final class Allocations {
             .oversubscribed(
                 held.nodeRequirement() == OPEN_TO_OTHERS && saved.details().shareResources() != 0)
             .build());
+  }
+
+  /** The OverSubscribe at a job's start, as far as its resources show it; NO_VAL16 otherwise. */
+  static int startMaxShare(SavedJob saved) {
+    long requirement = saved.resources().nodeRequirement();
+    return requirement == RESERVED ? 0 : requirement == ONE_ROW ? 1 : NoVal.NO_VAL16;
   }
 
   private static int cpusOfTask(SavedJob saved) {

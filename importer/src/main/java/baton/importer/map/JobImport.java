@@ -72,6 +72,7 @@ public final class JobImport {
         .lastRunTres(allocation.isEmpty() ? SavedTresIds.count(saved.tresAllocated()) : null)
         .lastRunNodes(allocation.isEmpty() && saved.restartCount() > 0 ? saved.totalNodes() : 0)
         .trialNodes(saved.totalNodes())
+        .startMaxShare(allocation.isEmpty() ? NoVal.NO_VAL16 : Allocations.startMaxShare(saved))
         .associationId(AssociationId.of(saved.associationId()))
         .qosId(QosId.of(saved.qosId()))
         .liftedLimits(LimitFacts.lifted(saved.limitSet()))

@@ -3,11 +3,11 @@ package baton.importer.map;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.Partition;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gang.Gang;
+import baton.controller.rules.partition.SharingAtStart;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -99,7 +99,7 @@ final class SharingFacts {
       return saved;
     }
     Allocation held = job.allocation().get(0);
-    int maxShare = state.partitions().get(job.partition()).map(Partition::maxShare).orElse(1);
+    int maxShare = SharingAtStart.maxShare(state, job);
     boolean takesTurns =
         Gang.isOn(state)
             && OverSubscribeFlag.FORCE.isIn(maxShare)

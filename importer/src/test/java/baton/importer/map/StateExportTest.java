@@ -26,6 +26,7 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.LaunchState;
@@ -676,5 +677,30 @@ class StateExportTest {
       boolean isWholeRun = step.stepId() == StepId.BATCH.value();
       assertEquals(isWholeRun ? 100 : 100 - late, step.preSuspendTime());
     }
+  }
+
+  @Test
+  void underGangAnExclusiveJobStaysSoIfItsPartitionForcesSharingLater() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    Job plain = started(fixture.job("later"), fixture.state().facts().now(), NodeName.of("n3"));
+    Job runs =
+        plain.toBuilder()
+            .request(plain.request().toBuilder().shareMode(ShareMode.ALONE).build())
+            .allocation(List.of(plain.allocation().get(0).toBuilder().wholeNode(1).build()))
+            .startMaxShare(1)
+            .build();
+    ClusterState state = with(fixture.state(), runs);
+    Partition forced =
+        state.partitions().require(runs.partition()).toBuilder().maxShare(0x8002).build();
+    state =
+        state.toBuilder()
+            .config(state.config().toBuilder().preemptMode(PreemptFlag.GANG.bit()).build())
+            .partitions(state.partitions().with(forced.name(), forced))
+            .build();
+
+    SavedJob saved = saved(fixture, state, runs).get(0);
+    assertEquals(0, saved.details().shareResources());
+    assertEquals(1, saved.resources().nodeRequirement());
+    assertEquals(1, Allocations.startMaxShare(saved));
   }
 }

@@ -44,7 +44,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
                 && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(
                     EmulatedRelease.of(state.config())));
     if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {
-      int most = job.startMaxShare() == NoVal.NO_VAL16 ? partition.maxShare() : job.startMaxShare();
+      int most = SharingAtStart.maxShare(state, job);
       if (SelectPlugin.isLinear(state.config())) {
         boolean shares =
             job.allocation().isEmpty()
