@@ -379,7 +379,9 @@ final class PlannedPreemptions {
 
   private Stream<Candidate> victimsFor(Job job, Partition partition) {
     running().retryAt(policy.nextWave(job));
-    return awaitsNextWave(job) ? Stream.empty() : rankedBelow(job, partition);
+    return awaitsNextWave(job) || running.allowOnlySuspension(job, partition)
+        ? Stream.empty()
+        : rankedBelow(job, partition);
   }
 
   private Stream<Candidate> rankedBelow(Job job, Partition partition) {

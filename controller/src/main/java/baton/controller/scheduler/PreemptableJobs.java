@@ -2,8 +2,12 @@ package baton.controller.scheduler;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.Partition;
+import baton.controller.rules.PreemptType;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -13,6 +17,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,7 +28,12 @@ import java.util.stream.Stream;
 final class PreemptableJobs {
   private final ClusterState snapshot;
   private final Instant now;
+  private final PreemptionPolicy policy;
   private final List<Candidate> candidates = new ArrayList<>();
+
+  /** The preemptable jobs of mode SUSPEND, in order; empty unless the first candidate decides. */
+  private final List<Candidate> suspendable = new ArrayList<>();
+
   private final Set<JobId> leaving = new HashSet<>();
   private final List<Job> leavingWithLicenses = new ArrayList<>();
   private final BitSet vacatedNodes = new BitSet();
@@ -60,29 +70,69 @@ final class PreemptableJobs {
   PreemptableJobs(ClusterState snapshot, Instant now) {
     this.snapshot = snapshot;
     this.now = now;
-    PreemptionPolicy policy = PreemptionPolicy.of(snapshot);
+    this.policy = PreemptionPolicy.of(snapshot);
     for (Job job : snapshot.jobs().values()) {
       if (!job.allocation().isEmpty() && !JobLifecycle.isCompleted(job)) {
-        classify(policy, job);
+        classify(job);
       }
     }
-    candidates.sort(Comparator.comparing(one -> one.job, policy.victimOrder()));
+    Comparator<Candidate> order = Comparator.comparing(one -> one.job, policy.victimOrder());
+    candidates.sort(order);
+    suspendable.sort(order);
   }
 
-  private void classify(PreemptionPolicy policy, Job job) {
+  private void classify(Job job) {
     if (policy.isLeaving(job)) {
       Instant patience = PreemptionPolicy.awaitedUntil(job, now);
       if (patience.isAfter(now)) {
         leave(new Candidate(snapshot, List.of(job)));
         retryAt(patience);
       }
-    } else if (!JobLifecycle.isPending(job) && policy.modeOf(job).endsRun()) {
-      if (!policy.isPreemptable(job, now)) {
-        retryAt(policy.eligibleTime(job));
-      } else if (!HetGroups.isFollower(job)) {
-        candidates.add(new Candidate(snapshot, HetGroups.of(snapshot, job)));
+    } else if (!JobLifecycle.isPending(job)) {
+      PreemptMode mode = policy.modeOf(job);
+      if (mode.endsRun()) {
+        addIfPreemptable(candidates, job);
+      } else if (mode == PreemptMode.SUSPEND
+          && policy.type() == PreemptType.QOS
+          && !SelectPlugin.isLinear(snapshot.config())) {
+        addIfPreemptable(suspendable, job);
       }
     }
+  }
+
+  private void addIfPreemptable(List<Candidate> list, Job job) {
+    if (!policy.isPreemptable(job, now)) {
+      retryAt(policy.eligibleTime(job));
+    } else if (!HetGroups.isFollower(job)) {
+      list.add(new Candidate(snapshot, HetGroups.of(snapshot, job)));
+    }
+  }
+
+  /**
+   * True if a job may end no other, because its first candidate has the mode SUSPEND. That job need
+   * only be on a node of the partition, and not in the way.
+   *
+   * <p>Source of the behaviour: 22.05 select/cons_common, 24.11-26.05 select/cons_tres, job_test.c.
+   */
+  boolean allowOnlySuspension(Job preemptor, Partition partition) {
+    Optional<Job> first = firstFor(suspendable.stream(), preemptor, partition);
+    return first.isPresent()
+        && firstFor(remaining(), preemptor, partition)
+            .filter(ending -> policy.victimOrder().compare(ending, first.get()) < 0)
+            .isEmpty();
+  }
+
+  private Optional<Job> firstFor(Stream<Candidate> order, Job preemptor, Partition partition) {
+    return order
+        .filter(one -> policy.prevails(preemptor, partition, one.job) && isIn(partition, one))
+        .map(one -> one.job)
+        .findFirst();
+  }
+
+  private boolean isIn(Partition partition, Candidate candidate) {
+    return candidate.components.stream()
+        .flatMap(one -> one.allocation().get(0).nodes().stream())
+        .anyMatch(share -> snapshot.has(partition.name(), share.node()));
   }
 
   /** The candidates that this plan has not preempted yet, in order. */

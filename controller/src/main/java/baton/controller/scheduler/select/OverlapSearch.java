@@ -3,6 +3,7 @@ package baton.controller.scheduler.select;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.preemption.CoreOverlap;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,9 +52,11 @@ final class OverlapSearch {
         .map(
             overlap -> {
               CoreOverlap.Extent widest = overlap.widest();
+              // select/cons_tres either suspends by QOS or ends jobs, never both for one job
+              boolean extraRow =
+                  widest.extraRow() && SelectPlugin.isLinear(pool.nodes().snapshot().config());
               CoreOverlap.Extent extent =
-                  new CoreOverlap.Extent(
-                      partition.priorityTier(), widest.rows(), widest.extraRow());
+                  new CoreOverlap.Extent(partition.priorityTier(), widest.rows(), extraRow);
               return pool.overlapping(new Overlap(overlap, extent));
             });
   }
