@@ -1,10 +1,14 @@
 package baton.controller.scheduler;
 
 import baton.controller.command.JobStart;
+import baton.controller.command.Preemption;
+import baton.controller.fault.Failures;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
@@ -17,6 +21,7 @@ import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.placement.Misfit;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
@@ -25,7 +30,11 @@ import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
 import java.time.Instant;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Selects free nodes for one new allocation. */
 final class ImmediateSelection implements FirstAttempt.Selection {
@@ -33,6 +42,9 @@ final class ImmediateSelection implements FirstAttempt.Selection {
   private final Instant now;
   private final StartLimits limits;
   private JobStart start;
+
+  /** The partitions in which other jobs are in the way. */
+  private final Set<PartitionName> busy = new HashSet<>();
 
   /** Reads every node and running job, so only a job that may start builds it. */
   private NodePool pool;
@@ -57,6 +69,23 @@ final class ImmediateSelection implements FirstAttempt.Selection {
   /** What the job gets; null for nothing. */
   JobStart start() {
     return start;
+  }
+
+  /** What the job preempts in the first partition where that makes room; empty for nothing. */
+  List<Preemption> preemptions(Job job) {
+    if (busy.isEmpty()) {
+      return List.of();
+    }
+    PlannedPreemptions planned = new CycleContext(snapshot, now, pool()).preemptions;
+    boolean prefers = job.request().prefer() != null;
+    for (JobQueue.Entry entry : JobQueue.of(snapshot, List.of(job), now, new Failures())) {
+      if (busy.contains(entry.name())
+          && entry.prefers() == prefers
+          && planned.claim(entry, new BitSet())) {
+        break;
+      }
+    }
+    return planned.take();
   }
 
   static boolean hasLicenses(ClusterState snapshot, Job job, Partition partition, Instant now) {
@@ -119,6 +148,11 @@ final class ImmediateSelection implements FirstAttempt.Selection {
           (reached != null && !NodeSelector.awaitsCountedNodes(open, asked, partition, reached))
               || limits.holdsWithoutNodes(job, partition)
               || (!trial.missesNamedNode() && exceedsLimitOnWholeNodes(job, asked, partition));
+      if (!isLimited
+          && (answer.reason() == JobReason.RESOURCES || answer.reserved())
+          && PreemptionPolicy.of(snapshot).isPreemptor(job, partition)) {
+        busy.add(partition.name());
+      }
       return isLimited
           ? SlurmError.ESLURM_ACCOUNTING_POLICY
           : Misfit.errorOf(answer.text()).orElseGet(trial::failure);

@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import baton.controller.command.JobStart;
+import baton.controller.command.Preemption;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -21,6 +22,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Uid;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
@@ -50,8 +52,9 @@ public final class ImmediateStart {
    *
    * @param start what it gets; null if it cannot start at once
    * @param hindrance why it cannot; null if it can, and SLURM_SUCCESS if only a trial was made
+   * @param preemptions what it preempts although it fails, so that another attempt finds room
    */
-  public record Decision(JobStart start, SlurmError hindrance) {}
+  public record Decision(JobStart start, SlurmError hindrance, List<Preemption> preemptions) {}
 
   /** Looks for a place for a job with --immediate. */
   public static Decision of(ClusterState snapshot, Job job, Instant now) {
@@ -71,11 +74,14 @@ public final class ImmediateStart {
     ImmediateSelection selection = new ImmediateSelection(snapshot, now);
     FirstAttempt.Result result =
         new FirstAttempt(snapshot, selection).of(job, notNext == null && !needsPlan(snapshot, job));
+    if (result.error() == SlurmError.ESLURM_NODES_BUSY && !mayWait) {
+      return new Decision(null, result.error(), selection.preemptions(job));
+    }
     if (result.error() != SlurmError.SLURM_SUCCESS) {
       return hindered(result.error());
     }
     if (selection.start() != null) {
-      return new Decision(selection.start(), null);
+      return new Decision(selection.start(), null, List.of());
     }
     if (mayWait) {
       return hindered(SlurmError.SLURM_SUCCESS);
@@ -205,6 +211,6 @@ public final class ImmediateStart {
   }
 
   private static Decision hindered(SlurmError error) {
-    return new Decision(null, error);
+    return new Decision(null, error, List.of());
   }
 }

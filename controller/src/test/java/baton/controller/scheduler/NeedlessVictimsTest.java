@@ -2,9 +2,13 @@ package baton.controller.scheduler;
 
 import static baton.controller.scheduler.TieredCluster.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.SubmitJob;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -19,7 +23,9 @@ import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rpc.job.StartNow;
 import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Beside other features, preemption must end exactly the jobs that let the preemptor start. */
 class NeedlessVictimsTest {
   private static final String RECLAIM = "PreemptParameters=reclaim_licenses";
+  private static final int MAIL_AT_HALF = 0x80;
   private static final int GANG = PreemptFlag.GANG.bit() | PreemptMode.CANCEL.bit();
 
   private TieredCluster site;
@@ -316,6 +323,68 @@ class NeedlessVictimsTest {
     cluster.show(state -> state.with(lender).with(owner.toBuilder().request(inside).build()));
     site.planned(
         job("high", 4).warnFlags(KillFlag.RESERVATION.bit()).warnSignal(10).warnTimeSeconds(30));
+    assertEquals(List.of(), site.victims());
+  }
+
+  /** slurmctld gives a PreemptTime to the jobs that it suspends, and a takeover keeps it. */
+  @Test
+  void aPreemptTimeWithoutAGraceTimeCostsNoWarningOrMail() {
+    site(1, "MailProg=/bin/mail");
+    site.change("low", partition -> partition.preemptMode(PreemptMode.SUSPEND.bit()));
+    JobId id =
+        site.planned(job("low", 4).warnSignal(10).warnTimeSeconds(1800).mailType(MAIL_AT_HALF));
+    cluster.sendLaunch(id);
+    Job imported = cluster.job(id).toBuilder().preemptTime(cluster.now()).build();
+    cluster.show(state -> state.with(imported));
+    cluster.pass(1800);
+    site.passMinute();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    assertTrue(cluster.job(id).warnSent());
+    assertEquals(0, cluster.job(id).request().mailType());
+  }
+
+  private SubmitJob immediate(JobRequest.Builder request) {
+    return StartNow.with(
+        cluster.state(),
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .request(request.batch(false).build())
+            .immediate(true)
+            .build());
+  }
+
+  @Test
+  void anImmediateAllocationPreemptsOnceAndGetsTheRoomWithALaterAttempt() {
+    site(2);
+    JobId first = site.planned(job("low", 4));
+    site.planned(job("low", 4));
+    for (int attempt = 0; attempt < 2; attempt++) {
+      Reply reply = cluster.apply(immediate(job("high", 4))).reply();
+      assertEquals(SlurmError.ESLURM_NODES_BUSY, ((Reply.JobFailed) reply).error());
+      assertEquals(List.of(first), site.victims());
+    }
+    site.passMinute();
+    assertInstanceOf(Reply.JobStarted.class, cluster.apply(immediate(job("high", 4))).reply());
+  }
+
+  @Test
+  void anImmediateAllocationBehindAnotherJobPreemptsNobody() {
+    site(2);
+    site.planned(job("high", 4));
+    site.planned(job("low", 4));
+    site.planned(job("high", 8));
+    cluster.apply(immediate(job("high", 4)));
+    assertEquals(List.of(), site.victims());
+  }
+
+  @Test
+  void anOutdatedImmediateAllocationPreemptsNobody() {
+    site(1);
+    site.planned(job("low", 4));
+    SubmitJob outdated = immediate(job("high", 4));
+    flag("n1", NodeFlag.DRAIN);
+    cluster.apply(outdated);
     assertEquals(List.of(), site.victims());
   }
 }

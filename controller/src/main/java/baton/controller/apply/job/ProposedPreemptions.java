@@ -25,7 +25,7 @@ import java.util.Set;
  * Checks a plan's preemptions against the current state. A preemption is carried out whole, or left
  * to the next plan: killing only some victims would start nobody.
  */
-final class ProposedPreemptions {
+public final class ProposedPreemptions {
   /** Each selection for an array tries all its rooms. */
   private static final int MAX_ROOMS = 16;
 
@@ -40,15 +40,37 @@ final class ProposedPreemptions {
   }
 
   private static void apply(Change change, Preemption proposal, LimitRecheck limits) {
-    List<JobStart> starts = proposal.starts();
-    if (!starts.stream().allMatch(start -> isStillWaiting(change, start))) {
+    if (!proposal.starts().stream().allMatch(start -> isStillWaiting(change, start))
+        || !carryOut(change, proposal, limits)) {
       return;
     }
+    for (JobStart start : proposal.starts()) {
+      Job job = change.job(start.jobId());
+      change.put(
+          job.toBuilder()
+              .clearedRooms(roomsWith(job, start.allocation()))
+              .preemptorTime(proposal.victims().isEmpty() ? job.preemptorTime() : change.now()));
+    }
+  }
+
+  /** Preempts for an allocation with --immediate that was just submitted. It claims no room. */
+  public static void forSubmitted(Change change, Job job, Preemption found) {
+    if (found.starts().size() != 1 || change.partition(found.starts().get(0).partition()) == null) {
+      return;
+    }
+    // other submissions may have taken the id that it was found for
+    JobStart start = found.starts().get(0).toBuilder().jobId(job.id()).build();
+    carryOut(change, found.toBuilder().starts(List.of(start)).build(), LimitRecheck.ofPlan(change));
+  }
+
+  /** False, and without effect, if the proposal is outdated. */
+  private static boolean carryOut(Change change, Preemption proposal, LimitRecheck limits) {
+    List<JobStart> starts = proposal.starts();
     Map<JobId, Job> preemptorOf = new LinkedHashMap<>();
     for (Victim victim : proposal.victims()) {
       Job preemptor = preemptor(change, starts, victim);
       if (preemptor == null) {
-        return;
+        return false;
       }
       preemptorOf.put(victim.jobId(), preemptor);
     }
@@ -56,16 +78,10 @@ final class ProposedPreemptions {
     if (!starts.stream()
             .allMatch(start -> JobStarts.fits(cleared, change.job(start.jobId()), start))
         || !limits.admit(starts)) {
-      return;
+      return false;
     }
     preemptorOf.forEach((id, preemptor) -> Preempting.withGrace(change, change.job(id), preemptor));
-    for (JobStart start : starts) {
-      Job job = change.job(start.jobId());
-      change.put(
-          job.toBuilder()
-              .clearedRooms(roomsWith(job, start.allocation()))
-              .preemptorTime(preemptorOf.isEmpty() ? job.preemptorTime() : change.now()));
-    }
+    return true;
   }
 
   /** The newest rooms, at most one for each task. */

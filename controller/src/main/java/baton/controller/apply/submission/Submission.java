@@ -9,6 +9,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobStarts;
 import baton.controller.apply.job.PartitionOrder;
+import baton.controller.apply.job.ProposedPreemptions;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
@@ -204,6 +205,9 @@ public final class Submission {
             && FirstAttempt.needsAllPartitions(change.config());
     if (command.immediate() || isDenied) {
       if (JobLifecycle.isPending(job)) { // else its dependency has killed it already
+        command.preemptions().stream()
+            .findFirst()
+            .ifPresent(found -> ProposedPreemptions.forSubmitted(change, job, found));
         change.put(
             job.toBuilder()
                 .state(JobState.FAILED)

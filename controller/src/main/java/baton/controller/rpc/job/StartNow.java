@@ -24,7 +24,8 @@ public final class StartNow {
    * goes as it is: the log refuses it and has the cause, or takes it and leaves its start to plans.
    */
   public static SubmitJob with(ClusterState state, SubmitJob asked) {
-    SubmitJob plain = asked.toBuilder().starts(List.of()).hindrance(0).build();
+    SubmitJob plain =
+        asked.toBuilder().starts(List.of()).hindrance(0).preemptions(List.of()).build();
     try {
       return found(state, plain);
     } catch (RuntimeException bug) {
@@ -52,6 +53,9 @@ public final class StartNow {
     if (answer.start() != null) {
       return plain.toBuilder().starts(List.of(answer.start())).build();
     }
-    return plain.toBuilder().hindrance(answer.hindrance().wireNumber()).build();
+    return plain.toBuilder()
+        .hindrance(answer.hindrance().wireNumber())
+        .preemptions(answer.preemptions())
+        .build();
   }
 }
