@@ -10,7 +10,9 @@ import baton.protocol.type.NoVal;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 
 /**
  * What belongs to an array as a whole. slurmctld keeps it in one record of the array; in the model
@@ -23,6 +25,7 @@ final class ArrayFacts {
 
   private final Map<JobId, SavedArray> arrays = new HashMap<>();
   private final Map<JobId, Integer> ended = new HashMap<>();
+  private final Map<JobId, NavigableSet<JobId>> records = new HashMap<>();
 
   /**
    * The tasks that a record stands for beside itself; null for none.
@@ -52,6 +55,7 @@ final class ArrayFacts {
     if (!JobArrays.isPart(job)) {
       return;
     }
+    records.computeIfAbsent(job.arrayJobId(), array -> new TreeSet<>()).add(job.id());
     if (saved.bitCount() != NoVal.NO_VAL) {
       arrays.put(job.arrayJobId(), saved);
     }
@@ -66,7 +70,7 @@ final class ArrayFacts {
     if (array == null) {
       return job;
     }
-    Job.Builder next = job.toBuilder().arrayThrottle(array.maxRunTasks());
+    Job.Builder next = job.toBuilder().arrayThrottle(array.maxRunTasks()).listedAs(place(job));
     long forgotten = array.totalCompletedTasks() - ended.getOrDefault(job.arrayJobId(), 0);
     if (JobArrays.isHead(job) && forgotten > 0) {
       next.arrayForgottenTasks(forgotten)
@@ -74,5 +78,18 @@ final class ArrayFacts {
           .arrayHighestExit(array.maxExitCode());
     }
     return next.build();
+  }
+
+  /**
+   * Where slurmctld lists a record. Each task that left the array's record took its place and sent
+   * it to the end, so the records are rotated by one. Positions in the file would say the same, but
+   * shift with every purge, and a takeover sends each changed job again.
+   */
+  private JobId place(Job job) {
+    NavigableSet<JobId> ids = records.get(job.arrayJobId());
+    if (ids.size() < 2) {
+      return job.listedAs();
+    }
+    return Objects.requireNonNullElse(ids.lower(job.id()), ids.last());
   }
 }

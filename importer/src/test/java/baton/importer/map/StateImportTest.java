@@ -19,11 +19,13 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.message.GresJobState;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -118,6 +120,18 @@ class StateImportTest {
     assertNotNull(waited.request().host());
     assertTrue(waited.request().port() > 0);
     assertTrue(waited.request().srunPid() > 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  void jobsAreListedInTheOrderOfTheFile(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    assertEquals(
+        fixture.jobs().records().stream().map(SavedJob::jobId).toList(),
+        fixture.state().jobs().values().stream()
+            .sorted(Comparator.comparing(JobArrays::place))
+            .map(Job::id)
+            .toList());
   }
 
   @ParameterizedTest
