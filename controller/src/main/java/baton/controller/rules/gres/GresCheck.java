@@ -61,6 +61,9 @@ public final class GresCheck {
     if (refusal == null) {
       refusal = check.together(gres) ? null : SlurmError.ESLURM_INVALID_GRES;
     }
+    if (refusal == null && mixesTypes(gres)) {
+      refusal = SlurmError.ESLURM_INVALID_GRES_TYPE;
+    }
     if (refusal == null && !check.nodesServeTasks(gres, whole)) {
       refusal = SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
     }
@@ -107,14 +110,6 @@ public final class GresCheck {
       }
       gpus |= GresKind.isGpu(name);
       shares |= GresKind.isShare(name);
-      boolean both =
-          need.kind().type() == null
-              && gres.needs().stream()
-                  .anyMatch(
-                      other -> other.kind().name().equals(name) && other.kind().type() != null);
-      if (both) {
-        return SlurmError.ESLURM_INVALID_GRES_TYPE;
-      }
     }
     boolean forGpus = gres.needs().stream().anyMatch(GresRequest::isForGpus);
     boolean lacks =
@@ -126,6 +121,18 @@ public final class GresCheck {
     return lacks || (gpus && shares) || (shares && frequency)
         ? SlurmError.ESLURM_INVALID_GRES
         : null;
+  }
+
+  /** True if a resource is asked for both with a type and without one. */
+  private static boolean mixesTypes(GresRequest gres) {
+    return gres.needs().stream()
+        .map(GresNeed::kind)
+        .filter(kind -> kind.type() == null)
+        .anyMatch(
+            any ->
+                gres.needs().stream()
+                    .map(GresNeed::kind)
+                    .anyMatch(kind -> kind.name().equals(any.name()) && kind.type() != null));
   }
 
   /** As many tasks as there are GPUs for them. */

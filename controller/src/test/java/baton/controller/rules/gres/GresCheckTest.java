@@ -48,6 +48,13 @@ class GresCheckTest {
   }
 
   @Test
+  void aWrongCountIsReportedBeforeMixedTypes() {
+    UnaryOperator<JobRequest.Builder> withoutSockets =
+        job -> job.tresPerNode("gres:gpu:a100:1").tresPerSocket("gres:gpu:1");
+    assertEquals(SlurmError.ESLURM_INVALID_GRES, check(Release.V22_05, withoutSockets).refusal());
+  }
+
+  @Test
   void theWordsAreThoseOfTheRelease() {
     JobRequest old = check(Release.V22_05, job -> job.tresPerNode("gres/gpu=2")).request();
     assertEquals("gres:gpu:2", old.tresPerNode());
