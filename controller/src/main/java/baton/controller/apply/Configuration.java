@@ -41,8 +41,10 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
@@ -139,6 +141,10 @@ final class Configuration {
 
   private static void nodes(Change change, Configure command) {
     Set<NodeName> defined = new HashSet<>();
+    Map<NodeName, Long> bindsBefore = new HashMap<>();
+    if (keepsManualChanges(command) && change.follows(NodeRule.CPU_BIND_OUTLIVES_STARTS)) {
+      change.before().config().nodes().forEach(one -> bindsBefore.put(one.name(), one.cpuBind()));
+    }
     for (NodeDefinition definition : command.config().nodes()) {
       defined.add(definition.name());
       Node known = change.node(definition.name());
@@ -147,7 +153,7 @@ final class Configuration {
               ? created(command.config(), definition, command.time())
               : kept(
                   command.start() ? RestoredNodes.atStart(change, known) : known,
-                  definition(change, known, definition),
+                  withCpuBind(known, definition(change, known, definition), bindsBefore),
                   command);
       node = ReportedFeatures.reconfigured(change.before().config(), command.config(), known, node);
       boolean counted =
@@ -201,6 +207,16 @@ final class Configuration {
             .address(known.definition().address())
             .hostName(known.definition().hostName())
             .build()
+        : configured;
+  }
+
+  /** A CpuBind that was set by hand stays, unless slurm.conf has changed its own. */
+  private static NodeDefinition withCpuBind(
+      Node known, NodeDefinition configured, Map<NodeName, Long> bindsBefore) {
+    long now = known.definition().cpuBind();
+    return now != configured.cpuBind()
+            && Objects.equals(bindsBefore.get(known.name()), configured.cpuBind())
+        ? configured.toBuilder().cpuBind(now).build()
         : configured;
   }
 

@@ -22,6 +22,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
@@ -302,6 +303,25 @@ class ByHandTest {
     assertEquals(30, main().defaultTimeMinutes());
     assertNull(main().alternate());
     assertEquals("DefCpuPerGPU=2", main().jobDefaults());
+  }
+
+  @Test
+  void aNodeKeepsItsCpuBindUntilSlurmConfChangesItOrIsReloaded() {
+    nodes(UpdateNodes.builder().cpuBind(CpuBindFlag.CORES.bit()));
+    start(Fixture.config(2));
+    assertEquals(CpuBindFlag.CORES.bit(), node(N1).definition().cpuBind());
+    configure(Fixture.config(2));
+    assertEquals(0, node(N1).definition().cpuBind());
+
+    nodes(UpdateNodes.builder().cpuBind(CpuBindFlag.CORES.bit()));
+    ClusterConfig config = Fixture.config(2);
+    long sockets = CpuBindFlag.SOCKETS.bit();
+    start(
+        config.toBuilder()
+            .nodes(
+                config.nodes().stream().map(n -> n.toBuilder().cpuBind(sockets).build()).toList())
+            .build());
+    assertEquals(sockets, node(N1).definition().cpuBind());
   }
 
   @Test

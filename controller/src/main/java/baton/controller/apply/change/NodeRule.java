@@ -143,6 +143,9 @@ public enum NodeRule implements FormatRule {
   /** A fault replaces the reason of a temporary drain, and that reason ends with its drain. */
   TEMPORARY_DRAINS_HIDE_NO_FAULT(Format.V5),
 
+  /** A start keeps the CpuBind that scontrol gave a node, as {@code slurmctld -R} does. */
+  CPU_BIND_OUTLIVES_STARTS(Format.V5),
+
   /** A node remembers the address that it registered from. */
   SOURCE_ADDRESSES_ARE_KEPT(Format.V5),
 
