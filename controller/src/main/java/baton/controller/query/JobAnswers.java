@@ -115,7 +115,7 @@ public final class JobAnswers {
    * Jobs in slurmctld's order: a task that leaves its array's record takes that record's place, and
    * the record goes to the end.
    */
-  private static Iterable<Job> listed(Collection<Job> byId) {
+  static Iterable<Job> listed(Collection<Job> byId) {
     List<Job> moved = new ArrayList<>();
     for (Job job : byId) {
       if (!JobArrays.place(job).equals(job.id())) {

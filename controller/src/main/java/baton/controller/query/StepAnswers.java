@@ -77,7 +77,7 @@ public final class StepAnswers {
     boolean found = all || jobId.value() == 0;
     List<JobStepInfo> steps = new ArrayList<>();
     List<StepManagerJob> managed = new ArrayList<>();
-    for (Job job : all ? state.jobs().values() : named(state, jobId)) {
+    for (Job job : JobAnswers.listed(all ? state.jobs().values() : named(state, jobId))) {
       try {
         found = true;
         if (visibility.shows(job)) {

@@ -689,4 +689,26 @@ class AnswersTest {
                 state(), asker(Release.V22_05, 0), JobId.of(99), NoVal.NO_VAL, new Failures())
             .isEmpty());
   }
+
+  /** sstat and scontrol print steps in the order of the response. */
+  @Test
+  void stepsStandInTheOrderOfTheListOfJobs() {
+    Job record = add(running().toBuilder().id(JobId.of(901)).listedAs(JobId.of(902)));
+    Job task = add(running().toBuilder().id(JobId.of(902)).listedAs(record.id()));
+    assertEquals(
+        List.of(task.id(), record.id()),
+        StepAnswers.of(
+                state(),
+                asker(Release.V22_05, 0),
+                JobId.of(NoVal.NO_VAL),
+                NoVal.NO_VAL,
+                new Failures())
+            .orElseThrow()
+            .steps()
+            .stream()
+            .map(step -> step.stepId().jobId())
+            .filter(id -> id.value() > 900)
+            .distinct()
+            .toList());
+  }
 }
