@@ -72,7 +72,7 @@ final class ClusterSide implements Side, AutoCloseable {
   @Override
   public void prepare(Session session) throws IOException {
     jobIds.clear();
-    if (runningSite.equals(Optional.of(session.site()))) {
+    if (runningSite.equals(Optional.of(session.site())) && !hasLostSpecializedCores(session)) {
       try {
         script(changes, "reset", name);
       } catch (IOException e) {
@@ -97,6 +97,13 @@ final class ClusterSide implements Side, AutoCloseable {
     }
     changes.clear();
     transcribe("# new session");
+  }
+
+  /** No reset brings back the CoreSpecCount that slurmctld 22.05 forgets in a restart. */
+  private boolean hasLostSpecializedCores(Session session) {
+    return options.release().equals("22.05")
+        && changes.contains("event restart controller")
+        && session.site().stream().anyMatch(line -> line.contains("CoreSpecCount="));
   }
 
   /** Sessions share a cluster, so the cause of a finding may lie in an earlier one. */
