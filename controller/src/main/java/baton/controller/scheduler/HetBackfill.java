@@ -370,7 +370,8 @@ final class HetBackfill {
 
   private void tell(Job component, JobReason ofAll, Instant start, String nodes) {
     PendingReasons.Shown shown = shown(component, ofAll);
-    pendingReport.put(component, shown.reason(), shown.text(), start, nodes, null);
+    pendingReport.put(
+        component, shown.reason(), shown.text(), start, nodes, run.triedLast(component));
   }
 
   /** Only a job at the front of its partitions is examined for other obstacles than its nodes. */

@@ -8,6 +8,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
@@ -153,6 +154,18 @@ final class HetPlacement {
             .filter(partition -> partitionFilter.fitsWhenIdle(job, partition))
             .toList();
     return usable.isEmpty() ? admitting : usable;
+  }
+
+  /** The partition whose MaxTime and priority a pending component shows; null if it has one. */
+  PartitionName triedLast(Job job) {
+    if (job.request().partitions().size() < 2) {
+      return null;
+    }
+    return JobQueue.byTier(snapshot, job).stream()
+        .filter(partition -> partitionFilter.of(job, partition) == null)
+        .reduce((earlier, later) -> later)
+        .map(Partition::name)
+        .orElse(null);
   }
 
   /**

@@ -138,6 +138,16 @@ class HetBackfillTest {
   }
 
   @Test
+  void aPendingComponentIsLeftInTheLastPartitionThatWasTried() {
+    started(wholeNodes("side", 2, 10));
+    List<PartitionName> both = List.of(PartitionName.of("main"), PartitionName.of("side"));
+    List<JobId> het =
+        submitted(wholeNodes("main", 1, 10).partitions(both), wholeNodes("side", 1, 10));
+    cluster.schedule();
+    assertEquals(both.get(1), cluster.job(het.get(0)).partition());
+  }
+
+  @Test
   void smallComponentsAreNotExpectedOnOneNode() {
     started(wholeNodes("side", 2, 10));
     List<JobId> het =
