@@ -3,9 +3,11 @@ package baton.controller.scheduler;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.scheduler.queue.JobQueue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * One job that could not start at once, while one plan is made. Of several partitions the last that
@@ -16,7 +18,7 @@ final class PendingJob {
   private JobReason reason;
   private String text;
   private JobReason limit;
-  private PartitionName tried;
+  private JobQueue.Entry tried;
   private BackfillSchedule.PlannedStart later;
   private int reserved;
 
@@ -41,7 +43,7 @@ final class PendingJob {
 
   /** Of several partitions the one that was tried last; null if the job has only one. */
   PartitionName tried() {
-    return job.request().partitions().size() > 1 ? tried : null;
+    return tried != null && job.request().partitions().size() > 1 ? tried.name() : null;
   }
 
   /** A partition that does not take the job whatever is free. */
@@ -55,11 +57,24 @@ final class PendingJob {
    * than any other reason but {@code Resources}.
    */
   void refused(JobQueue.Entry entry, JobReason why, String detail) {
-    tried = entry.name();
+    if (why == JobReason.PRIORITY && isSameArrayAgain(entry)) {
+      return;
+    }
+    tried = entry;
     if (why != JobReason.PRIORITY || reason == null || reason == JobReason.RESOURCES) {
       reason = why;
       text = detail;
     }
+  }
+
+  /** slurmctld skips an array that it has just rejected, even if this turn has another QOS. */
+  private boolean isSameArrayAgain(JobQueue.Entry entry) {
+    return tried != null
+        && JobArrays.isPart(job)
+        && !entry.job().qosId().equals(tried.job().qosId())
+        && entry.name().equals(tried.name())
+        && entry.prefers() == tried.prefers()
+        && Objects.equals(entry.job().request().reservation(), tried.job().request().reservation());
   }
 
   /** Backfill is to look for a place for it in this turn. */

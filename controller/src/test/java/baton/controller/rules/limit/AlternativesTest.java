@@ -72,6 +72,17 @@ final class AlternativesTest {
   }
 
   @Test
+  void anArrayWithTooFewNodesKeepsTheReasonOfItsFirstQos() {
+    SubmitJob wide =
+        withADeniedFirstQos(Fixture.batch().minNodes(2).minCpus(2).arrayIndexes("1-3"));
+    limited.partition(partition -> partition.allowQos(null));
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    cluster.apply(wide);
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(JobId.of(1)).reason());
+  }
+
+  @Test
   void aHeterogeneousJobStartsWithItsSecondQos() {
     SubmitJob one = withADeniedFirstQos(Fixture.batch());
 
