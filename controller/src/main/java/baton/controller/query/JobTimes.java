@@ -39,8 +39,10 @@ public final class JobTimes {
       return null;
     }
     Instant begin = job.request().beginTime();
-    boolean asked = job.priority() == 0 || isLater(begin, now);
-    return job.eligibleTime() == null && JobLifecycle.isPending(job) && asked
+    // a job that ends without a start keeps what it showed then
+    Instant last = JobLifecycle.isFinished(job) && job.endTime() != null ? job.endTime() : now;
+    boolean asked = job.priority() == 0 || isLater(begin, last);
+    return job.eligibleTime() == null && !JobLifecycle.isActive(job) && asked
         ? begin
         : job.eligibleTime();
   }

@@ -489,6 +489,22 @@ class AnswersTest {
   }
 
   @Test
+  void aJobThatIsCancelledBeforeItsBeginTimeStillShowsIt() {
+    Instant begin = Instant.ofEpochSecond(2_000);
+    Job cancelled =
+        add(
+            Job.builder()
+                .id(JobId.of(9))
+                .request(request().beginTime(begin).build())
+                .state(JobState.CANCELLED)
+                .priority(1)
+                .reason(JobReason.DEPENDENCY)
+                .endTime(Instant.ofEpochSecond(1_000))
+                .partition(PartitionName.of("main")));
+    assertEquals(2_000, view(cancelled, Release.V24_11, 0).eligibleTime());
+  }
+
+  @Test
   void aHeldJobShowsTheTimeThatItAskedFor() {
     Instant begin = Instant.ofEpochSecond(4_000_000_000L);
     Job held =
