@@ -64,10 +64,18 @@ public final class JobView {
     this.requester = requester;
   }
 
-  /** slurmctld applies the GPU defaults when it first selects nodes, which a hold prevents. */
+  /**
+   * slurmctld applies the GPU defaults when it first selects nodes, which a hold prevents. Only a
+   * later hold marks the priority as set by hand, and that mark survives a migration.
+   */
   private static boolean isHeldSinceSubmission(Job job) {
+    boolean isHeld =
+        job.request().priorityAsked() == 0
+            || job.reason() == JobReason.HELD_BY_USER
+            || job.reason() == JobReason.HELD_BY_ADMIN;
     return job.priority() == 0
-        && job.request().priorityAsked() == 0
+        && isHeld
+        && !job.prioritySetByAdmin()
         && job.restartCount() == 0
         && job.allocation().isEmpty();
   }

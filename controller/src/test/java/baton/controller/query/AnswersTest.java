@@ -673,6 +673,21 @@ class AnswersTest {
   }
 
   @Test
+  void gpuDefaultsOfAnImportedJobShowOnlyIfItWasHeldLater() {
+    Job.Builder job =
+        Job.builder()
+            .id(JobId.of(5))
+            .request(request().tresPerNode("gres:gpu:1").build())
+            .state(JobState.PENDING)
+            .priority(0)
+            .reason(JobReason.HELD_BY_USER)
+            .partition(PartitionName.of("short"));
+    assertNull(view(add(job), Release.V22_05, 0).cpusPerTres());
+    job.prioritySetByAdmin(true).request(job.request().toBuilder().priorityAsked(0).build());
+    assertEquals("gpu:2", view(add(job), Release.V22_05, 0).cpusPerTres());
+  }
+
+  @Test
   void jobsOfDeletedPartitionsAreListedOnlyWithAll() {
     PartitionName deleted = PartitionName.of("deleted");
     add(
