@@ -208,11 +208,13 @@ final class HetPlacement {
   }
 
   /**
-   * A place for each component in their order, or none at all. One that finds none chooses first in
-   * the next attempt: those before it may have taken the only nodes that it can use.
+   * A place for each component, or none at all. They choose in their order in the queue. One that
+   * finds none chooses first in the next attempt: those before it may have taken the only nodes
+   * that it can use.
    */
   List<ComponentStart> places(List<Job> components, Chooser chooser) {
     List<Job> order = new ArrayList<>(components);
+    order.sort(queueOrder());
     for (int attempt = 0; attempt < Math.min(components.size(), MOST_ATTEMPTS); attempt++) {
       List<ComponentStart> places = placeInOrder(order, chooser);
       if (places.size() == order.size()) {
@@ -225,6 +227,21 @@ final class HetPlacement {
       order.add(0, order.remove(places.size()));
     }
     return List.of();
+  }
+
+  /** bf_hetjob_prio does not affect the order within one job. */
+  private Comparator<Job> queueOrder() {
+    return Comparator.comparing((Job job) -> job.request().reservation() != null)
+        .thenComparingInt(this::highestTier)
+        .thenComparingLong(Job::priority)
+        .reversed();
+  }
+
+  private int highestTier(Job job) {
+    return JobQueue.byTier(snapshot, job).stream()
+        .mapToInt(Partition::priorityTier)
+        .max()
+        .orElse(0);
   }
 
   /** Places up to the first component that finds none. */
