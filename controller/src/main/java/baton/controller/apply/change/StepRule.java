@@ -49,6 +49,9 @@ public enum StepRule implements FormatRule {
   /** A node's report of a step's end counts once; a repeated one added its usage again. */
   REPEATED_ENDS_COUNT_ONCE(Format.V5),
 
+  /** A step with a node that has no task is refused, and any refused layout uses up a step id. */
+  LAYOUTS_ARE_REFUSED_WITH_AN_ID(Format.V5),
+
   /** Under 22.05 such steps were held to what their job had asked for. */
   STEPS_MAY_USE_ALL_GRES_OF_WHOLE_NODES(Format.V5),
 

@@ -91,6 +91,11 @@ public final class StepCreation {
             : StepCpuRules.OLDEST;
     StepPlacement.OnNode place =
         StepPlacement.of(room, request, checked.gres(), cpus, name -> isNode(change, name));
+    SlurmError late = lateRefusal(change, place);
+    if (late != null) {
+      StepNumbers.take(change, job, request, place.nextNode());
+      return new Reply.Accepted(late);
+    }
     if (place.refusal() != null) {
       return refused(change, job, command, place.nextNode(), place.refusal());
     }
@@ -99,6 +104,20 @@ public final class StepCreation {
       return refused(change, job, command, place.nextNode(), ports.refusal());
     }
     return add(change, job, command, request, place, ports);
+  }
+
+  /** The refusal of a step that uses up its id, as with slurmctld; null for none. */
+  private static SlurmError lateRefusal(Change change, StepPlacement.OnNode place) {
+    if (!place.numbered() || !change.follows(StepRule.LAYOUTS_ARE_REFUSED_WITH_AN_ID)) {
+      return null;
+    }
+    if (place.refusal() != null) {
+      return WAITS.contains(place.refusal()) ? null : place.refusal();
+    }
+    // A node without tasks never reports the step's end. slurmctld 22.05 crashes instead.
+    return place.shares().stream().anyMatch(share -> share.taskIds().size() == 0)
+        ? SlurmError.ESLURM_BAD_TASK_COUNT
+        : null;
   }
 
   /**

@@ -52,7 +52,7 @@ public record OpenTaskCount(StepRequest request, SlurmError refusal) {
             .limit(allNodes || asked.maxNodes() == 0 ? room.size() : asked.maxNodes())
             .mapToLong(Integer::longValue)
             .sum();
-    if (tasks < (allNodes ? 1 : Math.max(1, Math.min(asked.minNodes(), nodes.cardinality())))) {
+    if (tasks < 1) {
       return new OpenTaskCount(asked, SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS);
     }
     boolean overcommits = StepFlag.OVERCOMMIT.isIn(asked.flags());

@@ -44,6 +44,7 @@ public final class StepPlacement {
    * @param nextNode the node that the job's next step is offered first, by its number in the job;
    *     of a step that was refused, too
    * @param refusal null unless refused
+   * @param numbered whether slurmctld has given the step its id by the time of the refusal
    */
   public record OnNode(
       List<StepShare> shares,
@@ -54,13 +55,18 @@ public final class StepPlacement {
       long memory,
       boolean memoryForAll,
       int nextNode,
-      SlurmError refusal) {
+      SlurmError refusal,
+      boolean numbered) {
     public OnNode {
       shares = List.copyOf(shares);
     }
 
     static OnNode refused(int nextNode, SlurmError refusal) {
-      return new OnNode(List.of(), null, 0, 0, 0, 0, false, nextNode, refusal);
+      return new OnNode(List.of(), null, 0, 0, 0, 0, false, nextNode, refusal, false);
+    }
+
+    static OnNode refusedLate(int nextNode, SlurmError refusal) {
+      return new OnNode(List.of(), null, 0, 0, 0, 0, false, nextNode, refusal, true);
     }
   }
 
@@ -150,7 +156,7 @@ public final class StepPlacement {
     Optional<List<Longs>> map = taskMap(chosen, names, (int) tasks);
     if (map.isEmpty()) {
       boolean memory = request.memory() != 0;
-      return OnNode.refused(
+      return OnNode.refusedLate(
           picked.nextNode(),
           memory ? SlurmError.ESLURM_INVALID_TASK_MEMORY : SlurmError.SLURM_ERROR);
     }
@@ -254,7 +260,7 @@ public final class StepPlacement {
       int here = map.get(i).size();
       StepGresSelection.Taken devices = taking.take(n, here, chosen.length - i);
       if (!devices.isEnough()) {
-        return OnNode.refused(picked.nextNode(), SlurmError.ESLURM_INSUFFICIENT_GRES);
+        return OnNode.refusedLate(picked.nextNode(), SlurmError.ESLURM_INSUFFICIENT_GRES);
       }
       long ofTasks = cpusOfTasks(n, here, devices.cpus());
       long cpus = cpusTaken(n, ofTasks);
@@ -264,7 +270,7 @@ public final class StepPlacement {
               : cores(
                   n, taking.cores(n, devices.gres(), isBound()), here, ofTasks, devices.cpus() > 0);
       if (cores.refusal() != null) {
-        return OnNode.refused(picked.nextNode(), cores.refusal());
+        return OnNode.refusedLate(picked.nextNode(), cores.refusal());
       }
       cpuCount += cpus;
       allMemory &= devices.memoryMiB() == 0;
@@ -285,7 +291,8 @@ public final class StepPlacement {
         request.memory(),
         allMemory,
         picked.nextNode(),
-        null);
+        null,
+        true);
   }
 
   /** True if the job may have only cores near its devices. */

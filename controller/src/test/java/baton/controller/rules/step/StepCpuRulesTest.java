@@ -97,4 +97,18 @@ final class StepCpuRulesTest {
         Reply.rejected(SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS),
         create(job, tasks(2).flags(StepFlag.WHOLE.bit())));
   }
+
+  /** srun launches nothing on such a node, so the step would never end. */
+  @Test
+  void aStepThatLeavesANodeWithoutTasksIsRefused() {
+    Fixture two = Fixture.withNodes(2);
+    two.configure(config -> config.release("24.11"));
+    JobId job = two.accepted(Fixture.batch().minNodes(2).minCpus(5).taskCount(5));
+    two.schedule();
+    StepRequest step = tasks(1).maxNodes(2).build();
+    CreateStep command =
+        CreateStep.builder().time(two.now()).caller(Fixture.ALICE).jobId(job).request(step).build();
+    assertEquals(new Reply.Accepted(SlurmError.ESLURM_BAD_TASK_COUNT), two.apply(command).reply());
+    assertEquals(1, two.job(job).nextStepId());
+  }
 }
