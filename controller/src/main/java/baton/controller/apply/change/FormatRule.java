@@ -13,6 +13,7 @@ public sealed interface FormatRule
         ClusterRule,
         JobRule,
         JobUpdateRule,
+        LaunchRule,
         NodeRule,
         ReservationRule,
         StepRule {

@@ -55,9 +55,7 @@ public final class Completion {
       return Reply.ACCEPTED;
     }
     boolean waits = JobLifecycle.isPending(job) && !JobLifecycle.isCompleting(job);
-    if (!waits
-        && !LaunchLifecycle.isAnEarlierRuns(
-            job, change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT))) {
+    if (!waits && !isOfEarlierRun(change, job)) {
       StepEnds.batchEnded(change, job, command.waitStatus(), command.usage());
       job = change.job(job.id());
     }
@@ -69,14 +67,19 @@ public final class Completion {
       }
       requeue = command.waitStatus() != 0 && job.request().requeue();
     }
-    if (LaunchLifecycle.isAnEarlierRuns(
-        job, change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT))) {
+    if (isOfEarlierRun(change, job)) {
       // The node's fault counts, but this run has not begun and goes on.
       return Reply.ACCEPTED;
     }
     Reply reply = complete(change, job, command.caller().uid(), requeue, command.waitStatus());
     noteEnd(change, change.job(job.id()));
     return reply;
+  }
+
+  private static boolean isOfEarlierRun(Change change, Job job) {
+    return LaunchLifecycle.isAnEarlierRuns(
+            job, change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT))
+        || FailedLaunch.isUnsent(change, job);
   }
 
   /** Else its end would be told again, without usage, after a handback or if its node is lost. */

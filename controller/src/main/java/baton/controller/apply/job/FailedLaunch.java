@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.RequeueJob;
 import baton.controller.model.EffectKind;
@@ -12,10 +13,15 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.PrologFlag;
+import baton.controller.model.job.LaunchState;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
+import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import java.time.Instant;
 
 /**
@@ -52,6 +58,12 @@ public final class FailedLaunch {
    * too often, or its user's environment cannot be had.
    */
   static void hold(Change change, Job.Builder next, boolean withoutEnvironment) {
+    boolean runsAgain = SchedulerParameters.NOHOLD_ON_PROLOG_FAIL.in(change.config());
+    if (runsAgain
+        && change.follows(LaunchRule.STARTING_RUNS_OUTLIVE_LATE_REPORTS)
+        && Behaviour.NODES_DECIDE_ON_HOLDS.in(EmulatedRelease.of(change.config()))) {
+      return; // that slurmctld sees a plain requeue, and counts nothing
+    }
     Job job = next.build();
     int failures = job.batchFailures() + 1;
     if (failures >= change.config().maxBatchRequeue()) {
@@ -63,7 +75,6 @@ public final class FailedLaunch {
       return;
     }
     next.batchFailures(failures);
-    boolean runsAgain = SchedulerParameters.NOHOLD_ON_PROLOG_FAIL.in(change.config());
     if (withoutEnvironment || !runsAgain) {
       next.priority(0)
           .reason(JobReason.HELD_BY_USER)
@@ -79,18 +90,65 @@ public final class FailedLaunch {
    * start, and this one must not die of it. What the node has of the job will tell.
    */
   static Reply noted(Change change, Job job) {
-    if (JobLifecycle.isRunningOrGangSuspended(job)) {
+    // without PrologFlags=Alloc, no node knows of a run before its script is sent
+    boolean isLate = isUnsent(change, job) && !JobLaunch.hasPrologAtAllocation(change);
+    if (mayFail(change, job) && !isLate) {
       change.put(job.toBuilder().launchGivenUpTime(change.now()));
     }
     return Reply.ACCEPTED;
   }
 
+  /** True while a restarted job's script is not sent, so that no node can speak of it. */
+  static boolean isUnsent(Change change, Job job) {
+    if (!change.follows(LaunchRule.STARTING_RUNS_OUTLIVE_LATE_REPORTS)) {
+      return false;
+    }
+    // a backup, or the last save of a dead slurmctld, may predate the launch
+    boolean isKnown = !job.restored() && change.facts().unsavedAt() == null;
+    return LaunchLifecycle.isAnEarlierRuns(job, true)
+        || (job.restartCount() > 0
+            && JobLifecycle.isActive(job)
+            && JobLaunch.isHeldBack(job)
+            && isKnown);
+  }
+
+  /** A suspension stops no launch or prolog that is under way. */
+  static boolean mayFail(Change change, Job job) {
+    return change.follows(LaunchRule.STARTING_RUNS_OUTLIVE_LATE_REPORTS)
+        ? JobLifecycle.isActive(job)
+        : JobLifecycle.isRunningOrGangSuspended(job);
+  }
+
   /** True if the node that said so registers without the job. */
-  public static boolean isConfirmed(Job job, NodeName node, NodeRegistration said, Instant seen) {
-    return job.launchGivenUpTime() != null
-        && JobLifecycle.isRunningOrGangSuspended(job)
-        && node.equals(job.batchHost())
-        && (isTold(said) || !seen.isBefore(job.launchGivenUpTime()));
+  public static boolean isConfirmed(Change change, Job job, NodeRegistration said, Instant seen) {
+    return isNoted(change, job, said.node())
+        && (isTold(said)
+            || (!seen.isBefore(job.launchGivenUpTime()) && !mayStartYet(change, job, seen)));
+  }
+
+  /** True if the node must be asked again, because the script has had too little time. */
+  public static boolean isOpen(Change change, Job job, NodeName node, Instant seen) {
+    return isNoted(change, job, node)
+        && job.launchState() == LaunchState.ACCEPTED
+        && mayStartYet(change, job, seen);
+  }
+
+  private static boolean isNoted(Change change, Job job, NodeName node) {
+    return job.launchGivenUpTime() != null && mayFail(change, job) && node.equals(job.batchHost());
+  }
+
+  /**
+   * Whether the script's absence proves nothing. A launch without an answer is left to the search
+   * for its script, which holds no job.
+   */
+  private static boolean mayStartYet(Change change, Job job, Instant seen) {
+    if (!change.follows(LaunchRule.STARTING_RUNS_OUTLIVE_LATE_REPORTS) || job.unseen()) {
+      return false;
+    }
+    return job.launchState() != LaunchState.ACCEPTED
+        || (job.launchAnswerTime() != null
+            && seen.isBefore(
+                job.launchAnswerTime().plus(UnseenScript.preparation(change.config()))));
   }
 
   /** slurmd registers with the fault right after it has asked for the requeue. */
@@ -117,12 +175,25 @@ public final class FailedLaunch {
   static void prologFailed(Change change, Job job, NodeName node) {
     Job leader = HetGroups.withOthers(change.state(), job).get(0);
     if (change.follows(JobRule.ALL_PROLOGS_COUNT_IN_LATER_RUNS)
-        && JobLifecycle.isRunningOrGangSuspended(leader)
+        && mayFail(change, leader)
         && leader.request().batch()
         && leader.restartCount() > 0
         && !node.equals(leader.batchHost())) {
       giveUp(change, leader, false);
     }
+  }
+
+  /**
+   * A node has refused a restarted job's credential. A prolog that fails revokes it, even one of an
+   * earlier run. The script has not run, so the job is queued again.
+   */
+  static void revoked(Change change, Job job) {
+    if (job.launchGivenUpTime() != null) {
+      giveUp(change, job, false);
+      return;
+    }
+    Job next = Requeueing.withFailure(change, NextRun.again(change, job).build()).build();
+    JobEnd.end(change, next, JobState.PENDING, EffectKind.TERMINATE_JOB);
   }
 
   private static void giveUp(Change change, Job job, boolean withoutEnvironment) {

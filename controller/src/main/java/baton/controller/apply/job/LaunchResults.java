@@ -3,6 +3,7 @@ package baton.controller.apply.job;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
 import baton.controller.command.BatchLaunchAnswered;
@@ -147,6 +148,12 @@ public final class LaunchResults {
       JobEnd.end(change, held, JobState.PENDING, EffectKind.TERMINATE_JOB);
       return;
     }
+    if (code == SlurmError.ESLURMD_CREDENTIAL_REVOKED.number()
+        && job.restartCount() > 0
+        && change.follows(LaunchRule.STARTING_RUNS_OUTLIVE_LATE_REPORTS)) {
+      FailedLaunch.revoked(change, job);
+      return;
+    }
     Job failed =
         job.toBuilder()
             .launchState(LaunchState.ENDED)
@@ -173,7 +180,7 @@ public final class LaunchResults {
         Effects.answeredBy(change, effect, nodes);
       }
     }
-    if (command.returnCode() != 0 && JobLifecycle.isRunningOrGangSuspended(job)) {
+    if (command.returnCode() != 0 && FailedLaunch.mayFail(change, job)) {
       Draining.drain(change, command.node(), "Prolog error");
       if (change.follows(JobRule.FAILED_LAUNCHES_HOLD_JOBS)) {
         // its slurmd asks for the requeue next, or for the end of a job that is not to be requeued

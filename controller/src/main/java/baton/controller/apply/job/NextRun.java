@@ -297,7 +297,7 @@ public final class NextRun {
    * A node that was given up answers its fence before the job's prolog is over there, and the next
    * launch would lift the fence.
    */
-  private static boolean isFencedBlindly(Change change, Job job) {
+  static boolean isFencedBlindly(Change change, Job job) {
     return change.effectsOf(job.id()).stream()
         .anyMatch(effect -> effect.kind() == EffectKind.ABORT_JOB);
   }
@@ -328,11 +328,7 @@ public final class NextRun {
     if (job.restartCount() == 0) {
       return false;
     }
-    long lifetime = lifetimeSeconds(change) + 1;
-    if (change.follows(JobRule.REQUEUED_JOBS_AWAIT_LATE_MESSAGES)) {
-      // a node that was stopped says it when it goes on, however short cred_expire is
-      lifetime = Math.max(lifetime, CREDENTIAL_LIFETIME_SECONDS + 1);
-    }
+    long lifetime = lateKillSeconds(change);
     // requeue_delay may bring the next start forward, but not the node's message
     boolean countsFromRequeue =
         JobLifecycle.isPending(job)
@@ -343,5 +339,19 @@ public final class NextRun {
             ? job.submitTime().plusSeconds(2 * lifetime)
             : job.startTime().plusSeconds(lifetime);
     return JobLifecycle.isCompleting(job) || change.now().isBefore(last);
+  }
+
+  /** The same for a job that has ended for good. */
+  static boolean mayStillBeKilled(Change change, Job ended) {
+    return ended.endTime() != null
+        && change.now().isBefore(ended.endTime().plusSeconds(2 * lateKillSeconds(change)));
+  }
+
+  private static long lateKillSeconds(Change change) {
+    long lifetime = lifetimeSeconds(change) + 1;
+    // a node that was stopped says it when it goes on, however short cred_expire is
+    return change.follows(JobRule.REQUEUED_JOBS_AWAIT_LATE_MESSAGES)
+        ? Math.max(lifetime, CREDENTIAL_LIFETIME_SECONDS + 1)
+        : lifetime;
   }
 }

@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
@@ -17,6 +18,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
@@ -39,6 +41,12 @@ public final class Requeueing {
       return FailedLaunch.noted(change, job);
     }
     SlurmError refusal = refusal(change, job, command);
+    if (refusal == SlurmError.ESLURM_DISABLED && nodeFailed && isLastTask(change, job)) {
+      // slurmd would cancel it next, by the id that also names its array
+      Job cancelled = job.toBuilder().requesterUid(command.caller().uid()).build();
+      JobEnd.end(change, cancelled, JobState.CANCELLED, EffectKind.TERMINATE_JOB);
+      return new Reply.Accepted(refusal);
+    }
     if (refusal != null) {
       return refusal == SlurmError.SLURM_SUCCESS ? Reply.ACCEPTED : Reply.rejected(refusal);
     }
@@ -59,6 +67,12 @@ public final class Requeueing {
       afterEnd(change, job, next);
     }
     return Reply.ACCEPTED;
+  }
+
+  private static boolean isLastTask(Change change, Job job) {
+    return JobArrays.isHead(job)
+        && JobLifecycle.isActive(job)
+        && change.follows(LaunchRule.LATE_KILLS_ARE_JUDGED_BY_THE_NAMED_JOB);
   }
 
   /** Whether it is held because its requeue asked for that, and not by {@code scontrol hold}. */

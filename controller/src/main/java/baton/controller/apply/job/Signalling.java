@@ -6,6 +6,7 @@ import static baton.controller.model.job.SignalNumbers.SIGSTOP;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
@@ -46,7 +47,9 @@ public final class Signalling {
     if (JobLifecycle.isFinished(job)) {
       return Reply.rejected(SlurmError.ESLURM_ALREADY_DONE);
     }
-    if (command.ofNode() && NextRun.mayBeOfEarlierStart(change, job)) {
+    if (command.ofNode()
+        && !change.follows(LaunchRule.LATE_KILLS_ARE_JUDGED_BY_THE_NAMED_JOB)
+        && NextRun.mayBeOfEarlierStart(change, job)) {
       return Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
     }
     if (Cron.isOf(job)) {

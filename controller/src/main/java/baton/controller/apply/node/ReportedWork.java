@@ -97,7 +97,7 @@ final class ReportedWork {
                       .unseen(job.unseen() && !isToShow)
                       .mayBeUnsent(job.mayBeUnsent() && !isToShow));
             }
-          } else if (FailedLaunch.isConfirmed(job, node.name(), said, seen)) {
+          } else if (FailedLaunch.isConfirmed(change, job, said, seen)) {
             FailedLaunch.confirmed(change, job, said);
           } else if (isMissing(job, node.name(), seen, graceSeconds(change, job, node, said))) {
             if (mayComeYet(change, job, said, seen)) {
@@ -110,7 +110,7 @@ final class ReportedWork {
               // what ran there before is lost, and did not end
               Requeueing.lost(change, rebooted ? job.toBuilder().unseen(false).build() : job);
             }
-          } else if (mayHaveDiedWithSlurmd(change, job, said)) {
+          } else if (isInDoubt(change, job, said, seen)) {
             missed.add(job.id());
           }
         });
@@ -140,6 +140,11 @@ final class ReportedWork {
         && !isNewer(said, job)
         && (job.missedTime() == null
             || seen.isBefore(job.missedTime().plusSeconds(SECONDS_TO_COME)));
+  }
+
+  private static boolean isInDoubt(Change change, Job job, NodeRegistration said, Instant seen) {
+    return mayHaveDiedWithSlurmd(change, job, said)
+        || FailedLaunch.isOpen(change, job, said.node(), seen);
   }
 
   /**

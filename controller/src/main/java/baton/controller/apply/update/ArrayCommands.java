@@ -9,6 +9,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
+import baton.controller.apply.job.LateKills;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.Signalling;
 import baton.controller.apply.job.Suspension;
@@ -43,6 +44,9 @@ public final class ArrayCommands {
   private ArrayCommands() {}
 
   public static Reply signal(Change change, SignalJob asked) {
+    if (LateKills.mayBeOne(change, asked)) {
+      return Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
+    }
     SignalJob command = WholeHetJob.widened(change, asked);
     JobId id = command.jobId();
     if (command.arrayTasks() != null) {

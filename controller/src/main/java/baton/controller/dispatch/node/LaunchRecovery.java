@@ -129,7 +129,7 @@ final class LaunchRecovery {
     if (inquiry.doubt == null || inquiry.doubtIsShort != nothingLate) {
       inquiry.doubtIsShort = nothingLate;
       Duration longest =
-          nothingLate ? UncertainLaunch.preparation(config) : UncertainLaunch.longest(config);
+          nothingLate ? UnseenScript.preparation(config) : UncertainLaunch.longest(config);
       long left = Duration.between(log.now(), inquiry.began.plus(longest)).toNanos();
       inquiry.doubt = new UncertainLaunch(state, launch.node, askNode, now + Math.max(0, left));
       inquiry.doubtNanos = now;

@@ -28,19 +28,21 @@ final class LaunchReporter {
             .node(launch.node)
             .returnCode(launch.answer)
             .build();
-    submit(command, again, failed);
+    submit(launch, command, again, failed);
   }
 
   /** It is given up: its node is fenced, and the job queued again. */
   void lost(Launch launch, Runnable again, Consumer<Throwable> failed) {
-    submit(LaunchLost.builder().time(log.now()).effectId(launch.effectId).build(), again, failed);
+    Command command = LaunchLost.builder().time(log.now()).effectId(launch.effectId).build();
+    submit(launch, command, again, failed);
   }
 
-  private void submit(Command command, Runnable again, Consumer<Throwable> failed) {
+  private void submit(Launch launch, Command command, Runnable again, Consumer<Throwable> failed) {
     submitter.submit(
         command,
         committed -> {
-          if (!committed) {
+          // a suspension that overtakes the command leaves the launch owed
+          if (!committed || log.state().effects().contains(launch.effectId)) {
             again.run();
           }
         },

@@ -207,7 +207,7 @@ public final class Launches {
 
   private void act(ClusterState state, Launch launch, long now) {
     if (launch.stage == Launch.Stage.NEW) {
-      if (launch.isUnanswered(state, now)) {
+      if (launch.isUnanswered(state, now) && !isSuspendedByHand(state, launch)) {
         giveUp(launch, "the end of its previous run is unconfirmed");
       } else {
         marker.add(launch);
@@ -219,7 +219,7 @@ public final class Launches {
       return;
     }
     Job job = state.jobs().require(launch.jobId);
-    if (JobLifecycle.isSuspended(job) && !GangRole.isWaiting(job)) {
+    if (isSuspendedByHand(state, launch)) {
       at(launch, now + AGAIN_NANOS);
     } else if (launch.stage == Launch.Stage.READY) {
       if (underWay >= MAX_UNDER_WAY) {
@@ -232,6 +232,12 @@ public final class Launches {
     } else if (launch.stage == Launch.Stage.UNCERTAIN) {
       inquire(state, launch, now);
     }
+  }
+
+  /** The launch of such a job is neither sent nor given up before it is resumed. */
+  private static boolean isSuspendedByHand(ClusterState state, Launch launch) {
+    return state.jobs().get(launch.jobId).stream()
+        .anyMatch(job -> JobLifecycle.isSuspended(job) && !GangRole.isWaiting(job));
   }
 
   private void send(ClusterState state, Job job, Launch launch, long now) {

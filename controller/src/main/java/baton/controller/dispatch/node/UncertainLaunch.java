@@ -21,7 +21,6 @@ import java.util.function.Consumer;
 final class UncertainLaunch {
   private static final long ASK_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long LAST_WORD_NANOS = Duration.ofSeconds(2).toNanos();
-  private static final long PREPARATION_SECONDS = 60;
 
   private final NodeName node;
   private final Consumer<NodeName> askNode;
@@ -45,14 +44,7 @@ final class UncertainLaunch {
 
   /** How long after its launch a script may appear, as long as the node is well. */
   static Duration longest(ClusterConfig config) {
-    return preparation(config).plus(LateLaunch.latest(config));
-  }
-
-  /** What a script may need on its node before anybody can see it. */
-  static Duration preparation(ClusterConfig config) {
-    return Duration.ofSeconds(
-        config.batchStartTimeoutSeconds()
-            + (UnseenScript.mayHideBehindProlog(config) ? PREPARATION_SECONDS : 0));
+    return UnseenScript.preparation(config).plus(LateLaunch.latest(config));
   }
 
   /** True when the script will not appear any more; until then, asks the node what it runs. */
@@ -61,7 +53,7 @@ final class UncertainLaunch {
     boolean spoke = !Objects.equals(last, shown);
     if (!heard && spoke) {
       heard = true;
-      lostNanos = Math.max(lostNanos, now + preparation(state.config()).toNanos());
+      lostNanos = Math.max(lostNanos, now + UnseenScript.preparation(state.config()).toNanos());
     }
     if (!heard) {
       nextNanos = now + LAST_WORD_NANOS;

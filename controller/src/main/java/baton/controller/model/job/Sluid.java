@@ -99,6 +99,11 @@ public record Sluid(long value) {
     return of(value);
   }
 
+  /** False if either is unknown. Each run of a job has one of a later second than the last. */
+  public boolean isOlderThan(Sluid other) {
+    return !isNone() && !other.isNone() && secondOf(value) < secondOf(other.value);
+  }
+
   public boolean isNone() {
     return value == 0;
   }

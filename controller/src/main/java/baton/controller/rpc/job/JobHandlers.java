@@ -13,6 +13,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.KillFlag;
+import baton.controller.rpc.handler.EarlierRuns;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
@@ -104,6 +105,10 @@ public final class JobHandlers {
     if (target.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
+    if (request.type() == MessageType.REQUEST_CANCEL_JOB_STEP
+        && EarlierRuns.isAboutOne(request, state, asked.stepId())) {
+      return Replies.refusedNow(SlurmError.ESLURM_ALREADY_DONE);
+    }
     Job named = state.jobs().get(target.get().jobId()).orElse(null);
     // An update takes 12+0 for plain job 12, but a signal does not.
     if (JobTarget.namesComponent(asked.jobIdString())
@@ -123,13 +128,10 @@ public final class JobHandlers {
             .sibling(asked.sibling());
     boolean alone = target.get().alone() || (asked.flags() & KillFlag.ARRAY_TASK.bit()) != 0;
     boolean isPerson =
-        !Behaviour.KILLS_BY_NODES_ARE_MARKED.in(request.release())
-            && state
-                .jobs()
-                .get(target.get().jobId())
-                .filter(job -> refusedKills.isInsistedOn(job, context.now()))
-                .isPresent();
-    boolean ofNode = !isPerson && NodeKills.mayBe(request, asked, state);
+        !NodeKills.isMarked(asked)
+            && named != null
+            && refusedKills.isInsistedOn(named, context.now());
+    boolean ofNode = !isPerson && NodeKills.mayBe(request, asked, named, state);
     return kill(command.alone(alone).ofNode(ofNode).build());
   }
 
@@ -234,9 +236,10 @@ public final class JobHandlers {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     Job job = state.jobs().get(target.get().jobId()).orElse(null);
-    boolean launchFailed =
-        JobFlag.LAUNCH_FAILED.isIn(asked.flags())
-            && context.access(request).may(Permission.ACT_FOR_NODES);
+    boolean launchFailed = NodeKills.isFailedLaunch(request, asked, state);
+    if (launchFailed && EarlierRuns.isAboutOne(request, state, asked.jobId(), asked.sluid())) {
+      return Replies.now(Answer.success());
+    }
     if (launchFailed && job != null && job.restartCount() > 0) {
       // it may be late and about an attempt that was given up: the running one must not die of it
       context.administration().doubtLaunch(job);
@@ -252,7 +255,7 @@ public final class JobHandlers {
             .jobId(target.get().jobId())
             .arrayTasks(target.get().arrayTasks())
             .alone(target.get().alone())
-            .flags(asked.flags())
+            .flags(asked.flags() | (launchFailed ? JobFlag.LAUNCH_FAILED.bit() : 0))
             .build();
     return context.commands().submit(command).thenApply(Replies::done);
   }

@@ -1,10 +1,17 @@
 package baton.controller.rpc.job;
 
+import static baton.controller.model.job.SignalNumbers.SIGKILL;
+
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.Node;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.setting.SchedulerParameters;
+import baton.protocol.message.JobRequeue;
 import baton.protocol.message.JobStepKill;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
@@ -14,24 +21,62 @@ import java.util.regex.Pattern;
 
 /**
  * Tells a cancellation that slurmd asks for, as it does when it was told to end a job while it
- * started its script, from one by a person. From 23.11 on a flag tells; before that slurmd says
- * what root's scancel says, and only the address it comes from may differ.
+ * started its script, from one by a person. From 23.02.6 on a flag tells; before that slurmd says
+ * what root's scancel says, and only the address it comes from may differ. The same goes for the
+ * requeue after a failed launch.
  */
 final class NodeKills {
 
   private static final Pattern PLAIN_NUMBER = Pattern.compile("[0-9]*");
+  private static final Pattern LOOPBACK = Pattern.compile("127\\..*|0:0:0:0:0:0:0:1");
 
   private NodeKills() {}
 
-  /** Whether a node may have said so. */
-  static boolean mayBe(Request request, JobStepKill asked, ClusterState state) {
-    boolean marked = Behaviour.KILLS_BY_NODES_ARE_MARKED.in(request.release());
+  /** No scancel sets this flag. */
+  static boolean isMarked(JobStepKill asked) {
+    return (asked.flags() & ~KillFlag.FAIL_JOB.bit()) == KillFlag.ARRAY_TASK.bit();
+  }
+
+  /**
+   * Whether a node may have said so.
+   *
+   * @param job the one that is named; null if there is none
+   */
+  static boolean mayBe(Request request, JobStepKill asked, Job job, ClusterState state) {
     String text = asked.jobIdString();
-    return (text == null || PLAIN_NUMBER.matcher(text).matches())
-        && asked.stepId().stepId() == NoVal.NO_VAL
-        && (asked.flags() & ~KillFlag.FAIL_JOB.bit()) == (marked ? KillFlag.ARRAY_TASK.bit() : 0)
-        && Access.of(state, request.caller().uid()).may(Permission.ACT_FOR_NODES)
-        && (marked || mayBeNode(request.peer().getAddress(), state));
+    boolean alike =
+        (text == null || PLAIN_NUMBER.matcher(text).matches())
+            && asked.stepId().stepId() == NoVal.NO_VAL
+            && asked.signal() == SIGKILL
+            && mayActForNodes(request, state);
+    if (!alike || isMarked(asked)) {
+      return alike;
+    }
+    // no late kill of another job is refused, so the nodes need not be searched
+    boolean isAtRisk = job != null && (job.restartCount() > 0 || JobArrays.isHead(job));
+    return asked.flags() == 0
+        && !Behaviour.KILLS_BY_NODES_ARE_MARKED.in(request.release())
+        && (!isAtRisk || mayBeNode(request.peer().getAddress(), state));
+  }
+
+  /**
+   * Whether a node asks for the requeue because it could not start the job. With
+   * nohold_on_prolog_fail, slurmd 22.05 sets no flag. scontrol gives the job id as text.
+   */
+  static boolean isFailedLaunch(Request request, JobRequeue asked, ClusterState state) {
+    if (!mayActForNodes(request, state)) {
+      return false;
+    }
+    return JobFlag.LAUNCH_FAILED.isIn(asked.flags())
+        || (asked.flags() == 0
+            && asked.jobIdString() == null
+            && Behaviour.NODES_DECIDE_ON_HOLDS.in(request.release())
+            && SchedulerParameters.NOHOLD_ON_PROLOG_FAIL.in(state.config())
+            && mayBeNode(request.peer().getAddress(), state));
+  }
+
+  private static boolean mayActForNodes(Request request, ClusterState state) {
+    return Access.of(state, request.caller().uid()).may(Permission.ACT_FOR_NODES);
   }
 
   /**
@@ -45,8 +90,12 @@ final class NodeKills {
         || state.nodes().values().stream().anyMatch(node -> maySendFrom(node, address));
   }
 
+  /** A node on a controller's host reaches the other controllers from an unknown address. */
   private static boolean maySendFrom(Node node, String address) {
-    boolean hasHadSlurmd = !node.registration().isEmpty() || node.importedProtocolVersion() != 0;
-    return node.sourceAddress() == null ? hasHadSlurmd : node.sourceAddress().equals(address);
+    String known = node.sourceAddress();
+    if (known == null) {
+      return !node.registration().isEmpty() || node.importedProtocolVersion() != 0;
+    }
+    return known.equals(address) || LOOPBACK.matcher(known).matches();
   }
 }

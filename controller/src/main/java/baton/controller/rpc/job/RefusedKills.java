@@ -1,6 +1,7 @@
 package baton.controller.rpc.job;
 
 import baton.controller.model.Job;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,9 +41,10 @@ final class RefusedKills {
   /** True if it is asked for more often than the job's earlier starts could explain. */
   synchronized boolean isInsistedOn(Job job, Instant now) {
     Refusals before = refused.get(job.id());
+    int endedStarts = job.restartCount() + (JobLifecycle.isFinished(job) ? 1 : 0);
     return before != null
         && isAgain(before, now)
-        && before.count() >= Math.min(job.restartCount(), MOST_STARTS);
+        && before.count() >= Math.min(endedStarts, MOST_STARTS);
   }
 
   private static boolean isAgain(Refusals before, Instant now) {

@@ -13,6 +13,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.Step;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.query.StepAnswers;
+import baton.controller.rpc.handler.EarlierRuns;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
@@ -68,6 +69,10 @@ public final class StepHandlers {
     JobStepCreateRequest asked = (JobStepCreateRequest) request.body();
     ClusterState state = context.snapshots().current();
     JobId jobId = jobId(state, asked.stepId().jobId(), asked.arrayTaskId());
+    if (EarlierRuns.isAboutOne(request, state, jobId, asked.stepId().sluid())) {
+      // the script of that run would do its work a second time, on the nodes of this one
+      return Replies.refusedNow(SlurmError.ESLURM_ALREADY_DONE);
+    }
     Optional<Answer> elsewhere = state.jobs().get(jobId).flatMap(job -> rerouted(request, job));
     if (elsewhere.isPresent()) {
       return Replies.now(elsewhere.get());

@@ -20,6 +20,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.StepUsage;
 import baton.controller.model.flag.RegistrationFlag;
 import baton.controller.replication.proposal.CommitOutcome;
+import baton.controller.rpc.handler.EarlierRuns;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rules.AccountingSettings;
@@ -202,6 +203,9 @@ public final class SlurmdHandlers {
     if (isEmpty(said.nodeName())) {
       return Replies.refusedNow(SlurmError.EINVAL);
     }
+    if (isOfEarlierRun(request, said.stepId())) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
     JobId jobId = jobId(said.jobId(), said.stepId());
     // the log of jobs tells an ordinary end
     LOG.atLevel(said.jobReturnCode() == 0 && said.slurmReturnCode() == 0 ? Level.DEBUG : Level.INFO)
@@ -232,6 +236,9 @@ public final class SlurmdHandlers {
     }
     if (isEmpty(said.nodeName())) {
       return Replies.refusedNow(SlurmError.EINVAL);
+    }
+    if (isOfEarlierRun(request, said.stepId())) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     JobId jobId = jobId(said.jobId(), said.stepId());
     NodeName node = NodeName.of(said.nodeName());
@@ -307,6 +314,9 @@ public final class SlurmdHandlers {
     if (!may) {
       return refused(request, Answer.returnCode(SlurmError.ESLURM_USER_ID_MISSING));
     }
+    if (isOfEarlierRun(request, said.stepId())) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
     StepCompleted command =
         StepCompleted.builder()
             .time(log.now())
@@ -319,6 +329,10 @@ public final class SlurmdHandlers {
             .usage(usage(said.accounting()))
             .build();
     return submit(command, SlurmdHandlers::returnCode);
+  }
+
+  private boolean isOfEarlierRun(Request request, StepId named) {
+    return named != null && EarlierRuns.isAboutOne(request, log.state(), named);
   }
 
   /** For slurmdbd alone; null where it is not told of steps. */

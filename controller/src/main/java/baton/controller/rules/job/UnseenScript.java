@@ -20,6 +20,8 @@ public final class UnseenScript {
   /** How long a time limit is deferred at most: a node may answer, and yet never register. */
   public static final Duration ASKED_FOR = Duration.ofMinutes(10);
 
+  private static final long PROLOG_SECONDS = 60;
+
   private static final long SILENT =
       NodeFlag.NO_RESPOND.bit()
           | NodeFlag.POWERED_DOWN.bit()
@@ -42,6 +44,12 @@ public final class UnseenScript {
   /** Whether a node may have a script and not show it, because a prolog runs first. */
   public static boolean mayHideBehindProlog(ClusterConfig config) {
     return config.hasProlog() || config.prologFlags() != 0;
+  }
+
+  /** What a script may need on its node before anybody can see it. */
+  public static Duration preparation(ClusterConfig config) {
+    return Duration.ofSeconds(
+        config.batchStartTimeoutSeconds() + (mayHideBehindProlog(config) ? PROLOG_SECONDS : 0));
   }
 
   /** Whether slurmctld may have heard of its end, and died before it saved that. */

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.BatchLaunchAnswered;
+import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.SignalJob;
+import baton.controller.command.SuspendJob;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -44,6 +47,10 @@ class FailedLaunchTest {
 
   private void launch(JobId id) {
     cluster.schedule();
+    answer(id, SlurmError.SLURM_SUCCESS);
+  }
+
+  private void answer(JobId id, SlurmError code) {
     cluster.sendLaunch(id);
     Effect launch =
         cluster.state().effects().values().stream()
@@ -57,7 +64,7 @@ class FailedLaunchTest {
             .effectId(launch.id())
             .restartCount(cluster.job(id).restartCount())
             .node(N1)
-            .returnCode(0)
+            .returnCode(code.number())
             .build());
   }
 
@@ -117,7 +124,7 @@ class FailedLaunchTest {
   @Test
   void itIsNotWhereTheSiteSaysSoUnlessThatHappensTooOften() {
     schedulerParameters("nohold_on_prolog_fail");
-    cluster.configure(config -> config.maxBatchRequeue(2));
+    cluster.configure(config -> config.release("24.11").maxBatchRequeue(2));
     JobId id = launched(Fixture.batch());
     giveUp(id, 0);
     letRunAgain(id);
@@ -170,6 +177,105 @@ class FailedLaunchTest {
     giveUp(id, 0);
     register(SlurmError.ESLURMD_PROLOG_FAILED);
     assertHeld(id, "launch failed requeued held");
+  }
+
+  /** A job that has its node for a second run. Its script is not sent yet. */
+  private JobId restarted() {
+    JobId id = launched(Fixture.batch());
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cleanUp(id);
+    cluster.pass(200);
+    return id;
+  }
+
+  @Test
+  void aScriptThatIsNotSentYetCannotHaveFailed() {
+    JobId id = restarted();
+    cluster.schedule();
+    giveUp(id, 0);
+    register(SlurmError.SLURM_SUCCESS);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    answer(id, SlurmError.SLURM_SUCCESS);
+    cluster.pass(30);
+    register(SlurmError.SLURM_SUCCESS);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  /** The search for the script queues the job again, and holds nothing. */
+  @Test
+  void aLaunchThatLostItsControllerHoldsNoRestartedJob() {
+    JobId id = restarted();
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    giveUp(id, 0);
+    register(SlurmError.SLURM_COMMUNICATIONS_SEND_ERROR);
+    assertTrue(cluster.job(id).priority() > 0);
+  }
+
+  @Test
+  void aScriptHasTimeForItsPrologBeforeALateReportCounts() {
+    cluster.configure(config -> config.hasProlog(true));
+    JobId id = restarted();
+    launch(id);
+    giveUp(id, 0);
+    cluster.pass(21);
+    register(SlurmError.SLURM_SUCCESS);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    assertTrue(cluster.state().nodes().require(N1).registrationOwed());
+    cluster.pass(60);
+    register(SlurmError.SLURM_SUCCESS);
+    assertHeld(id, "launch failed requeued held");
+  }
+
+  @Test
+  void aSuspensionHidesNoFailureOfALaterRun() {
+    JobId id = restarted();
+    launch(id);
+    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    giveUp(id, 0);
+    register(SlurmError.ESLURMD_PROLOG_FAILED);
+    assertHeld(id, "launch failed requeued held");
+  }
+
+  /** A prolog that fails revokes whatever credential its job has by then. */
+  @Test
+  void aRevocationByAnEarlierRunFailsNoJob() {
+    JobId id = restarted();
+    cluster.schedule();
+    answer(id, SlurmError.ESLURMD_CREDENTIAL_REVOKED);
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertTrue(cluster.job(id).priority() > 0);
+    assertEquals(1, cluster.job(id).batchFailures());
+  }
+
+  private void endScript(JobId id) {
+    cluster.apply(
+        BatchScriptCompleted.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .node(N1)
+            .build());
+  }
+
+  @Test
+  void anEarlierScriptEndsNoRunThatWaitsForPrologSlurmctld() {
+    JobId id = restarted();
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/bin/true").build();
+    cluster.configure(config -> config.parameters(List.of(prolog)));
+    cluster.schedule();
+    assertTrue(JobFlag.CONFIGURING.isIn(cluster.job(id).stateFlags()));
+    endScript(id);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void anEarlierScriptIsAnsweredAfterTheJobWasCancelled() {
+    cluster.accounted();
+    JobId id = restarted();
+    cluster.apply(SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).build());
+    endScript(id);
+    assertEquals(JobState.CANCELLED, cluster.job(id).state());
   }
 
   /** The node registers without the script, and does so again when it is asked once more. */

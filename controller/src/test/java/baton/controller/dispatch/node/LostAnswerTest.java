@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.command.Configure;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.SuspendJob;
 import baton.controller.dispatch.DispatcherScene;
 import baton.controller.dispatch.RecordedChannel.Sent;
 import baton.controller.model.JobState;
@@ -199,6 +200,21 @@ final class LostAnswerTest extends DispatcherScene {
     pass(2);
     assertFalse(job(id).nothingLate());
     assertEquals(2, channel.all(MessageType.REQUEST_TERMINATE_JOB).size());
+  }
+
+  @Test
+  void aSuspensionDoesNotStrandALaunchWhoseNodeIsSilent() {
+    JobId id = runJob();
+    log.apply(RequeueJob.builder().time(time.now()).caller(ROOT).jobId(id).build());
+    endEpilog(id);
+    pass(125);
+    plan();
+    SuspendJob suspend = SuspendJob.builder().time(time.now()).caller(ROOT).jobId(id).build();
+    log.apply(suspend);
+    pass(30);
+    log.apply(suspend.toBuilder().time(time.now()).resume(true).build());
+    pass(2);
+    assertEquals(JobState.PENDING, job(id).state(), "it would sit there until its time is up");
   }
 
   /** slurmd could not answer the launch, and says that it does not start the script. */

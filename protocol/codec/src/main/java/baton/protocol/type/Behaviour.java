@@ -28,8 +28,12 @@ public enum Behaviour {
   FORWARDING_TREES_TELL_THEIR_DEPTH(V24_11),
   /** slurmd waits for the answer to MESSAGE_EPILOG_COMPLETE (slurmd_common.c). */
   EPILOGS_AWAIT_AN_ANSWER(V24_05),
-  /** When slurmd has a job ended, a flag tells it from clients. */
+  /** When slurmd has a job ended, a flag tells it from clients. In 23.02 it does from 23.02.6. */
   KILLS_BY_NODES_ARE_MARKED(V23_11),
+  /** slurmd decides whether a failed launch holds its job, and marks only a requeue that does. */
+  NODES_DECIDE_ON_HOLDS(V22_05, V22_05),
+  /** slurmd, slurmstepd and srun give the SLUID of the run that they speak of. */
+  MESSAGES_NAME_THEIR_RUN(V25_11),
   /** sbcast names a heterogeneous job's components one by one; before, the leader meant all. */
   SBCAST_ASKS_FOR_EACH_COMPONENT(V25_05),
   /** A client leaves a job's owner to its credential by naming nobody, user 99; before, NO_VAL. */

@@ -1,0 +1,23 @@
+package baton.controller.apply.change;
+
+import baton.controller.model.Format;
+
+/** Rules of what nodes say about a launch, which may be that of an earlier run. */
+public enum LaunchRule implements FormatRule {
+  /** A node's late kill is refused as a whole, and spares the array of a last task. */
+  LATE_KILLS_ARE_JUDGED_BY_THE_NAMED_JOB(Format.V5),
+
+  /** A node's report that may be about an earlier run holds, fails or ends no starting run. */
+  STARTING_RUNS_OUTLIVE_LATE_REPORTS(Format.V5);
+
+  private final Format since;
+
+  LaunchRule(Format since) {
+    this.since = since;
+  }
+
+  @Override
+  public Format since() {
+    return since;
+  }
+}

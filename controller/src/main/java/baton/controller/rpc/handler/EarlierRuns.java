@@ -1,0 +1,68 @@
+package baton.controller.rpc.handler;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.EffectKind;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.job.Sluid;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.protocol.message.StepId;
+import baton.protocol.net.server.Request;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
+import java.util.List;
+
+/**
+ * Recognises messages of slurmd, slurmstepd and srun about a run that is over. All runs of a job
+ * have its id, and each numbers its steps from 0. In doubt a message is about the current run.
+ */
+public final class EarlierRuns {
+  private EarlierRuns() {}
+
+  /** For a message that names a job or step by its StepId. */
+  public static boolean isAboutOne(Request request, ClusterState state, StepId named) {
+    return isAboutOne(request, state, named.jobId(), named.sluid());
+  }
+
+  /** True if the message's SLUID or its sender shows that it is about an earlier run. */
+  public static boolean isAboutOne(Request request, ClusterState state, JobId id, long sluid) {
+    Job job = state.jobs().get(id).orElse(null);
+    if (job == null || job.restartCount() == 0) {
+      return false;
+    }
+    // slurmd names the leader of a heterogeneous job, but with its own component's SLUID
+    List<Job> components = HetGroups.withOthers(state, job);
+    boolean isOlder =
+        Behaviour.MESSAGES_NAME_THEIR_RUN.in(request.release())
+            && components.stream().allMatch(one -> Sluid.of(sluid).isOlderThan(one.sluid()));
+    return isOlder || isFromFencedNode(request, state, components);
+  }
+
+  /** A script goes on where slurmd has died or is cut off, until the node gets its fence. */
+  private static boolean isFromFencedNode(Request request, ClusterState state, List<Job> jobs) {
+    String sender = request.peer().getAddress().getHostAddress();
+    return jobs.stream()
+            .flatMap(job -> fencedBeforeStart(state, job).stream())
+            .anyMatch(node -> sender.equals(address(state, node)))
+        && jobs.stream()
+            .flatMap(job -> Holding.heldBy(job).stream())
+            .map(held -> address(state, held.node()))
+            .noneMatch(address -> address == null || address.equals(sender));
+  }
+
+  /** A node that the current run has lost (--no-kill) is fenced too, and may still report on it. */
+  private static List<NodeName> fencedBeforeStart(ClusterState state, Job job) {
+    return state.effectsOf(job.id()).stream()
+        .filter(effect -> effect.kind() == EffectKind.ABORT_JOB)
+        .filter(fence -> JobLifecycle.isActive(job) && fence.madeAt().isBefore(job.startTime()))
+        .flatMap(fence -> fence.nodes().stream())
+        .toList();
+  }
+
+  private static String address(ClusterState state, NodeName node) {
+    return state.nodes().get(node).map(Node::sourceAddress).orElse(null);
+  }
+}
