@@ -8,6 +8,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.limit.NodeLimit;
@@ -423,10 +424,14 @@ final class MainScheduler {
     return pool.during(now, now.plus(RequestShape.time(entry.asked(), entry.partition())));
   }
 
-  /** While a reservation is in its way, slurmctld does not hold a job that some node suits. */
+  /**
+   * While a reservation is in its way, slurmctld does not hold a job that some node suits. It
+   * checks required nodes before that.
+   */
   private JobReason whyNever(JobQueue.Entry entry) {
     boolean isSpared =
         !partitionFilter.suitsNoNode(entry.job(), entry.partition())
+            && !NodeTrial.namesWrongNode(snapshot, entry.job().request(), entry.partition())
             && NodeSelector.meetsReservation(fromNow(entry), entry.job(), entry.partition());
     return isSpared ? JobReason.RESERVATION : JobReason.BAD_CONSTRAINTS;
   }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.PartitionChanges;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -28,6 +30,24 @@ final class UnfitNamedNodesTest {
     cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
   }
 
+  private static void reserve(Fixture cluster) {
+    ReservationChanges kept =
+        ReservationChanges.builder()
+            .name("kept")
+            .users("alice")
+            .nodes("n2")
+            .start(cluster.now())
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(kept)
+            .build());
+  }
+
   @Test
   void anUnfitJobIsJudgedOnlyOnceItsNamedNodeIsBack() {
     JobRequest.Builder unfit =
@@ -44,23 +64,25 @@ final class UnfitNamedNodesTest {
 
   @Test
   void anUnfitJobAlsoWaitsForAReservedNode() {
-    ReservationChanges kept =
-        ReservationChanges.builder()
-            .name("kept")
-            .users("alice")
-            .nodes("n2")
-            .start(cluster.now())
-            .durationMinutes(60)
-            .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(kept)
-            .build());
+    reserve(cluster);
     JobId id = scheduled(Fixture.batch().requiredNodes("n2").maxNodes(1).taskCount(6).minCpus(6));
     assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+  }
+
+  @Test
+  void aReservationDoesNotSpareAJobThatNamesAWrongNode() {
+    Fixture three = Fixture.withNodes(3);
+    JobId id = three.accepted(Fixture.batch().requiredNodes("n1,n3").minNodes(2).minCpus(2));
+    three.apply(
+        UpdatePartition.builder()
+            .time(three.now())
+            .caller(Fixture.ROOT)
+            .changes(
+                PartitionChanges.builder().name(three.job(id).partition()).nodes("n2,n3").build())
+            .build());
+    reserve(three);
+    three.schedule();
+    assertEquals(JobReason.BAD_CONSTRAINTS, three.job(id).reason());
   }
 
   @Test
