@@ -34,7 +34,7 @@ check_session_file() {
   [ ! -d "$1" ] || die -2 "$1 is a directory; name its files, as in ${1%/}/*.session"
   [ -f "$1" ] || die -2 "no session file $1; options must come before files"
   # On the default release, another release's finding would seem to be fixed.
-  if [[ -z $given_release && $(realpath "$1") =~ ([0-9]{2}\.[0-9]{2})/(difference|intermittent|chance|failed)/[^/]+$ ]]; then
+  if [[ -z $given_release && $(realpath "$1") =~ ([0-9]{2}\.[0-9]{2})/(difference|intermittent|chance|failed|unjudged)/[^/]+$ ]]; then
     [ "${BASH_REMATCH[1]}" = "$release" ] || die -2 "$1 is a finding of another release; add --release ${BASH_REMATCH[1]}"
   fi
 }

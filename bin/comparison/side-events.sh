@@ -11,8 +11,25 @@ event() {
 
 event_wait() { sleep "$1"; }
 
+# require_daemon DAEMON: an event that replaces a daemon must not hide that it has crashed or hangs.
+require_daemon() {
+  running_unpaused "$(<"$dir/run/$1.pid")" || die "$1 had stopped before the event, on the side of ${controller##*/}"
+}
+
+# `cluster stop` would kill a Baton that hangs in its shutdown, and say nothing.
+stop_baton() {
+  local pid
+  pid=$(<"$dir/run/controller.pid")
+  kill "$pid"
+  within 60 has_ended "$pid" || die "${controller##*/} does not shut down: $(tail -n 3 "$dir/log/controller.out")"
+}
+
+has_ended() { ! running "$1"; }
+
 event_restart() {
   require_controller
+  require_daemon "$1"
+  [[ $1 != controller || $controller = slurmctld ]] || stop_baton
   cluster stop "$name" "$1"
   if [ "$1" = controller ]; then
     start_controller -R # Baton always keeps changed partitions (differences.md).
@@ -29,6 +46,7 @@ event_join() {
 }
 
 event_kill() {
+  require_daemon "$1"
   cluster kill "$name" "$1"
   start_node "$1"
 }
@@ -36,6 +54,7 @@ event_kill() {
 # All nodes share one network namespace, so a node's processes are known by their host name.
 event_reboot() {
   local pid pids=()
+  require_daemon "$1"
   for pid in $(ip netns pids "$name"); do
     [ "$(nsenter --target "$pid" --uts hostname 2>/dev/null)" != "$1" ] || pids+=("$pid")
   done
@@ -82,6 +101,7 @@ event_reconfigure() {
 event_slurmdbd() {
   [[ $* =~ ^(stop|start)$ ]] || die -2 "usage: event slurmdbd stop|start"
   if [ "$1" = stop ]; then
+    [ ! -e "$dir/run/slurmdbd.pid" ] || require_daemon slurmdbd
     cluster stop "$name" slurmdbd
   elif [ ! -e "$dir/run/slurmdbd.pid" ]; then
     # As a program, `cluster` becomes slurmdbd and keeps its process id.

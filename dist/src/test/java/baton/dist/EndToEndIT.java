@@ -212,11 +212,22 @@ class EndToEndIT {
   @Order(9)
   void aRandomSessionFailsIfBothSidesAreBrokenAlike(@TempDir Path folder) throws Exception {
     Path session = folder.resolve("paused.session");
-    Files.writeString(session, "root kill -STOP $(cat ${SLURM_CONF%/conf/*}/run/n1.pid)\n");
+    String pause = "root kill -STOP $(cat ${SLURM_CONF%/conf/*}/run/n1.pid)\n";
+    Files.writeString(session, pause);
+    Path restarted =
+        Files.writeString(folder.resolve("restarted.session"), pause + "event restart n1\n");
     Outcome outcome =
-        play(10, "bin/differential", "--random", "--keep", folder.toString(), session.toString());
+        play(
+            10,
+            "bin/differential",
+            "--random",
+            "--keep",
+            folder.toString(),
+            session.toString(),
+            restarted.toString());
     assertEquals(1, outcome.status(), outcome::said);
     assertTrue(outcome.said().contains("the slurmd of n1 has stopped"), outcome::said);
+    assertTrue(outcome.said().contains("n1 had stopped before the event"), outcome::said);
   }
 
   @Test

@@ -1,7 +1,9 @@
 package baton.controller.differential;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What one command printed in one run only.
@@ -32,10 +34,11 @@ public record Difference(Played played, List<String> expected, List<String> actu
   }
 
   private static List<String> without(List<String> lines, List<String> others) {
-    List<String> left = new ArrayList<>(others);
+    Map<String, Integer> left = new HashMap<>();
+    others.forEach(line -> left.merge(line, 1, Integer::sum));
     List<String> only = new ArrayList<>();
     for (String line : lines) {
-      if (!left.remove(line)) {
+      if (left.merge(line, -1, Integer::sum) < 0) {
         only.add(line);
       }
     }

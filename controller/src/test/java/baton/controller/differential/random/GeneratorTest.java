@@ -116,6 +116,45 @@ final class GeneratorTest {
         List.of("x", "x.2", "x.3"), List.copyOf(RandomSessions.byResultName(files).keySet()));
   }
 
+  @ParameterizedTest
+  @CsvSource({"event restrat n1", "event wait soon"})
+  void aMistypedEventIsRefused(String event, @TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("a.session"), event);
+    assertEquals(
+        file + ": unknown event or argument: " + event,
+        assertThrows(IllegalArgumentException.class, () -> Session.read(file, "22.05"))
+            .getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '"',
+      value = {
+        "squeue -o '%i|%T;' | uniq, true",
+        "sbatch --test-only programs/stay 2>&1, true",
+        "sacct -S $(cat out/start), true",
+        "squeue; scancel {a}, false",
+        "squeue -h -o %i | xargs scancel, false",
+        "cat job | sbatch, false",
+        "squeue -j $(sbatch --parsable job), false",
+        "squeue >>list, false",
+      })
+  void aLineIsAQueryOnlyIfNoPartChangesAnything(String command, boolean isQuery) {
+    assertEquals(isQuery, new Step("alice " + command).isQuery());
+  }
+
+  @Test
+  void generatedQueriesMayBeRepeated() throws IOException {
+    Grammar grammar = Grammar.read(RULES);
+    for (int seed = 0; seed < 1000; seed++) {
+      for (Step step : session(grammar, seed, Optional.empty()).steps()) {
+        boolean onlyAsks =
+            step.command().matches("(sq|sinfo|sacct |[^(]* show |.* --test-only ).*");
+        assertTrue(!onlyAsks || step.isQuery(), step.text());
+      }
+    }
+  }
+
   @Test
   void aReusedLabelIsRefused(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("a.session");

@@ -229,6 +229,32 @@ final class JudgeTest {
   }
 
   @Test
+  void aFindingHasAFileUntilItsVerdict() throws IOException {
+    Player player = player(side -> "CPUs=1", side -> "CPUs=2");
+    Report report =
+        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+    Path file = folder.resolve("unjudged/one.session");
+
+    player.play(SESSION, Player.Pace.FAST, finding -> report.found("one", finding));
+    assertEquals(SESSION, Session.parse(Files.readAllLines(file)));
+
+    report.settled("one");
+    assertFalse(Files.exists(file));
+  }
+
+  @Test
+  void aFailureDoesNotLoseEarlierFindings() throws IOException {
+    ScriptedSide crashing = new ScriptedSide(side -> "CPUs=1");
+    crashing.isFrozen = true;
+    Player player = player(crashing, new ScriptedSide(side -> "CPUs=2"));
+    List<Finding> seen = new ArrayList<>();
+
+    assertThrows(
+        UncheckedIOException.class, () -> player.play(SESSION, Player.Pace.FAST, seen::add));
+    assertEquals(List.of(List.of("{b}: CPUs=2")), seen.stream().map(Finding::actual).toList());
+  }
+
+  @Test
   void aRunStopsOnceSitesOnlyFail() throws IOException {
     Player.Result result =
         player(side -> "CPUs=1", side -> "CPUs=1").play(SESSION, Player.Pace.FAST);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A pair of clusters that plays one session after another. Lanes overlap each other's waits. */
@@ -34,13 +35,17 @@ final class Lane implements AutoCloseable {
   boolean play(String name, Session session, Player.Pace pace, BooleanSupplier mayShrink) {
     isFile = pace == Player.Pace.CAREFUL;
     List<Finding> unjudged = new ArrayList<>();
+    Consumer<Finding> keep =
+        finding -> {
+          unjudged.add(finding);
+          report.found(fileOf(name, finding), finding);
+        };
     try {
-      Player.Result result = playOrReport(name, session, pace, failure -> true);
+      Player.Result result = playOrReport(name, session, pace, keep, failure -> true);
       report.played(name, result, isFile);
       if (isFile) {
         copyLogs(report.logsOfFile(name));
       }
-      unjudged.addAll(result.findings());
       for (Finding finding : result.findings()) {
         if (!report.countIfRepeat(finding)) {
           String file = fileOf(name, finding);
@@ -53,10 +58,14 @@ final class Lane implements AutoCloseable {
           report.judged(file, finding, judge.judge(finding)).ifPresent(this::copyLogs);
         }
         unjudged.remove(finding);
+        report.settled(fileOf(name, finding));
       }
       return true;
     } catch (UncheckedIOException reported) {
-      unjudged.forEach(finding -> report.notJudged(fileOf(name, finding), finding));
+      for (Finding finding : unjudged) {
+        report.notJudged(fileOf(name, finding), finding);
+        report.settled(fileOf(name, finding));
+      }
       return false;
     }
   }
@@ -72,6 +81,7 @@ final class Lane implements AutoCloseable {
             name + "-replay",
             attempt,
             pace,
+            finding -> {},
             failure ->
                 pace == Player.Pace.CAREFUL
                     || !(failure instanceof Player.ReferenceFailedException));
@@ -80,7 +90,11 @@ final class Lane implements AutoCloseable {
   }
 
   private Player.Result playOrReport(
-      String name, Session session, Player.Pace pace, Predicate<UncheckedIOException> counts) {
+      String name,
+      Session session,
+      Player.Pace pace,
+      Consumer<Finding> listener,
+      Predicate<UncheckedIOException> counts) {
     // The reset undoes only what the grammar can change, and a file may change anything. Fast
     // attempts at shrinking may share clusters, because a careful one checks their result.
     if (isFile && pace == Player.Pace.CAREFUL) {
@@ -89,7 +103,7 @@ final class Lane implements AutoCloseable {
     Session before = previous.orElse(session);
     previous = Optional.of(session);
     try {
-      return player.play(session, pace);
+      return player.play(session, pace, listener);
     } catch (UncheckedIOException failure) {
       if (counts.test(failure)) {
         Session cause = failure.getCause() instanceof Side.ResetException ? before : session;

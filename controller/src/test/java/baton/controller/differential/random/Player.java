@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
@@ -98,8 +99,13 @@ final class Player {
    * @throws UncheckedIOException if a cluster fails
    */
   Result play(Session session, Pace pace) {
+    return play(session, pace, finding -> {});
+  }
+
+  /** The same, and reports each finding at once, so that a later failure does not lose it. */
+  Result play(Session session, Pace pace, Consumer<Finding> listener) {
     forBoth(side -> side.prepare(session));
-    Result result = new Run(session, pace).play();
+    Result result = new Run(session, pace, listener).play();
     // The errors of a broken cluster would repeat like a difference, and those of two would agree.
     forBoth(Side::checkHealth);
     return result;
@@ -109,6 +115,7 @@ final class Player {
   private final class Run {
     private final Session session;
     private final Pace pace;
+    private final Consumer<Finding> listener;
     private final List<Step> played = new ArrayList<>();
 
     /** The steps that have left a trace. A refused command about a job may have changed it. */
@@ -118,9 +125,15 @@ final class Player {
     private List<String> lastOutput = List.of();
     private boolean endedByRow;
 
-    Run(Session session, Pace pace) {
+    Run(Session session, Pace pace, Consumer<Finding> listener) {
       this.session = session;
       this.pace = pace;
+      this.listener = listener;
+    }
+
+    private void found(Finding finding) {
+      findings.add(finding);
+      listener.accept(finding);
     }
 
     Result play() {
@@ -179,7 +192,7 @@ final class Player {
         return true;
       }
       Outputs outputs = run(step);
-      compare(played, outputs).ifPresent(findings::add);
+      compare(played, outputs).ifPresent(this::found);
       boolean succeeded = outputs.expected().contains(SUCCESS);
       if (succeeded || !step.isAboutNoJob()) {
         effective.add(step);
@@ -221,7 +234,7 @@ final class Player {
           finding = compare(played, run(step));
         }
       }
-      finding.ifPresent(findings::add);
+      finding.ifPresent(this::found);
     }
 
     private boolean awaitAgreement(List<Step> steps, Pace wait) {
@@ -239,7 +252,7 @@ final class Player {
         }
         if (isLast) {
           compare(steps, new Outputs(theirs.disputedBy(ours), ours.disputedBy(theirs)))
-              .ifPresent(findings::add);
+              .ifPresent(this::found);
           return diverged();
         }
         int confirmMillis = wait == Pace.CAREFUL ? SCHEDULER_MILLIS : POLL_MILLIS.get(0);

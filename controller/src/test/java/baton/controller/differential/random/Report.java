@@ -21,6 +21,7 @@ final class Report {
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_DIFFERENCES = 3;
   private static final int EXIT_INTERMITTENT = 4;
+  private static final String UNJUDGED = "unjudged";
 
   private final Path results;
   private final PrintStream out;
@@ -150,14 +151,38 @@ final class Report {
     return logs;
   }
 
-  /** Keeps a finding after a failed replay, whose own file does not show what differed. */
+  /** Keeps a finding after a failed session, whose own file does not show what differed. */
   synchronized void notJudged(String name, Finding finding) {
-    List<String> comments = new ArrayList<>();
-    comments.add("not judged, because a replay failed: " + finding.session().last().unlabelled());
-    comments.addAll(finding.describe());
-    comments.add("To judge it, replay this file.");
+    List<String> comments = withoutVerdict("a cluster failed", finding);
     Path file = write("failed", name, comments, finding.session());
     out.println(file + "\n  " + String.join("\n  ", comments));
+  }
+
+  /** A verdict takes minutes, so an interrupted run would otherwise lose the finding. */
+  synchronized void found(String name, Finding finding) {
+    write(UNJUDGED, name, withoutVerdict("the run had not got to it", finding), finding.session());
+  }
+
+  /** Removes what {@link #found} wrote, once the finding has its own file or is a repeat. */
+  synchronized void settled(String name) {
+    Path file = fileIn(UNJUDGED, name);
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      cannotWrite(file, e);
+    }
+  }
+
+  private static List<String> withoutVerdict(String cause, Finding finding) {
+    List<String> comments = new ArrayList<>();
+    comments.add("not judged, because " + cause + ": " + finding.session().last().unlabelled());
+    comments.addAll(finding.describe());
+    comments.add("To judge it, replay this file.");
+    return comments;
+  }
+
+  private Path fileIn(String folder, String name) {
+    return results.resolve(folder).resolve(name + ".session");
   }
 
   /** Aborts a run that can play nothing. One pause of the machine may fail every lane's site. */
@@ -231,7 +256,7 @@ final class Report {
   }
 
   private Path write(String folder, String name, List<String> comments, Session session) {
-    Path file = results.resolve(folder).resolve(name + ".session");
+    Path file = fileIn(folder, name);
     List<String> lines =
         Stream.concat(comments.stream().map(line -> "# " + line), session.lines().stream())
             .toList();

@@ -27,6 +27,13 @@ record Session(List<String> site, List<Step> steps) {
       Pattern.compile("(conf|gres|file [a-z_.]+) .+|nodes [1-9][0-9]?");
   private static final Pattern COMMAND =
       Pattern.compile("([a-z]+ = )?(root|slurm|alice|bob|coordinator|operator) .+");
+
+  /** The events of bin/comparison/side-events.sh. */
+  private static final Pattern EVENT =
+      Pattern.compile(
+          "event (wait [0-9.]+|(restart|join|kill|reboot|set|slurmdbd|database|user) .+"
+              + "|reconfigure|migrate)");
+
   private static final Pattern ACCOUNTING =
       Pattern.compile("conf AccountingStorageType=accounting_storage/slurmdbd\\b");
   private static final Pattern NOT_IN_RELEASES = Pattern.compile("not ([0-9. ]+): (.+)");
@@ -74,6 +81,9 @@ record Session(List<String> site, List<Step> steps) {
     }
     Set<String> labels = new HashSet<>();
     for (Step step : steps) {
+      if (step.isEvent() && !EVENT.matcher(step.text()).matches()) {
+        throw new IllegalArgumentException("unknown event or argument: " + step.text());
+      }
       if (!labels.containsAll(step.jobs()) || MISSPELT_LABEL.matcher(step.text()).find()) {
         throw new IllegalArgumentException("no earlier line submits the job in: " + step.text());
       }

@@ -14,7 +14,10 @@ record Step(String text) {
   private static final Pattern QUERY =
       Pattern.compile(
           "^(squeue|sinfo|sacct|sreport|sshare|sprio|sstat|cat|scrontab -l|strigger --get"
-              + "|programs/show-\\w+|(scontrol|sacctmgr)( -\\w+)* (show|write))\\b| --test-only ");
+              + "|programs/show-\\w+|(scontrol|sacctmgr)( --?\\w+)* (show|write))\\b| --test-only ");
+  private static final Pattern FILTER = Pattern.compile("^(cut|grep|head|sort|tail|tr|uniq|wc)\\b");
+  private static final Pattern HARMLESS_SYNTAX = Pattern.compile("'[^']*'|2>&1|2>/dev/null");
+  private static final Pattern SEPARATOR = Pattern.compile("[;|&>`]+|\\$\\(");
   private static final Pattern DEFERRED_SUBMISSION =
       Pattern.compile("^sbatch .*--(hold|begin=now\\+1hour) ");
   private static final Pattern SINGLE_UPDATE =
@@ -91,8 +94,12 @@ record Step(String text) {
     return new Step(text + (command().startsWith("scontrol update ") ? errors : "") + " (refused)");
   }
 
-  /** A query changes nothing, so it may be repeated or left out. */
+  /** A query changes nothing, so it may be repeated or left out. All its commands must be such. */
   boolean isQuery() {
-    return QUERY.matcher(command()).find();
+    return QUERY.matcher(command()).find()
+        && SEPARATOR
+            .splitAsStream(HARMLESS_SYNTAX.matcher(command()).replaceAll(""))
+            .map(String::stripLeading)
+            .allMatch(part -> QUERY.matcher(part).find() || FILTER.matcher(part).find());
   }
 }
