@@ -518,10 +518,13 @@ public final class NodeSelector {
     return offer == null || !wantsDevices ? offer : offer.bound(request, near);
   }
 
-  /** True if it does not matter which nodes a job gets, of those that it may have. */
+  /** True if one choice will do, and it does not matter which of its possible nodes a job gets. */
   private boolean isAboutNumbers() {
     Constraints wanted = Constraints.of(request.features());
-    return required.isEmpty() && wanted.counts().isEmpty() && wanted.alternatives() == 0;
+    return required.isEmpty()
+        && wanted.counts().isEmpty()
+        && wanted.alternatives() == 0
+        && spreadNodes(mostNodes()) <= leastNodes();
   }
 
   /** By the first choice of nodes; null if that does not do. */
@@ -603,14 +606,34 @@ public final class NodeSelector {
     Numbers numbers = count == ANY_COUNT ? numbers(least) : new Numbers(count, count, count);
     // counted features make slurmctld take the fewest nodes of a range
     int wanted = counted.isEmpty() ? numbers.wanted() : numbers.least();
+    int spread = Math.min(spreadNodes(numbers.most()), offers.size());
     Map<Integer, Integer> taken =
-        features.choose(sized, places, numbers.least(), numbers.most(), wanted);
+        spread > numbers.least() ? features.choose(sized, places, spread, spread, spread) : null;
+    if (taken == null) {
+      taken = features.choose(sized, places, numbers.least(), numbers.most(), wanted);
+    }
     if (taken == null) {
       return null;
     }
     return tasksByNode.isEmpty()
         ? allocation(sized, at(offers, taken.keySet()), taken)
         : allocateListed(offers, taken);
+  }
+
+  /**
+   * The nodes that --spread-job tries first for a job with --gpus, which otherwise stops at the
+   * first nodes that have them; 0 for no say. Each node gets a device.
+   */
+  private int spreadNodes(int most) {
+    if (!OrderedStrategy.SPREAD.equals(strategy)
+        || !Behaviour.SPREAD_JOBS_ARE_EVEN.in(pool.nodes().placement.release())) {
+      return 0;
+    }
+    return gresAsked.needs().stream()
+        .filter(need -> need.perJob() > 0)
+        .mapToInt(need -> (int) Math.min(most, need.perJob()))
+        .min()
+        .orElse(0);
   }
 
   private static List<NodeOffer> at(List<NodeOffer> offers, Set<Integer> places) {

@@ -398,4 +398,13 @@ class JobShapesTest {
     cluster.configure(config -> config.release("22.05"));
     assertEquals("2/3", given(nodes(1, 0).taskCount(3).overcommit(true).tresPerTask("gres:gpu:1")));
   }
+
+  @Test
+  void theGpusOfASpreadJobAreSpreadToo() {
+    cluster.configure(config -> config.release("26.05"));
+    assertEquals(
+        "2/2 2/1",
+        given(
+            nodes(1, 0).taskCount(2).tresPerJob("gres/gpu:3").bitFlags(RequestFlag.SPREAD.bit())));
+  }
 }
