@@ -41,7 +41,10 @@ event_restart() {
 
 # event_join NODE KEY=VALUE...: starts or restarts the slurmd of a dynamic node.
 event_join() {
-  [ ! -e "$dir/run/$1.pid" ] || cluster stop "$name" "$1"
+  if [ -e "$dir/run/$1.pid" ]; then
+    require_daemon "$1"
+    cluster stop "$name" "$1"
+  fi
   start_node "$1" -Z --conf "${*:2}"
 }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -26,8 +27,10 @@ final class Comparison {
   private static final Set<String> ACTIVE =
       Set.of("PENDING", "CONFIGURING", "RUNNING", "SUSPENDED");
   private static final String ABSENT = "";
-  private static final Pattern BARRED =
-      Pattern.compile("\\S+: (Reason|REASON)=(JobHeld\\w+|.*\\bpermitted\\b.*)");
+  private static final Predicate<String> BARRED =
+      Pattern.compile("\\S+: (Reason|REASON)=(JobHeld\\w+|.*\\bpermitted\\b.*)").asMatchPredicate();
+  private static final Predicate<String> REQUEUED =
+      Pattern.compile("\\S+: (Reason|REASON)=BeginTime").asMatchPredicate();
 
   private final AcceptedDifferences accepted;
   private final Session played;
@@ -89,8 +92,9 @@ final class Comparison {
             .toList();
     if (!ending.isEmpty()
         && !losesJob(difference, ending)
-        && !runsBarredJob(allTheirs, allOurs, ending)
-        && !runsBarredJob(allOurs, allTheirs, ending)) {
+        && !changesOtherProcesses(difference, ending)
+        && !runsBarredJob(BARRED, allTheirs, allOurs, ending)
+        && !runsBarredJob(BARRED.or(REQUEUED), allOurs, allTheirs, ending)) {
       return new Outcome(Optional.empty(), true);
     }
     return new Outcome(
@@ -179,13 +183,22 @@ final class Comparison {
                     excused.contains(job.getKey())));
   }
 
+  /** Processes are counted while both sides agree on all states. */
+  private static boolean changesOtherProcesses(Difference difference, List<String> ending) {
+    List<String> excused = ending.stream().map(Fields::recordOf).toList();
+    return difference.actual().stream()
+        .anyMatch(
+            field -> field.contains(": PROCESSES=") && !excused.contains(Fields.recordOf(field)));
+  }
+
   /** One job's start may delay or advance others, but it changes no hold or access list. */
-  private static boolean runsBarredJob(List<String> one, List<String> other, List<String> ending) {
+  private static boolean runsBarredJob(
+      Predicate<String> bar, List<String> one, List<String> other, List<String> ending) {
     Set<String> excused = Step.jobsIn(String.join(" ", ending));
     Map<String, String> states = Fields.jobStates(one);
     Map<String, String> otherStates = Fields.jobStates(other);
     return one.stream()
-        .filter(BARRED.asMatchPredicate())
+        .filter(bar)
         .map(Fields::recordOf)
         .filter(job -> !excused.containsAll(Step.jobsIn(job)))
         .filter(job -> "PENDING".equals(states.get(job)))
@@ -196,7 +209,8 @@ final class Comparison {
     if (theirs.equals("RUNNING") && !isExcused) {
       return !ours.equals("PENDING");
     }
-    if (!ACTIVE.contains(theirs) || ACTIVE.contains(ours)) {
+    boolean shouldLive = ACTIVE.contains(theirs) || (theirs.equals("COMPLETED") && !isExcused);
+    if (!shouldLive || ACTIVE.contains(ours)) {
       return false;
     }
     if (ours.equals(ABSENT)) {

@@ -140,6 +140,19 @@ final class ComparisonTest {
     assertTrue(accepts("Id={a} Limit=10 CPUs=1", "Id={a} Limit=30 CPUs=2"));
   }
 
+  @Test
+  void aRowThatEndsTheSessionExcusesNoHarmToAnotherJob() throws IOException {
+    table.append("| all | `*` | `\\{a}: (STATE=PENDING\\|PROCESSES=0)` | ends the session: so |\n");
+    String theirs = "Id|STATE|REASON;{a}|PENDING|None;{b}|";
+    String ours = "Id|STATE|REASON;{a}|RUNNING|None;{b}|";
+    assertTrue(accepts(theirs + "RUNNING|None", ours + "PENDING|Resources"));
+    assertFalse(accepts(theirs + "RUNNING|None", ours + "PENDING|BeginTime"));
+    assertTrue(accepts(theirs + "COMPLETED|None", ours + "PENDING|Resources"));
+    assertFalse(accepts(theirs + "COMPLETED|None", ours + "NODE_FAIL|None"));
+    assertTrue(accepts("Id|PROCESSES;{a}|0;{b}|1", "Id|PROCESSES;{a}|1;{b}|1"));
+    assertFalse(accepts("Id|PROCESSES;{a}|0;{b}|1", "Id|PROCESSES;{a}|1;{b}|0"));
+  }
+
   /** EndToEndIT meets this race in changes.session. */
   @Test
   void theManualAcceptsAnEarlyRequeueInOneDirection() throws IOException {

@@ -24,6 +24,8 @@ record Finding(Session session, List<String> expected, List<String> actual, List
   private static final String FIRST = "first ";
   private static final Pattern FIELD = Pattern.compile("(?!stderr)\\S*: ([^= ]+)=(.*)");
   private static final Pattern STATE_KEY = Pattern.compile("(?i).*(state|reason)");
+  private static final Pattern UNHARMED =
+      Pattern.compile("PENDING|CONFIGURING|RUNNING|SUSPENDED|COMPLETING|COMPLETED");
   private static final int MAX_SHOWN_FIELDS = 12;
 
   /** Two outputs have the same fields in another order: shows the first place where they part. */
@@ -74,6 +76,14 @@ record Finding(Session session, List<String> expected, List<String> actual, List
         .filter(disputed::contains)
         .toList()
         .equals(secondOutput.stream().filter(disputed::contains).toList());
+  }
+
+  /** Whether Baton has ended or lost a job that slurmctld has not cut short. */
+  boolean showsLoss() {
+    Map<String, String> ours = Fields.jobStates(actual);
+    return Fields.jobStates(expected).entrySet().stream()
+        .filter(job -> UNHARMED.matcher(job.getValue()).matches())
+        .anyMatch(job -> !UNHARMED.matcher(ours.getOrDefault(job.getKey(), "")).matches());
   }
 
   /** The labels of the jobs that the differing fields name. */

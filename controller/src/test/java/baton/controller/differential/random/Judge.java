@@ -1,6 +1,7 @@
 package baton.controller.differential.random;
 
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -26,6 +27,7 @@ final class Judge {
   private final Runnable discardClusters;
   private final BooleanSupplier mayShrink;
   private final Predicate<Finding> claim;
+  private final List<Finding> losses = new ArrayList<>();
 
   /**
    * @param player reports a failed cluster itself before it throws
@@ -43,17 +45,28 @@ final class Judge {
   }
 
   Judgement judge(Finding finding) {
-    return judge(finding, true);
+    losses.clear();
+    Judgement judgement = judge(finding, true);
+    // Chance is no fault, and so must not cover one that a replay has met on its way.
+    return judgement.verdict() == Verdict.CHANCE && !losses.isEmpty()
+        ? new Judgement(Verdict.INTERMITTENT, losses.get(0), Reproduction.NOT_SHRUNK)
+        : judgement;
+  }
+
+  private Player.Result playCarefully(Session session) {
+    Player.Result result = player.apply(session, Player.Pace.CAREFUL);
+    result.findings().stream().filter(Finding::showsLoss).forEach(losses::add);
+    return result;
   }
 
   private Judgement judge(Finding finding, boolean mayRetry) {
     Optional<List<String>> secondOutput = Optional.empty();
     List<Finding> others = List.of();
     for (Session guess : Shrinker.guesses(finding)) {
-      Player.Result result = player.apply(guess, Player.Pace.CAREFUL);
+      Player.Result result = playCarefully(guess);
       if (result.findings().stream().anyMatch(finding::recursIn)) {
         // Twice in a row: with several guesses, one recurrence is too likely by chance.
-        result = player.apply(guess, Player.Pace.CAREFUL);
+        result = playCarefully(guess);
       }
       Optional<Finding> again = result.findings().stream().filter(finding::recursIn).findFirst();
       if (again.isPresent()) {

@@ -93,6 +93,21 @@ final class JudgeTest {
   }
 
   @Test
+  void aJobThatOnlyAReplayKillsIsNoChance() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> side.sessions == 1 ? "CPUs=2" : "CPUs=1");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer("squeue", side -> "Id|STATE|NODES\n{b}|RUNNING|n1");
+    ours.answer(
+        "squeue",
+        side -> "Id|STATE|NODES\n{b}|" + (side.sessions == 2 ? "CANCELLED" : "RUNNING") + "|n1");
+
+    Judge.Judgement judgement = judge(player(theirs, ours));
+
+    assertEquals(Verdict.INTERMITTENT, judgement.verdict());
+    assertEquals(List.of("{b}: STATE=CANCELLED"), judgement.finding().actual());
+  }
+
+  @Test
   void aRaceInAChangeIsNoChanceEither() throws IOException {
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
     ours.answer("hold {a}", side -> side.sessions == 1 ? "stderr: busy" : Player.SUCCESS);
@@ -598,7 +613,7 @@ final class JudgeTest {
       this.jobFields = jobFields;
     }
 
-    /** Steps that contain the text print this one line. */
+    /** Steps that contain the text print these lines. */
     void answer(String text, Function<ScriptedSide, String> line) {
       answers.put(text, line);
     }
@@ -617,7 +632,7 @@ final class JudgeTest {
       step.label().ifPresent(jobs::add);
       for (Map.Entry<String, Function<ScriptedSide, String>> answer : answers.entrySet()) {
         if (step.text().contains(answer.getKey())) {
-          return List.of(answer.getValue().apply(this));
+          return answer.getValue().apply(this).lines().toList();
         }
       }
       if (!step.equals(SESSION.last())) {

@@ -392,6 +392,19 @@ final class ListedCausesTest {
         new Results("26.05", limit + "10:00", limit + "UNLIMITED").passAfter(steps.formatted(10)));
   }
 
+  @Test
+  void thePurgeExcusesNoHoldOfAnAdministrator() throws IOException {
+    String others = ";{a}|FAILED||None";
+    Results weaker =
+        new Results(
+            "22.05",
+            "JOBID|STATE|NODELIST|REASON;{b}|PENDING||JobHeldAdmin" + others,
+            "JOBID|STATE|NODELIST|REASON;{b}|PENDING||JobHeldUser" + others);
+    String steps = "a = bob sbatch x;b = bob sbatch --dependency=afterok:{a} x;";
+    assertTrue(weaker.passAfter(steps + "bob scontrol hold {b};root squeue"));
+    assertFalse(weaker.passAfter(steps + "root scontrol hold {b};root squeue"));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
