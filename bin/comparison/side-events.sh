@@ -126,6 +126,7 @@ event_database() {
     sql "SET GLOBAL read_only = ('$1' = 'read-only')"
     return
   fi
+  [ ! -e "$dir/run/slurmdbd.pid" ] || require_daemon slurmdbd
   sql SHUTDOWN
   : >"$dir/mysql.sql"
   # The wait is inside the cluster, so that it ends with it.
@@ -159,6 +160,8 @@ event_migrate() {
   [ "$controller" != slurmctld ] || return 0
   migrate handback start controller1-slurmctld "$release" -R
   await_nodes
+  # A takeover also works from a dead slurmctld, which may have crashed on the state that Baton wrote.
+  require_daemon controller1-slurmctld
   migrate takeover stop controller1-slurmctld
 }
 
