@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.command.SignalJob;
 import baton.controller.model.Job;
@@ -9,6 +10,7 @@ import baton.controller.model.flag.KillFlag;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.NoVal;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -44,9 +46,7 @@ public final class LateKills {
     // No person sends this flag, and a failure of the current run shows in a registration.
     boolean isMarked = command.flags() == KillFlag.ARRAY_TASK.bit();
     return job.restartCount() > 0
-        && (isMarked
-            || NextRun.isFencedBlindly(change, job)
-            || NextRun.mayBeOfEarlierStart(change, job));
+        && (isMarked || NextRun.isFencedBlindly(change, job) || mayBeOfEarlierStart(change, job));
   }
 
   /** The last task has the id of its array, so an unmarked kill of it reaches all tasks. */
@@ -58,8 +58,45 @@ public final class LateKills {
         && wasCutShort
         && (JobLifecycle.isCompleting(ended)
             || NextRun.isFencedBlindly(change, ended)
-            || NextRun.mayStillBeKilled(change, ended))
+            || mayStillBeKilled(change, ended))
         && change.arrays().tasksOf(ended.id()).stream()
             .anyMatch(task -> !JobLifecycle.isFinished(change.job(task)));
+  }
+
+  /**
+   * Whether a node that cancels a job may mean the start before its return to the queue. slurmd
+   * does so when it was told to end the job while it started its script, and the job would be lost.
+   * It may say so for as long as the credential of that start lives, and its prolog after that; the
+   * job waits for one such time before it starts again.
+   */
+  static boolean mayBeOfEarlierStart(Change change, Job job) {
+    if (job.restartCount() == 0) {
+      return false;
+    }
+    long lifetime = lateKillSeconds(change);
+    // requeue_delay may bring the next start forward, but not the node's message
+    boolean countsFromRequeue =
+        JobLifecycle.isPending(job)
+            || (NextRun.configuredDelaySeconds(change, job).isPresent()
+                && job.startTime().isBefore(job.submitTime().plusSeconds(lifetime)));
+    Instant last =
+        countsFromRequeue
+            ? job.submitTime().plusSeconds(2 * lifetime)
+            : job.startTime().plusSeconds(lifetime);
+    return JobLifecycle.isCompleting(job) || change.now().isBefore(last);
+  }
+
+  /** The same for a job that has ended for good. */
+  private static boolean mayStillBeKilled(Change change, Job ended) {
+    return ended.endTime() != null
+        && change.now().isBefore(ended.endTime().plusSeconds(2 * lateKillSeconds(change)));
+  }
+
+  private static long lateKillSeconds(Change change) {
+    long lifetime = NextRun.lifetimeSeconds(change) + 1;
+    // a node that was stopped says it when it goes on, however short cred_expire is
+    return change.follows(JobRule.REQUEUED_JOBS_AWAIT_LATE_MESSAGES)
+        ? Math.max(lifetime, NextRun.CREDENTIAL_LIFETIME_SECONDS + 1)
+        : lifetime;
   }
 }

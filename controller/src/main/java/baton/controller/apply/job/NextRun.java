@@ -43,7 +43,7 @@ public final class NextRun {
    * the nodes; slurmctld waits for the credential's lifetime (120 s, or what AuthInfo's cred_expire
    * says) and a second.
    */
-  private static final long CREDENTIAL_LIFETIME_SECONDS = 120;
+  static final long CREDENTIAL_LIFETIME_SECONDS = 120;
 
   /** The number is a u16 for slurmd, for clients and in snapshots. */
   private static final int MOST_RESTARTS = 0xffff;
@@ -271,7 +271,7 @@ public final class NextRun {
         wanted.get(), inDoubt ? lifetimeSeconds(change) : LateLaunch.latest(config).toSeconds());
   }
 
-  private static Optional<Integer> configuredDelaySeconds(Change change, Job job) {
+  static Optional<Integer> configuredDelaySeconds(Change change, Job job) {
     if (ExpeditedRequeue.isAskedBy(job.request())
         && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
       return Optional.of(0);
@@ -284,7 +284,7 @@ public final class NextRun {
                     && Behaviour.KNOWS_REQUEUE_DELAY.in(EmulatedRelease.of(change.config())));
   }
 
-  private static long lifetimeSeconds(Change change) {
+  static long lifetimeSeconds(Change change) {
     if (change.follows(JobRule.REQUEUED_JOBS_AWAIT_LATE_MESSAGES)) {
       return Math.max(
           LateLaunch.rememberedSeconds(change.config()),
@@ -316,42 +316,5 @@ public final class NextRun {
         ? LEAST_AFTER_FENCE_SECONDS
         : Math.max(
             LEAST_AFTER_FENCE_SECONDS, MESSAGES_AFTER_FENCE * config.messageTimeoutSeconds());
-  }
-
-  /**
-   * Whether a node that cancels a job may mean the start before its return to the queue. slurmd
-   * does so when it was told to end the job while it started its script, and the job would be lost.
-   * It may say so for as long as the credential of that start lives, and its prolog after that; the
-   * job waits for one such time before it starts again.
-   */
-  static boolean mayBeOfEarlierStart(Change change, Job job) {
-    if (job.restartCount() == 0) {
-      return false;
-    }
-    long lifetime = lateKillSeconds(change);
-    // requeue_delay may bring the next start forward, but not the node's message
-    boolean countsFromRequeue =
-        JobLifecycle.isPending(job)
-            || (configuredDelaySeconds(change, job).isPresent()
-                && job.startTime().isBefore(job.submitTime().plusSeconds(lifetime)));
-    Instant last =
-        countsFromRequeue
-            ? job.submitTime().plusSeconds(2 * lifetime)
-            : job.startTime().plusSeconds(lifetime);
-    return JobLifecycle.isCompleting(job) || change.now().isBefore(last);
-  }
-
-  /** The same for a job that has ended for good. */
-  static boolean mayStillBeKilled(Change change, Job ended) {
-    return ended.endTime() != null
-        && change.now().isBefore(ended.endTime().plusSeconds(2 * lateKillSeconds(change)));
-  }
-
-  private static long lateKillSeconds(Change change) {
-    long lifetime = lifetimeSeconds(change) + 1;
-    // a node that was stopped says it when it goes on, however short cred_expire is
-    return change.follows(JobRule.REQUEUED_JOBS_AWAIT_LATE_MESSAGES)
-        ? Math.max(lifetime, CREDENTIAL_LIFETIME_SECONDS + 1)
-        : lifetime;
   }
 }

@@ -49,7 +49,7 @@ public final class Signalling {
     }
     if (command.ofNode()
         && !change.follows(LaunchRule.LATE_KILLS_ARE_JUDGED_BY_THE_NAMED_JOB)
-        && NextRun.mayBeOfEarlierStart(change, job)) {
+        && LateKills.mayBeOfEarlierStart(change, job)) {
       return Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
     }
     if (Cron.isOf(job)) {

@@ -6,8 +6,6 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.model.CountedFor;
 import baton.controller.model.JobRequest;
-import baton.controller.model.NodeName;
-import baton.controller.model.NodeOrder;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
@@ -23,7 +21,6 @@ import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.GenericResources;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.license.ClusterLicenses;
-import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.placement.ArbitraryLayout;
@@ -35,7 +32,6 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.BitSet;
 import java.util.HashSet;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Set;
 
@@ -100,7 +96,7 @@ public final class SubmissionCheck {
 
   /** The request with the counts that follow from others. */
   static JobRequest sized(Change change, JobRequest written) {
-    JobRequest asked = withoutGaps(change, written);
+    JobRequest asked = NamedNodes.withoutGaps(change, written);
     JobRequest.Builder full = asked.toBuilder();
     boolean mayChoose = Behaviour.NAMED_NODES_ARE_A_CHOICE.in(EmulatedRelease.of(change.config()));
     int named =
@@ -125,31 +121,6 @@ public final class SubmissionCheck {
         .minCpus(minNodes == 0 ? minCpus : Math.max(minCpus, 1))
         .taskCount(RequestedNodeCounts.leaveTasksOpen(change, asked) ? asked.taskCount() : tasks)
         .minCpusPerNode(Math.max(perNode, cpusPerTask))
-        .build();
-  }
-
-  /** With --contiguous, a list of nodes also names those between its first and its last. */
-  private static JobRequest withoutGaps(Change change, JobRequest asked) {
-    if (!asked.contiguous()
-        || asked.requiredNodes() == null
-        || ArbitraryLayout.isAskedBy(asked)
-        || !change.follows(JobRule.CONTIGUOUS_JOBS_HAVE_NO_GAPS)) {
-      return asked;
-    }
-    NodeOrder order = change.state().order();
-    IntSummaryStatistics places =
-        NamedNodes.hosts(asked.requiredNodes()).unique().hosts().stream()
-            .mapToInt(host -> order.indexOf(NodeName.of(host)))
-            .summaryStatistics();
-    if (places.getCount() == 0
-        || places.getMin() < 0
-        || places.getMax() - places.getMin() < places.getCount()) {
-      return asked;
-    }
-    List<NodeName> filled = order.names().subList(places.getMin(), places.getMax() + 1);
-    return asked.toBuilder()
-        .requiredNodes(NodeLists.text(order, filled))
-        .writtenNodes(NamedNodes.normal(asked.requiredNodes()))
         .build();
   }
 

@@ -10,7 +10,6 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.accounting.UsageThreshold;
 import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.fit.RequiredNodes;

@@ -1,4 +1,4 @@
-package baton.controller.rules.accounting;
+package baton.controller.rules.partition;
 
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
