@@ -47,6 +47,9 @@ public final class Dependents {
    */
   private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
 
+  /** A longer dependency would be indexed and judged again, only for its job to end. */
+  private static final int MOST_SPARED_CHARACTERS = 4096;
+
   private static final Set<JobReason> UNJUDGED_HOLDS =
       Set.of(
           JobReason.HELD_BY_USER,
@@ -146,12 +149,16 @@ public final class Dependents {
   /** True if a dependency is fulfilled at {@code now} by time alone, or a held job must end. */
   public static boolean isDue(ClusterState state, Instant now) {
     for (Job job : state.index().subsets().delayed().values()) {
-      String remaining = Dependencies.judge(Dependencies.Known.of(state), job, now).remaining();
-      if (!job.request().dependency().equals(remaining) || isKillDue(job, now)) {
+      if (job.dependencyKillTime() != null ? isKillDue(job, now) : hasChanged(state, job, now)) {
         return true;
       }
     }
     return false;
+  }
+
+  private static boolean hasChanged(ClusterState state, Job job, Instant now) {
+    String remaining = Dependencies.judge(Dependencies.Known.of(state), job, now).remaining();
+    return !job.request().dependency().equals(remaining);
   }
 
   /** Of a long dependency only the conditions about the stirred jobs are judged. */
@@ -167,7 +174,10 @@ public final class Dependents {
   }
 
   private static void update(Change change, Job job) {
-    if (job.request().dependency() != null && JobLifecycle.isPending(job)) {
+    // A doomed job is judged once more, when its time is up or its hold ends.
+    boolean awaitsKill =
+        job.dependencyKillTime() != null && isSpared(change, job, job.request().dependency());
+    if (job.request().dependency() != null && JobLifecycle.isPending(job) && !awaitsKill) {
       store(change, job, Dependencies.judge(known(change), job, change.now()));
     }
   }
@@ -184,12 +194,15 @@ public final class Dependents {
 
   /** True if a held job's last minute begins or ends, though its dependency has not changed. */
   private static boolean hasNewFate(Change change, Job job, Dependencies.Parsed now) {
-    boolean isSpared = isSpared(change, job) && isDoomed(change, job, job.request(), now);
+    boolean isSpared =
+        isDoomed(change, job, job.request(), now) && isSpared(change, job, now.remaining());
     return isSpared != (job.dependencyKillTime() != null);
   }
 
-  private static boolean isSpared(Change change, Job job) {
+  private static boolean isSpared(Change change, Job job, String dependency) {
     return change.follows(JobRule.HOLDS_DELAY_DEPENDENCY_KILLS)
+        && dependency != null
+        && dependency.length() <= MOST_SPARED_CHARACTERS
         && job.priority() == 0
         && UNJUDGED_HOLDS.contains(job.reason())
         && !isKillDue(job, change.now());
@@ -219,7 +232,7 @@ public final class Dependents {
     next.dependencySatisfied(now.remaining() == null);
     next.dependencyKillTime(null);
     boolean isDoomed = isDoomed(change, job, request, now);
-    if (isDoomed && isSpared(change, job)) {
+    if (isDoomed && isSpared(change, job, now.remaining())) {
       next.dependencyKillTime(
           Objects.requireNonNullElse(job.dependencyKillTime(), change.now().plus(PURGE_INTERVAL)));
     } else if (isDoomed) {
