@@ -32,6 +32,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.topology.NodeLookup;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
@@ -57,6 +58,9 @@ final class Configuration {
     if (OutdatedConf.isStaleReload(change, asked)) {
       return new Reply.Rejected(
           SlurmError.SLURM_ERROR, "it is outdated. If this repeats, run baton agent status");
+    }
+    if (!asked.config().topologies().stream().allMatch(NodeLookup::canRead)) {
+      return new Reply.Rejected(SlurmError.SLURM_ERROR, "a topology has an invalid host list");
     }
     ClusterConfig before = change.config();
     ClusterConfig config = before;

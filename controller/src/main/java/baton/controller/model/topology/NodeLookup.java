@@ -32,6 +32,22 @@ public final class NodeLookup {
     }
   }
 
+  /** False if {@link #names} would throw for one of the topology's lists. */
+  public static boolean canRead(TopologyDefinition topology) {
+    try {
+      for (TopologyUnit unit : topology.units()) {
+        HostList.parse(unit.nodes());
+        HostList.parse(unit.children());
+        for (TorusRegion region : unit.regions()) {
+          HostList.parse(region.nodes());
+        }
+      }
+      return true;
+    } catch (HostListException invalid) {
+      return false;
+    }
+  }
+
   public int size() {
     return names.size();
   }
