@@ -204,8 +204,8 @@ class HugeCommandTest {
     return StepRequest.builder()
         .userId(ALICE.uid())
         .minNodes(1)
-        .taskCount(1)
-        .cpuCount(1)
+        .taskCount(2)
+        .cpuCount(2)
         .taskDistribution(1)
         .host("login")
         .port(5000);

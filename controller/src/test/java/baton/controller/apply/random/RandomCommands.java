@@ -183,6 +183,7 @@ final class RandomCommands {
       return StepRequest.builder()
           .userId(Uid.of(2001))
           .minNodes(1)
+          .maxNodes(1)
           .taskCount(1)
           .cpuCount(1)
           .taskDistribution(1)
