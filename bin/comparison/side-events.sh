@@ -21,10 +21,8 @@ stop_baton() {
   local pid
   pid=$(<"$dir/run/controller.pid")
   kill "$pid"
-  within 60 has_ended "$pid" || die "${controller##*/} does not shut down: $(tail -n 3 "$dir/log/controller.out")"
+  within 60 has_exited "$pid" || die "${controller##*/} does not shut down: $(tail -n 3 "$dir/log/controller.out")"
 }
-
-has_ended() { ! running "$1"; }
 
 event_restart() {
   require_controller

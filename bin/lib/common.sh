@@ -101,3 +101,6 @@ running() {
   read -ra stat_fields <<<"${stat_fields##*) }" # from the state on; the threads are the 18th
   [ "${stat_fields[0]}" != Z ] || [ "${stat_fields[17]}" -gt 1 ]
 }
+
+# has_exited PID: for `within`, which cannot negate its condition.
+has_exited() { ! running "$1"; }
