@@ -72,7 +72,8 @@ final class ClusterSide implements Side, AutoCloseable {
   @Override
   public void prepare(Session session) throws IOException {
     jobIds.clear();
-    if (runningSite.equals(Optional.of(session.site())) && !hasLostSpecializedCores(session)) {
+    if (runningSite.equals(Optional.of(session.site()))
+        && !hasLostSpecializedCores(options.release(), session.site(), changes)) {
       try {
         script(changes, "reset", name);
       } catch (IOException e) {
@@ -100,10 +101,10 @@ final class ClusterSide implements Side, AutoCloseable {
   }
 
   /** No reset brings back the CoreSpecCount that slurmctld 22.05 forgets in a restart. */
-  private boolean hasLostSpecializedCores(Session session) {
-    return options.release().equals("22.05")
+  static boolean hasLostSpecializedCores(String release, List<String> site, List<String> changes) {
+    return release.equals("22.05")
         && changes.contains("event restart controller")
-        && session.site().stream().anyMatch(line -> line.contains("CoreSpecCount="));
+        && site.stream().anyMatch(line -> line.contains("CoreSpecCount="));
   }
 
   /** Sessions share a cluster, so the cause of a finding may lie in an earlier one. */

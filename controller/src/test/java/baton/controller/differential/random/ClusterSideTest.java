@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ClusterSideTest {
@@ -15,6 +16,16 @@ final class ClusterSideTest {
     assertEquals("700001", ClusterSide.submittedJobId(step, "Submitted batch job 700001\n"));
     assertEquals("700001", ClusterSide.submittedJobId(step, "700001;cluster\n"));
     assertThrows(IOException.class, () -> ClusterSide.submittedJobId(step, ""));
+  }
+
+  @Test
+  void onlyARestartOfTheOldestControllerLosesSpecializedCores() {
+    List<String> site = List.of("conf NodeName=n1 CoresPerSocket=4 CoreSpecCount=1");
+    List<String> restart = List.of("event wait 2", "event restart controller");
+    assertTrue(ClusterSide.hasLostSpecializedCores("22.05", site, restart));
+    assertFalse(ClusterSide.hasLostSpecializedCores("24.11", site, restart));
+    assertFalse(ClusterSide.hasLostSpecializedCores("22.05", site, List.of("event restart n1")));
+    assertFalse(ClusterSide.hasLostSpecializedCores("22.05", List.of("conf NodeName=n1"), restart));
   }
 
   @Test
