@@ -24,13 +24,11 @@ final class Comparison {
    */
   record Outcome(Optional<Finding> finding, boolean endsSession) {}
 
-  private static final Set<String> ACTIVE =
-      Set.of("PENDING", "CONFIGURING", "RUNNING", "SUSPENDED");
-  private static final String ABSENT = "";
   private static final Predicate<String> BARRED =
-      Pattern.compile("\\S+: (Reason|REASON)=(JobHeld\\w+|.*\\bpermitted\\b.*)").asMatchPredicate();
-  private static final Predicate<String> REQUEUED =
-      Pattern.compile("\\S+: (Reason|REASON)=BeginTime").asMatchPredicate();
+      Pattern.compile(
+              "\\S+: (Reason|REASON)="
+                  + "(JobHeld\\w+|PartitionConfig|\\w+NotAllowed|.*\\b(held|permitted)\\b.*)")
+          .asMatchPredicate();
 
   private final AcceptedDifferences accepted;
   private final Session played;
@@ -75,7 +73,7 @@ final class Comparison {
             .filter(field -> !(field.equals(Player.SUCCESS) && allTheirs.contains(field)))
             .toList();
     // Another row may accept slurmctld's value of the field, and leave only Baton's.
-    List<String> ending =
+    Set<String> excused =
         between(allTheirs, equated).expected().stream()
             .filter(
                 field ->
@@ -89,17 +87,15 @@ final class Comparison {
                                 other,
                                 agreed.getOrDefault(Fields.recordOf(field), List.of()),
                                 output)))
-            .toList();
-    if (!ending.isEmpty()
-        && !losesJob(difference, ending)
-        && !changesOtherProcesses(difference, ending)
-        && !runsBarredJob(BARRED, allTheirs, allOurs, ending)
-        && !runsBarredJob(BARRED.or(REQUEUED), allOurs, allTheirs, ending)) {
-      return new Outcome(Optional.empty(), true);
-    }
-    return new Outcome(
-        Optional.of(new Finding(played, difference.expected(), difference.actual(), allTheirs)),
-        false);
+            .map(Fields::recordOf)
+            .collect(Collectors.toSet());
+    Finding finding = new Finding(played, difference.expected(), difference.actual(), allTheirs);
+    boolean endsSession =
+        !excused.isEmpty()
+            && !finding.showsHarm(excused)
+            && !startsBarredJob(allTheirs, allOurs, excused)
+            && !startsBarredJob(allOurs, allTheirs, excused);
+    return new Outcome(endsSession ? Optional.empty() : Optional.of(finding), endsSession);
   }
 
   /** With --noheader, a first row such as {@code RUNNING|n1} looks like a header. */
@@ -169,61 +165,16 @@ final class Comparison {
         .toList();
   }
 
-  /** A fault of slurmctld may change when jobs start. It does not explain a killed or lost job. */
-  private boolean losesJob(Difference difference, List<String> ending) {
-    List<String> excused = ending.stream().map(Fields::recordOf).toList();
-    Map<String, String> ours = Fields.jobStates(difference.actual());
-    return Fields.jobStates(difference.expected()).entrySet().stream()
-        .anyMatch(
-            job ->
-                isLoss(
-                    job.getKey(),
-                    job.getValue(),
-                    ours.getOrDefault(job.getKey(), ABSENT),
-                    excused.contains(job.getKey())));
-  }
-
-  /** Processes are counted while both sides agree on all states. */
-  private static boolean changesOtherProcesses(Difference difference, List<String> ending) {
-    List<String> excused = ending.stream().map(Fields::recordOf).toList();
-    return difference.actual().stream()
-        .anyMatch(
-            field -> field.contains(": PROCESSES=") && !excused.contains(Fields.recordOf(field)));
-  }
-
   /** One job's start may delay or advance others, but it changes no hold or access list. */
-  private static boolean runsBarredJob(
-      Predicate<String> bar, List<String> one, List<String> other, List<String> ending) {
-    Set<String> excused = Step.jobsIn(String.join(" ", ending));
+  private static boolean startsBarredJob(
+      List<String> one, List<String> other, Set<String> excused) {
     Map<String, String> states = Fields.jobStates(one);
     Map<String, String> otherStates = Fields.jobStates(other);
     return one.stream()
-        .filter(bar)
+        .filter(BARRED)
         .map(Fields::recordOf)
-        .filter(job -> !excused.containsAll(Step.jobsIn(job)))
-        .filter(job -> "PENDING".equals(states.get(job)))
-        .anyMatch(job -> otherStates.getOrDefault(job, ABSENT).matches("RUNNING|COMPLETED|FAILED"));
-  }
-
-  private boolean isLoss(String job, String theirs, String ours, boolean isExcused) {
-    if (theirs.equals("RUNNING") && !isExcused) {
-      return !ours.equals("PENDING");
-    }
-    boolean shouldLive = ACTIVE.contains(theirs) || (theirs.equals("COMPLETED") && !isExcused);
-    if (!shouldLive || ACTIVE.contains(ours)) {
-      return false;
-    }
-    if (ours.equals(ABSENT)) {
-      // Other queries may filter by state, or show an array's pending tasks as one record.
-      return played.last().equals(JobStates.QUERY);
-    }
-    // A short job that only Baton has started may have ended by itself.
-    return !(theirs.equals("PENDING") && ours.matches("COMPLETED|FAILED")) || runsUntilEnded(job);
-  }
-
-  private boolean runsUntilEnded(String job) {
-    return played.steps().stream()
-        .anyMatch(step -> step.isAbout(Step.jobsIn(job)) && step.text().endsWith("programs/stay"));
+        .filter(job -> !excused.contains(job) && "PENDING".equals(states.get(job)))
+        .anyMatch(job -> Finding.STARTED.contains(otherStates.getOrDefault(job, "")));
   }
 
   private Difference between(List<String> theirs, List<String> ours) {

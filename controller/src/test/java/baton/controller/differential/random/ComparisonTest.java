@@ -70,6 +70,8 @@ final class ComparisonTest {
     String failed = "JOBID|STATE;{a}|FAILED";
     assertTrue(accepts(SESSION.replace("stay", "brief 3"), waits, failed));
     assertFalse(accepts(waits, failed));
+    assertFalse(accepts(SESSION.replace("stay", "step"), waits, failed));
+    assertFalse(accepts("a = alice salloc --no-shell 2>&1;root sacct", waits, failed));
   }
 
   @Test
@@ -151,6 +153,30 @@ final class ComparisonTest {
     assertFalse(accepts(theirs + "COMPLETED|None", ours + "NODE_FAIL|None"));
     assertTrue(accepts("Id|PROCESSES;{a}|0;{b}|1", "Id|PROCESSES;{a}|1;{b}|1"));
     assertFalse(accepts("Id|PROCESSES;{a}|0;{b}|1", "Id|PROCESSES;{a}|1;{b}|0"));
+  }
+
+  @Test
+  void aRowThatEndsTheSessionExcusesNoDoubledJob() throws IOException {
+    table.append("| all | `*` | `STATE=PENDING` | ends the session: it is stuck |\n");
+    String steps = "a = alice sbatch programs/stay;" + JobStates.QUERY.text();
+    String theirs = "Id|STATE;{a}_1|PENDING;{a}_2|RUNNING";
+    String ours = "Id|STATE;{a}_1|RUNNING;{a}_2|RUNNING";
+    assertTrue(accepts(steps, theirs, ours));
+    assertFalse(accepts(steps, theirs, ours + ";{a}_2|PENDING"));
+    assertFalse(accepts(steps, theirs, ours + ";{a}_1|RUNNING"));
+  }
+
+  @Test
+  void aRowThatEndsTheSessionLiftsNoHoldOrExclusionOfAnotherJob() throws IOException {
+    table.append("| all | `*` | `\\{a}: STATE=PENDING` | ends the session: it is stuck |\n");
+    String theirs = "Id|STATE|REASON;{a}|PENDING|None;{b}|";
+    String ours = "Id|STATE|REASON;{a}|RUNNING|None;{b}|";
+    for (String bar :
+        List.of("job requeued in held state", "PartitionConfig", "AccountNotAllowed")) {
+      assertFalse(accepts(theirs + "PENDING|" + bar, ours + "RUNNING|None"), bar);
+    }
+    assertFalse(accepts(theirs + "PENDING|JobHeldUser", ours + "SUSPENDED|None"));
+    assertFalse(accepts(theirs + "SUSPENDED|None", ours + "PENDING|BeginTime"));
   }
 
   /** EndToEndIT meets this race in changes.session. */

@@ -1,7 +1,10 @@
 package baton.controller.differential.random;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** What one side says about the states of a session's jobs. */
 record JobStates(List<String> output) {
@@ -28,12 +31,24 @@ record JobStates(List<String> output) {
     return output.stream().anyMatch(MAY_START.asPredicate());
   }
 
-  /** Drops the jobs on which both sides agree. */
+  /** Drops the jobs on which both sides agree. A job that one side lists twice stays. */
   List<String> disputedBy(JobStates other) {
-    List<String> agreed = other.statesAndNodes();
+    Map<String, List<String>> these = byJob();
+    Map<String, List<String>> others = other.byJob();
     return output.stream()
-        .filter(line -> line.equals(output.get(0)) || !agreed.contains(stateAndNodes(line)))
+        .filter(
+            line ->
+                line.equals(output.get(0))
+                    || !Objects.equals(these.get(jobOf(line)), others.get(jobOf(line))))
         .toList();
+  }
+
+  private Map<String, List<String>> byJob() {
+    return statesAndNodes().stream().collect(Collectors.groupingBy(JobStates::jobOf));
+  }
+
+  private static String jobOf(String line) {
+    return line.split("\\|", 2)[0];
   }
 
   private List<String> statesAndNodes() {

@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -27,7 +28,7 @@ final class Judge {
   private final Runnable discardClusters;
   private final BooleanSupplier mayShrink;
   private final Predicate<Finding> claim;
-  private final List<Finding> losses = new ArrayList<>();
+  private final List<Finding> harms = new ArrayList<>();
 
   /**
    * @param player reports a failed cluster itself before it throws
@@ -45,17 +46,17 @@ final class Judge {
   }
 
   Judgement judge(Finding finding) {
-    losses.clear();
+    harms.clear();
     Judgement judgement = judge(finding, true);
     // Chance is no fault, and so must not cover one that a replay has met on its way.
-    return judgement.verdict() == Verdict.CHANCE && !losses.isEmpty()
-        ? new Judgement(Verdict.INTERMITTENT, losses.get(0), Reproduction.NOT_SHRUNK)
+    return judgement.verdict() == Verdict.CHANCE && !harms.isEmpty()
+        ? new Judgement(Verdict.INTERMITTENT, harms.get(0), Reproduction.NOT_SHRUNK)
         : judgement;
   }
 
   private Player.Result playCarefully(Session session) {
     Player.Result result = player.apply(session, Player.Pace.CAREFUL);
-    result.findings().stream().filter(Finding::showsLoss).forEach(losses::add);
+    result.findings().stream().filter(finding -> finding.showsHarm(Set.of())).forEach(harms::add);
     return result;
   }
 

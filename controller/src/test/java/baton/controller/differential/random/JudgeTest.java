@@ -108,6 +108,47 @@ final class JudgeTest {
   }
 
   @Test
+  void aJobThatOnlyAReplayCompletesRequeuesOrDoublesIsNoChance() throws IOException {
+    String header = "Id|STATE|NODES|REASON\n";
+    String running = "{b}|RUNNING|n1|None";
+    for (String harmed :
+        List.of("{b}|COMPLETED|n1|None", "{b}|PENDING||BeginTime", running + "\n" + running)) {
+      ScriptedSide theirs = new ScriptedSide(side -> side.sessions == 1 ? "CPUs=2" : "CPUs=1");
+      ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+      theirs.answer("squeue", side -> header + running);
+      ours.answer("squeue", side -> header + (side.sessions == 2 ? harmed : running));
+
+      assertEquals(Verdict.INTERMITTENT, judge(player(theirs, ours)).verdict(), harmed);
+    }
+  }
+
+  @Test
+  void aJobThatIsListedTwiceDiffers() throws IOException {
+    String once = "Id|STATE|NODES|REASON\n{a}_1|PENDING||None";
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer("squeue", side -> once);
+    ours.answer("squeue", side -> once + "\n{a}_1|PENDING||None");
+
+    Player.Result result = player(theirs, ours).play(SESSION, Player.Pace.FAST);
+
+    assertFalse(result.endedByRow());
+    assertTrue(result.findings().get(0).actual().contains("{a}_1: STATE=PENDING"));
+  }
+
+  @Test
+  void aRecordOrCountThatSlurmctldNeverShowsIsNoChance() throws IOException {
+    for (String key : List.of("State", "PROCESSES", "STOPPED", "Restarts", "RESTART_COUNT")) {
+      Function<ScriptedSide, String> theirs = side -> key + (side.sessions == 1 ? "=1" : "=0");
+      for (String once : List.of(key + "=2", "Error=unknown")) {
+        Player player = player(theirs, side -> side.sessions == 1 ? once : theirs.apply(side));
+        assertEquals(Verdict.INTERMITTENT, judge(player).verdict(), key + " against " + once);
+      }
+      assertEquals(Verdict.CHANCE, judge(player(theirs, side -> key + "=0")).verdict(), key);
+    }
+  }
+
+  @Test
   void aRaceInAChangeIsNoChanceEither() throws IOException {
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
     ours.answer("hold {a}", side -> side.sessions == 1 ? "stderr: busy" : Player.SUCCESS);
