@@ -17,7 +17,8 @@ exec_random_sessions() {
   for file in "$@"; do check_session_file "$file"; done
   read -ra java_options <<<"$brief_java"
   java_options+=("-Dtop=${here%/*}" "-Dclusters=$BATON_CLUSTERS" "-Dresults=${results:=${here%/*}/target/differential/$release}"
-    "-Drelease=$release" "-Dagainst=$against" "-Dseed=$seed" "-Dminutes=$minutes" "-Dlanes=$lanes" "-Donly=$only" "-Dshrink=${shrink:-true}")
+    "-Drelease=$release" "-Dagainst=$against" "-Dseed=$seed" "-Dminutes=$minutes" "-Dlanes=$lanes" "-Donly=$only" "-Dshrink=${shrink:-true}"
+    "-DgivenRelease=$given_release")
   "$here/lib/packages" build
   [ -z "$print" ] || print_sessions "$@"
   # Finds mistakes in the grammar and the files before the set-up, which may take minutes.
@@ -33,7 +34,7 @@ exec_random_sessions() {
 check_session_file() {
   [ ! -d "$1" ] || die -2 "$1 is a directory; name its files, as in ${1%/}/*.session"
   [ -f "$1" ] || die -2 "no session file $1; options must come before files"
-  # On the default release, another release's finding would seem to be fixed.
+  # RandomSessions reads a finding's release from its comments. Only the path tells it for a file without them.
   if [[ -z $given_release && $(realpath "$1") =~ ([0-9]{2}\.[0-9]{2})/(difference|intermittent|chance|failed|unjudged)/[^/]+$ ]]; then
     [ "${BASH_REMATCH[1]}" = "$release" ] || die -2 "$1 is a finding of another release; add --release ${BASH_REMATCH[1]}"
   fi

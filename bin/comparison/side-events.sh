@@ -16,6 +16,12 @@ require_daemon() {
   running_unpaused "$(<"$dir/run/$1.pid")" || die "$1 had stopped before the event, on the side of ${controller##*/}"
 }
 
+# require_node NODE: given the name "controller", start_node would start slurmctld in Baton's place.
+require_node() {
+  [[ $1 = n[0-9]* && -e $dir/run/$1.pid ]] || die -2 "the cluster has no node '$1'"
+  require_daemon "$1"
+}
+
 # `cluster stop` would kill a Baton that hangs in its shutdown, and say nothing.
 stop_baton() {
   local pid
@@ -26,7 +32,7 @@ stop_baton() {
 
 event_restart() {
   require_controller
-  require_daemon "$1"
+  if [ "$1" = controller ]; then require_daemon controller; else require_node "$1"; fi
   [[ $1 != controller || $controller = slurmctld ]] || stop_baton
   cluster stop "$name" "$1"
   if [ "$1" = controller ]; then
@@ -40,14 +46,14 @@ event_restart() {
 # event_join NODE KEY=VALUE...: starts or restarts the slurmd of a dynamic node.
 event_join() {
   if [ -e "$dir/run/$1.pid" ]; then
-    require_daemon "$1"
+    require_node "$1"
     cluster stop "$name" "$1"
   fi
   start_node "$1" -Z --conf "${*:2}"
 }
 
 event_kill() {
-  require_daemon "$1"
+  require_node "$1"
   cluster kill "$name" "$1"
   start_node "$1"
 }
@@ -55,7 +61,7 @@ event_kill() {
 # All nodes share one network namespace, so a node's processes are known by their host name.
 event_reboot() {
   local pid pids=()
-  require_daemon "$1"
+  require_node "$1"
   for pid in $(ip netns pids "$name"); do
     [ "$(nsenter --target "$pid" --uts hostname 2>/dev/null)" != "$1" ] || pids+=("$pid")
   done

@@ -80,6 +80,7 @@ final class GeneratorTest {
           --hold # new; a comment needs its own line
           @memory, gpus --hold; expected '  WEIGHT [FACTS] @AREAS TEXT'
           [24.11, 26.05] --hold; "two releases never hold at once; use !RELEASE"
+          awk '{print}'; a lower-case word in braces names a job
           <site>; the rule expands itself without end
           <job>; a line with <job>, <choose> or <owner> lacks [jobs]
           <site*3-1>; the range is reversed in <site*3-1>
@@ -124,6 +125,39 @@ final class GeneratorTest {
         file + ": unknown event or argument: " + event,
         assertThrows(IllegalArgumentException.class, () -> Session.read(file, "22.05"))
             .getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          event restart n9; expected a node of [n1, n2, n3] in
+          event kill controller; expected a node of [n1, n2, n3] in
+          event reboot controller; expected a node of [n1, n2, n3] in
+          event slurmdbd start; the site has no accounting for
+          event database read-only; the site has no accounting for
+          """)
+  void anEventNeedsItsDaemon(String event, String message, @TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("a.session"), event);
+    assertEquals(
+        file + ": " + message + ": " + event,
+        assertThrows(IllegalArgumentException.class, () -> Session.read(file, "22.05"))
+            .getMessage());
+  }
+
+  @Test
+  void anEventMayNameAnAddedNode(@TempDir Path folder) throws IOException {
+    List<String> lines =
+        List.of(
+            "nodes 4",
+            "event restart n4 -b",
+            "event join n0 CPUs=2",
+            "event kill n0",
+            "event restart controller");
+    assertEquals(
+        4, Session.read(Files.write(folder.resolve("a.session"), lines), "22.05").steps().size());
   }
 
   @ParameterizedTest

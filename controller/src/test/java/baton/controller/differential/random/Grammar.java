@@ -135,6 +135,10 @@ final class Grammar {
     if (SYMBOL.matcher(text).replaceAll("").contains("<")) {
       throw new IllegalArgumentException(place + ": a '<' begins no symbol");
     }
+    if (!Step.jobsIn(text).isEmpty()) {
+      // The player would skip the step, as if that job had been refused.
+      throw new IllegalArgumentException(place + ": a lower-case word in braces names a job");
+    }
     if (words(line, "needs").stream().filter(Session.RELEASES::contains).count() > 1) {
       throw new IllegalArgumentException(place + ": two releases never hold at once; use !RELEASE");
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.differential.AcceptedDifferences;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -259,7 +260,7 @@ final class JudgeTest {
     Judge.Judgement judgement =
         new Judge(player::play, () -> {}, () -> false, shrinking -> true).judge(finding);
     Report report =
-        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+        new Report(folder, "24.11", new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
     report.played("file", result, true);
     report.judged("file", finding, judgement);
 
@@ -275,7 +276,7 @@ final class JudgeTest {
             .findings()
             .get(0);
     Report report =
-        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+        new Report(folder, "24.11", new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
     report.notJudged("one", finding);
 
     List<String> lines = Files.readAllLines(folder.resolve("failed/one.session"));
@@ -285,10 +286,48 @@ final class JudgeTest {
   }
 
   @Test
+  void aFindingKeepsItsReleaseWhereverItIsCopied() throws IOException {
+    Report report =
+        new Report(folder, "24.11", new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+    report.failed("one", SESSION, new IOException("crashed"));
+    Path copy = Files.copy(folder.resolve("failed/one.session"), folder.resolve("copy"));
+
+    RandomSessions.checkRelease(copy, "24.11");
+    assertEquals(
+        copy + " is a finding of another release; add --release 24.11",
+        assertThrows(
+                IllegalArgumentException.class, () -> RandomSessions.checkRelease(copy, "22.05"))
+            .getMessage());
+  }
+
+  @Test
+  void aReplayTellsOfJobsWhoseStatesItDidNotCompare() throws IOException {
+    Session session =
+        Session.parse(
+            List.of(
+                "a = alice sbatch programs/stay",
+                "alice sbatch --dependency={a} programs/stay",
+                "alice salloc --no-shell",
+                "alice sbatch --wait programs/brief",
+                "alice sbatch --test-only programs/stay",
+                "alice sbatch --nodes=9 programs/stay"));
+    ScriptedSide theirs = new ScriptedSide(side -> "");
+    ScriptedSide ours = new ScriptedSide(side -> "");
+    theirs.answer("--nodes=9", side -> "exit code 1");
+    ours.answer("--nodes=9", side -> "exit code 1");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    new Report(folder, "24.11", new PrintStream(out, true, UTF_8))
+        .played("file", player(theirs, ours).play(session, Player.Pace.CAREFUL), true);
+    assertEquals(
+        "file: did not compare the states of 2 jobs without 'NAME ='\n", out.toString(UTF_8));
+  }
+
+  @Test
   void aFindingHasAFileUntilItsVerdict() throws IOException {
     Player player = player(side -> "CPUs=1", side -> "CPUs=2");
     Report report =
-        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+        new Report(folder, "24.11", new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
     Path file = folder.resolve("unjudged/one.session");
 
     player.play(SESSION, Player.Pace.FAST, finding -> report.found("one", finding));
@@ -315,7 +354,7 @@ final class JudgeTest {
     Player.Result result =
         player(side -> "CPUs=1", side -> "CPUs=1").play(SESSION, Player.Pace.FAST);
     Report report =
-        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+        new Report(folder, "24.11", new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
     report.siteFailed(1);
     report.played("between", result, false);
     report.siteFailed(1);
@@ -332,7 +371,7 @@ final class JudgeTest {
         player(side -> "CPUs=1", side -> "CPUs=2").play(SESSION, Player.Pace.FAST);
     Finding finding = result.findings().get(0);
     Report report =
-        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+        new Report(folder, "24.11", new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
     report.played("one", result, false);
     report.played("two", result, false);
     assertFalse(report.countIfRepeat(finding));
@@ -357,7 +396,7 @@ final class JudgeTest {
     Player player = player(side -> "CPUs=1", side -> "CPUs=2");
     Finding finding = player.play(SESSION, Player.Pace.FAST).findings().get(0);
     Report report =
-        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+        new Report(folder, "24.11", new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
     Path file = folder.resolve("difference/one.session");
 
     assertTrue(report.claimForShrinking("one", finding, finding));

@@ -46,6 +46,7 @@ final class Player {
    * @param endedByRow whether a listed difference has ended the session
    * @param stepsLeft how many steps came after the one that ended it
    * @param stepsSkipped how many steps named a job that was refused
+   * @param unnamedJobs how many accepted jobs had no label, and so no comparison of their states
    */
   record Result(
       int commands,
@@ -53,7 +54,8 @@ final class Player {
       Optional<List<String>> finalOutput,
       boolean endedByRow,
       int stepsLeft,
-      int stepsSkipped) {}
+      int stepsSkipped,
+      int unnamedJobs) {}
 
   /** slurmctld's side has failed, so the session says nothing about Baton. */
   static final class ReferenceFailedException extends UncheckedIOException {
@@ -124,6 +126,7 @@ final class Player {
     private final List<Finding> findings = new ArrayList<>();
     private List<String> lastOutput = List.of();
     private boolean endedByRow;
+    private int unnamedJobs;
 
     Run(Session session, Pace pace, Consumer<Finding> listener) {
       this.session = session;
@@ -161,7 +164,8 @@ final class Player {
           finalOutput,
           endedByRow,
           session.steps().size() - position,
-          position - played.size());
+          position - played.size(),
+          unnamedJobs);
     }
 
     /**
@@ -194,6 +198,7 @@ final class Player {
       Outputs outputs = run(step);
       compare(played, outputs).ifPresent(this::found);
       boolean succeeded = outputs.expected().contains(SUCCESS);
+      unnamedJobs += succeeded && step.leavesUnnamedJob() ? 1 : 0;
       if (succeeded || !step.isAboutNoJob()) {
         effective.add(step);
         if (!succeeded) {

@@ -42,14 +42,26 @@ public final class RandomSessions {
     this.accepted =
         AcceptedDifferences.readForRandomSessions(
             options.top().resolve("docs/reference/differences.md"), options.release());
-    this.report = new Report(options.results(), System.out);
+    this.report = new Report(options.results(), options.release(), System.out);
     this.nextSeed = new AtomicLong(options.seed());
     if (!options.area().map(grammar.areas()::contains).orElse(true)) {
       throw new IllegalArgumentException(
           "--only takes one of " + String.join(", ", grammar.areas()));
     }
     for (Map.Entry<String, Path> file : byResultName(files).entrySet()) {
+      if (!options.isReleaseGiven()) {
+        checkRelease(file.getValue(), options.release());
+      }
       replays.add(Map.entry(file.getKey(), Session.read(file.getValue(), options.release())));
+    }
+  }
+
+  /** On the default release, another release's finding would seem to be fixed. */
+  static void checkRelease(Path file, String release) throws IOException {
+    String found = Report.releaseOf(file).orElse(release);
+    if (!found.equals(release)) {
+      throw new IllegalArgumentException(
+          file + " is a finding of another release; add --release " + found);
     }
   }
 

@@ -14,7 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Counts what all lanes compare, and writes the sessions that differ. */
 final class Report {
@@ -22,8 +21,10 @@ final class Report {
   private static final int EXIT_DIFFERENCES = 3;
   private static final int EXIT_INTERMITTENT = 4;
   private static final String UNJUDGED = "unjudged";
+  private static final String FOUND_ON = "# Found on Slurm ";
 
   private final Path results;
+  private final String release;
   private final PrintStream out;
   private final Map<String, Long> commandsUntilKind = new HashMap<>();
   private final Set<String> confirmedKinds = new HashSet<>();
@@ -40,8 +41,9 @@ final class Report {
   /** Even if chance has ended a file, its remaining steps were not compared. */
   private boolean hasUnfinishedFile;
 
-  Report(Path results, PrintStream out) {
+  Report(Path results, String release, PrintStream out) {
     this.results = results;
+    this.release = release;
     this.out = out;
   }
 
@@ -59,6 +61,13 @@ final class Report {
     }
     if (isFile && result.stepsSkipped() > 0) {
       out.println(name + ": skipped " + result.stepsSkipped() + " steps about refused jobs");
+    }
+    if (isFile && result.unnamedJobs() > 0) {
+      out.println(
+          name
+              + ": did not compare the states of "
+              + result.unnamedJobs()
+              + " jobs without 'NAME ='");
     }
   }
 
@@ -255,11 +264,21 @@ final class Report {
     return Collections.frequency(verdicts, verdict);
   }
 
+  /** The release that a file was found on, if a run has written it. */
+  static Optional<String> releaseOf(Path file) throws IOException {
+    return Session.readLines(file).stream()
+        .filter(line -> line.startsWith(FOUND_ON))
+        .map(line -> line.substring(FOUND_ON.length()).strip())
+        .filter(Session.RELEASES::contains)
+        .findFirst();
+  }
+
   private Path write(String folder, String name, List<String> comments, Session session) {
     Path file = fileIn(folder, name);
-    List<String> lines =
-        Stream.concat(comments.stream().map(line -> "# " + line), session.lines().stream())
-            .toList();
+    List<String> lines = new ArrayList<>();
+    comments.forEach(line -> lines.add("# " + line));
+    lines.add(FOUND_ON + release);
+    lines.addAll(session.lines());
     try {
       Files.createDirectories(file.getParent());
       Files.write(file, lines);

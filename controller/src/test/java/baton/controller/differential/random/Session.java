@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * A session in the syntax of docs/engineer/differential.md.
@@ -23,6 +25,7 @@ record Session(List<String> site, List<Step> steps) {
 
   static final Set<String> RELEASES = Set.of("22.05", "24.11", "26.05");
 
+  private static final int DEFAULT_NODES = 3;
   private static final Pattern SITE_LINE =
       Pattern.compile("(conf|gres|file [a-z_.]+) .+|nodes [1-9][0-9]?");
   private static final Pattern COMMAND =
@@ -47,6 +50,7 @@ record Session(List<String> site, List<Step> steps) {
     try {
       Session session = parse(readLines(file).stream().map(line -> lineIn(release, line)).toList());
       session.checkSteps();
+      session.checkDaemons();
       return session;
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
@@ -91,6 +95,33 @@ record Session(List<String> site, List<Step> steps) {
         throw new IllegalArgumentException("an earlier job has the same name: " + step.text());
       }
     }
+  }
+
+  /** On a cluster, such a mistake would show only after minutes, or start the wrong daemon. */
+  private void checkDaemons() {
+    Set<String> nodes = new TreeSet<>();
+    IntStream.rangeClosed(1, nodeCount()).forEach(number -> nodes.add("n" + number));
+    for (Step event : steps.stream().filter(Step::isEvent).toList()) {
+      String[] words = event.command().split("\\s+", -1);
+      if (event.needsAccounting() && !hasAccounting()) {
+        throw new IllegalArgumentException("the site has no accounting for: " + event.text());
+      }
+      if (words[0].equals("join")) {
+        nodes.add(words[1]);
+      } else if (words[0].matches("restart|kill|reboot")
+          && !nodes.contains(words[1])
+          && !(words[0].equals("restart") && words[1].equals("controller"))) {
+        throw new IllegalArgumentException("expected a node of " + nodes + " in: " + event.text());
+      }
+    }
+  }
+
+  private int nodeCount() {
+    return site.stream()
+        .filter(line -> line.startsWith("nodes "))
+        .map(line -> Integer.parseInt(line.substring("nodes ".length())))
+        .findFirst()
+        .orElse(DEFAULT_NODES);
   }
 
   /** Skips {@code settle}: {@link Player} waits after every change. */

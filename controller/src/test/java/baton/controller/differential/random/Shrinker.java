@@ -50,9 +50,7 @@ final class Shrinker {
 
   /** An event for a daemon that the site lacks would fail the whole run. */
   private static boolean isPlayable(Session attempt) {
-    return attempt.hasAccounting()
-        || attempt.steps().stream()
-            .noneMatch(step -> step.isEvent() && step.program().matches("slurmdbd|database"));
+    return attempt.hasAccounting() || attempt.steps().stream().noneMatch(Step::needsAccounting);
   }
 
   /**

@@ -20,6 +20,8 @@ record Step(String text) {
   private static final Pattern SEPARATOR = Pattern.compile("[;|&>`]+|\\$\\(");
   private static final Pattern DEFERRED_SUBMISSION =
       Pattern.compile("^sbatch .*--(hold|begin=now\\+1hour) ");
+  private static final Pattern DETACHED_SUBMISSION =
+      Pattern.compile("^sbatch (?!.*--wait( |$))|^salloc .*--no-shell");
   private static final Pattern SINGLE_UPDATE =
       Pattern.compile("^scontrol (update JobId=|\\w+ )\\{[a-z]+}( |$)");
 
@@ -74,6 +76,15 @@ record Step(String text) {
 
   boolean isEvent() {
     return user().equals("event");
+  }
+
+  boolean needsAccounting() {
+    return isEvent() && program().matches("slurmdbd|database");
+  }
+
+  /** Whether the command returns before its job ends, and gives the job no label. */
+  boolean leavesUnnamedJob() {
+    return label().isEmpty() && !isQuery() && DETACHED_SUBMISSION.matcher(command()).find();
   }
 
   /**
