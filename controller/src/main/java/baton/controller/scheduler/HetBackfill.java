@@ -6,6 +6,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.scheduler.queue.Eligibility;
@@ -202,8 +203,25 @@ final class HetBackfill {
     for (Job job : components) {
       boolean isCause =
           job.hetOffset() == exceeded.offset() || exceeded.limit() == JobReason.LICENSES;
-      pendingReport.put(job, isCause ? exceeded.limit() : JobReason.RESOURCES, null);
+      JobReason limit = isCause ? exceeded.limit() : limitOfPlace(job);
+      pendingReport.put(job, Objects.requireNonNullElse(limit, JobReason.RESOURCES), null);
     }
+  }
+
+  /**
+   * The limit that a component's own place exceeds; null for none. slurmctld's backfill checks that
+   * for each component, whatever holds the others.
+   */
+  private JobReason limitOfPlace(Job component) {
+    if (!AccountingSettings.enforcesLimits(run.config()) || !SlotPolicy.hasBackfill(run.config())) {
+      return null;
+    }
+    Partition partition = lastPartition(component);
+    return reasons
+        .placeAlone(component, partition)
+        .map(nodes -> limits.refusal(component, partition, nodes))
+        .filter(StartLimits::isOnTres)
+        .orElse(null);
   }
 
   private void tellLimit(List<HetPlacement.ComponentStart> found, JobReason limit) {
@@ -420,6 +438,7 @@ final class HetBackfill {
       return;
     }
     JobReason limit = limitOf(job);
+    limit = limit == null ? limitOfPlace(job) : limit;
     PendingReasons.Shown missed =
         limit == null ? reasons.missedAtSubmission(job, lastPartition(job)) : null;
     if (missed != null) {

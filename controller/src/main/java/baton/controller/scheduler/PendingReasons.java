@@ -1,5 +1,6 @@
 package baton.controller.scheduler;
 
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -78,6 +80,7 @@ final class PendingReasons {
 
   private final Map<RequestShape, Shown> alone = new HashMap<>();
   private final Map<RequestShape, Boolean> placeable = new HashMap<>();
+  private final Map<RequestShape, Optional<Allocation>> ownPlaces = new HashMap<>();
   private int searches;
 
   /** Counted apart, so that plans with and without reasons block the same partitions. */
@@ -213,6 +216,16 @@ final class PendingReasons {
             shape ->
                 !maySearch()
                     || schedule.place(entry.asked(), entry.partition(), shape, true) != null);
+  }
+
+  /** The nodes that backfill would find for a component by itself. Nothing is kept for it. */
+  Optional<Allocation> placeAlone(Job component, Partition partition) {
+    return ownPlaces.computeIfAbsent(
+        RequestShape.of(component, partition),
+        shape ->
+            Optional.ofNullable(
+                    maySearch() ? schedule.place(component, partition, shape, true) : null)
+                .map(BackfillSchedule.PlannedStart::allocation));
   }
 
   /** Null if slurmctld goes on to select nodes for the job. */

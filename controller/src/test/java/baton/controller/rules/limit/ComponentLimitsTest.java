@@ -1,0 +1,60 @@
+package baton.controller.rules.limit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.accounting.TresAmounts;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Backfill checks each component's own place against the limits. */
+final class ComponentLimitsTest {
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  @Test
+  void eachComponentShowsTheNodeLimitThatItsPlaceExceeds() {
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("4=1")));
+    cluster.accepted(job().shareMode(0));
+    cluster.schedule();
+    assertEquals(
+        List.of(JobReason.ASSOC_GRP_NODE, JobReason.ASSOC_GRP_NODE), reasons(2, job(), job()));
+  }
+
+  @Test
+  void aWholeNodeCountsWhileAnotherComponentIsLimited() {
+    limited.qos(qos -> qos.maxTresPerJob(TresAmounts.of("1=1")));
+    assertEquals(
+        List.of(JobReason.QOS_MAX_CPU_PER_JOB, JobReason.QOS_MAX_CPU_PER_JOB),
+        reasons(1, job().shareMode(0), job().minCpus(2)));
+  }
+
+  @Test
+  void aComponentWithinTheLimitsWaitsForResources() {
+    limited.qos(qos -> qos.maxTresPerJob(TresAmounts.of("1=1")));
+    assertEquals(
+        List.of(JobReason.RESOURCES, JobReason.QOS_MAX_CPU_PER_JOB),
+        reasons(1, job(), job().minCpus(2)));
+  }
+
+  private static JobRequest.Builder job() {
+    return Fixture.batch().timeLimitMinutes(10);
+  }
+
+  private List<JobReason> reasons(int leader, JobRequest.Builder first, JobRequest.Builder second) {
+    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
+    List<SubmitJob> components =
+        Stream.of(first, second.batch(false).script(null))
+            .map(part -> one.request(part.build()).build())
+            .toList();
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+    cluster.schedule();
+    return Stream.of(leader, leader + 1).map(id -> cluster.job(JobId.of(id)).reason()).toList();
+  }
+}
