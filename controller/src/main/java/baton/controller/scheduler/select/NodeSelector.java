@@ -246,7 +246,16 @@ public final class NodeSelector {
     return required.isEmpty()
         && pool.nodes().region(request, partition).nodes().stream()
             .filter(place -> pool.isOpen(place) && kept.isOpen(pool.nodes().at(place).name()))
+            .filter(place -> !losesWholeNode(kept, pool.nodes().at(place).name()))
             .anyMatch(place -> pool.isTakenNow(place, exclusive));
+  }
+
+  /** A reservation of a few cores closes their node to a job that counts as exclusive. */
+  private boolean losesWholeNode(ReservedNodes kept, NodeName node) {
+    return request.reservation() == null
+        && !kept.closedPart(node).isNothing()
+        && (request.shareMode() == 0
+            || !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(pool.nodes().placement.release()));
   }
 
   /** True if what is not reserved would do, were it idle, or if not even all nodes would. */
