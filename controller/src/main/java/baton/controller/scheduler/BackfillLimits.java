@@ -1,13 +1,17 @@
 package baton.controller.scheduler;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.protocol.type.Uid;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +22,8 @@ import java.util.Map;
  * within one planning.
  */
 final class BackfillLimits {
+  private final ClusterState snapshot;
+  private final Instant now;
   private final ClusterConfig config;
   private final BackfillSchedule schedule;
   private final Map<Uid, Integer> ofUser = new HashMap<>();
@@ -29,8 +35,10 @@ final class BackfillLimits {
 
   private record UserInPartition(Uid user, PartitionName partition) {}
 
-  BackfillLimits(ClusterConfig config, BackfillSchedule schedule) {
-    this.config = config;
+  BackfillLimits(ClusterState snapshot, Instant now, BackfillSchedule schedule) {
+    this.snapshot = snapshot;
+    this.now = now;
+    this.config = snapshot.config();
     this.schedule = schedule;
   }
 
@@ -58,7 +66,7 @@ final class BackfillLimits {
     if (!allows(job, partition) || view.isHopeless(shape)) {
       return null;
     }
-    boolean keepsLater = hasSlotLeft(partition);
+    boolean keepsLater = hasSlotLeft(partition) && !isShutOut(job, partition);
     BackfillSchedule.PlannedStart place = view.place(job, partition, shape, keepsLater);
     if (keepsLater || place != null) {
       count(job, partition);
@@ -79,7 +87,12 @@ final class BackfillLimits {
     if (!allows(leader, partition)) {
       return null;
     }
-    boolean keepsLater = later && hasSlotLeft(partition);
+    boolean keepsLater =
+        later
+            && hasSlotLeft(partition)
+            && components.stream()
+                .noneMatch(
+                    job -> run.partitionsOf(job).stream().allMatch(where -> isShutOut(job, where)));
     BackfillSchedule.Together found = view.together(run, components, keepsLater);
     if (keepsLater || found != null) {
       count(leader, partition);
@@ -89,7 +102,17 @@ final class BackfillLimits {
 
   /** Whether a job may still be given a place that begins later. */
   boolean keepsLater(Job job, Partition partition) {
-    return allows(job, partition) && hasSlotLeft(partition);
+    return allows(job, partition) && hasSlotLeft(partition) && !isShutOut(job, partition);
+  }
+
+  /** True if a floating reservation would push any slot of the job ahead of itself. */
+  private boolean isShutOut(Job job, Partition partition) {
+    if (snapshot.reservations().isEmpty()) {
+      return false;
+    }
+    long least = job.request().timeMinMinutes();
+    Duration time = least == 0 ? RequestShape.time(job, partition) : Duration.ofMinutes(least);
+    return ReservedNodes.floatsInTheWay(snapshot, job, partition, now, time);
   }
 
   private boolean hasSlotLeft(Partition partition) {

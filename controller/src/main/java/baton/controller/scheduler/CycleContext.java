@@ -54,7 +54,7 @@ final class CycleContext {
     this.schedule =
         new BackfillSchedule(
             snapshot, pool, now, SchedulerParameters.BF_WINDOW.in(snapshot.config()));
-    this.places = new BackfillLimits(snapshot.config(), schedule);
+    this.places = new BackfillLimits(snapshot, now, schedule);
     this.partitionFilter = new PartitionFilter(snapshot, now);
     this.limits = new LimitsAndLicenses(snapshot, pool, now);
     this.arrays = new ArrayRun(snapshot);

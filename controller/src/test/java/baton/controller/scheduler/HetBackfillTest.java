@@ -309,6 +309,32 @@ class HetBackfillTest {
     assertEquals(expected, cluster.job(het.get(0)).state());
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, n[1-4]", "60,"})
+  void aJobThatNeverFitsBeforeAFloatingReservationGetsNoSlot(int minutes, String nodes) {
+    started(wholeNodes("main", 4, 5));
+    ReservationChanges changes =
+        ReservationChanges.builder()
+            .name("r")
+            .users("alice")
+            .nodes("ALL")
+            .flags(ReservationFlag.FLOATING.bit())
+            .start(cluster.now().plusSeconds(1500))
+            .durationMinutes(45)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(changes)
+            .build());
+    assertEquals(1, cluster.state().reservations().values().size());
+    JobId id = cluster.accepted(wholeNodes("main", 4, minutes));
+    cluster.schedule();
+    assertEquals(nodes, cluster.job(id).expectedNodes());
+  }
+
   private void reserve(long flags) {
     ReservationChanges changes =
         ReservationChanges.builder()

@@ -205,6 +205,20 @@ public final class ReservedNodes {
     return left;
   }
 
+  /**
+   * True if a floating reservation of the whole partition leaves too little time for a job. Its end
+   * moves too, so the job cannot start after it either.
+   */
+  public static boolean floatsInTheWay(
+      ClusterState state, Job job, Partition partition, Instant now, Duration time) {
+    return job.request().reservation() == null
+        && closedTo(state, job).stream()
+            .filter(one -> Reservations.has(one, ReservationFlag.FLOATING))
+            .filter(one -> one.durationMinutes() != 0 && one.durationMinutes() != NoVal.NO_VAL)
+            .filter(one -> !one.nodes().isEmpty() && takesAll(one, partition))
+            .anyMatch(one -> Reservations.span(one, now).overlaps(now, now.plus(time)));
+  }
+
   private void close(Reservation one) {
     if (Reservations.hasWholeNodes(one)) {
       closed.addAll(one.nodes());
