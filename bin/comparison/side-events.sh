@@ -164,9 +164,14 @@ event_migrate() {
   [ "$controller" != slurmctld ] || return 0
   migrate handback start controller1-slurmctld "$release" -R
   await_nodes
-  # A takeover also works from a dead slurmctld, which may have crashed on the state that Baton wrote.
-  require_daemon controller1-slurmctld
+  require_slurmctld
   migrate takeover stop controller1-slurmctld
+}
+
+# A takeover also works from a dead slurmctld, which may have crashed on the state that Baton wrote.
+require_slurmctld() {
+  running_unpaused "$(<"$dir/run/controller1-slurmctld.pid")" ||
+    die "slurmctld has stopped after the handback of ${controller##*/}: $(tail -n 3 "$dir/log/controller1-slurmctld.out")"
 }
 
 # migrate handback|takeover start|stop ARGUMENT...: baton runs inside the cluster, so it signals when slurmctld must start or stop.
@@ -176,6 +181,8 @@ migrate() {
     "--$2" "touch $request; while [ -e $request ]; do sleep 0.1; done" "--$([ "$2" = start ] && echo stop || echo start)" false &
   command=$!
   while running $command && [ ! -e "$request" ]; do sleep 0.1; done
+  # Its schedulers may first run while the takeover prepares.
+  [[ $2 != stop || ! -e $request ]] || require_slurmctld
   [ ! -e "$request" ] || cluster "$2" "$name" "${@:3}"
   rm -f "$request"
   wait $command
