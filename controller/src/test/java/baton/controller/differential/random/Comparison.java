@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +56,7 @@ final class Comparison {
     }
     Map<String, List<String>> agreed =
         allTheirs.stream()
-            .filter(Set.copyOf(allOurs)::contains)
+            .filter(new HashSet<>(allOurs)::contains)
             .collect(Collectors.groupingBy(Fields::recordOf));
     List<String> theirs = unlisted(withoutListedExtras(allTheirs, allOurs, agreed));
     List<String> equated = equateListedPairs(allTheirs, allOurs, agreed);
@@ -72,6 +73,7 @@ final class Comparison {
         allOurs.stream()
             .filter(field -> !(field.equals(Player.SUCCESS) && allTheirs.contains(field)))
             .toList();
+    Map<Set<String>, List<String>> evidenceByJobs = new HashMap<>();
     // Another row may accept slurmctld's value of the field, and leave only Baton's.
     Set<String> excused =
         between(allTheirs, equated).expected().stream()
@@ -80,7 +82,9 @@ final class Comparison {
                     accepted.endsSession(
                         linesFor(field),
                         field,
-                        withoutOtherJobs(evidence, field),
+                        evidenceByJobs.computeIfAbsent(
+                            Step.jobsIn(Fields.recordOf(field)),
+                            job -> withoutOtherJobs(evidence, job)),
                         other ->
                             new Pair(
                                 field,
@@ -158,8 +162,7 @@ final class Comparison {
         .collect(Collectors.groupingBy(Fields::nameOf, Collectors.toCollection(ArrayDeque::new)));
   }
 
-  private static List<String> withoutOtherJobs(List<String> fields, String subject) {
-    Set<String> job = Step.jobsIn(Fields.recordOf(subject));
+  private static List<String> withoutOtherJobs(List<String> fields, Set<String> job) {
     return fields.stream()
         .filter(field -> job.isEmpty() || job.containsAll(Step.jobsIn(Fields.recordOf(field))))
         .toList();

@@ -1,13 +1,16 @@
 package baton.controller.differential.random;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -190,6 +193,26 @@ final class ComparisonTest {
     String prompt = "JobID|Timelimit;{e}|00:30:00;{e}|Partition_Limit";
     assertTrue(accepts(steps, late, prompt));
     assertFalse(accepts(steps, prompt, late));
+  }
+
+  @Test
+  void longOutputsThatShareNoLineAreComparedInSeconds() {
+    row("*", "Extra=");
+    List<String> theirs = numbers(100_000, 200_000);
+    List<String> ours = numbers(200_000, 300_000);
+    Session session = Session.parse(List.of(SESSION.split(";")));
+    Finding first = new Finding(session, theirs, ours, theirs);
+    Finding other = new Finding(session, ours, List.of("exit code 1"), ours);
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(20),
+        () -> {
+          assertFalse(accepts(String.join(";", theirs), String.join(";", ours)));
+          assertFalse(first.recursIn(other));
+        });
+  }
+
+  private static List<String> numbers(int from, int to) {
+    return IntStream.range(from, to).mapToObj(Integer::toString).toList();
   }
 
   private void row(String command, String line) {

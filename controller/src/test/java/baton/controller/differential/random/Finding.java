@@ -3,6 +3,7 @@ package baton.controller.differential.random;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,8 +61,8 @@ record Finding(Session session, List<String> expected, List<String> actual, List
   boolean recursIn(Finding other) {
     return session.last().equals(other.session.last())
         && (kind().equals(other.kind())
-            || !Collections.disjoint(expected, other.expected)
-            || !Collections.disjoint(actual, other.actual));
+            || !Collections.disjoint(new HashSet<>(expected), other.expected)
+            || !Collections.disjoint(new HashSet<>(actual), other.actual));
   }
 
   /**
