@@ -12,6 +12,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.Step;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.model.flag.ShareMode.NodeRequirement;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
@@ -42,10 +43,6 @@ import java.util.List;
  * <p>Source of the layout: 22.05-26.05 src/common/job_resources.c.
  */
 public final class JobHoldings {
-  private static final long SHARED = 0;
-  private static final long ONE_ROW = 1;
-  private static final long RESERVED = 64_000;
-
   private static final int WHOLE_FOR_LABEL = 3;
   private static final int LABEL_BIT = 4;
   private static final int LINEAR_BIT = 0x20;
@@ -111,7 +108,7 @@ public final class JobHoldings {
     int mark = Behaviour.LINEAR_LEAVES_THREADS_OUT.in(release) ? bit : 0;
     return resources.toBuilder()
         .cpuCount(held.stream().mapToLong(Resources::cpus).sum())
-        .nodeRequirement(SHARED)
+        .nodeRequirement(NodeRequirement.AVAILABLE)
         .wholeNode(0)
         .selectTypeParameters(resources.selectTypeParameters() | mark)
         .build();
@@ -200,13 +197,15 @@ public final class JobHoldings {
   private static long requirement(ClusterState state, Job job, Allocation allocation) {
     int maxShare = SharingAtStart.maxShare(state, job);
     if (maxShare == 0) {
-      return RESERVED;
+      return NodeRequirement.RESERVED;
     }
     // with one row or gang scheduling, the allocation does not show that FORCE applied
     boolean forced =
         OverSubscribeFlag.FORCE.isIn(maxShare)
             && (OverSubscribeFlag.jobCount(maxShare) == 1 || Gang.isOn(state));
-    return allocation.oversubscribed() || forced ? SHARED : ONE_ROW;
+    return allocation.oversubscribed() || forced
+        ? NodeRequirement.AVAILABLE
+        : NodeRequirement.ONE_ROW;
   }
 
   private static int selectType(ClusterState state, Job job) {

@@ -6,6 +6,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.NodeResources;
 import baton.controller.model.flag.MemoryFlag;
+import baton.controller.model.flag.ShareMode.NodeRequirement;
 import baton.controller.model.resource.Resources;
 import baton.protocol.message.JobResources;
 import baton.protocol.state.SavedJob;
@@ -18,10 +19,6 @@ import java.util.List;
  * bits, and how many each node has run-length coded beside it.
  */
 final class Allocations {
-  private static final long OPEN_TO_OTHERS = 0;
-  private static final long ONE_ROW = 1;
-  private static final long RESERVED = 64_000;
-
   private Allocations() {}
 
   /**
@@ -71,14 +68,17 @@ final class Allocations {
             .startProtocolVersion(saved.startProtocolVersion())
             // FORCE:1 also calls the nodes of an exclusive job open
             .oversubscribed(
-                held.nodeRequirement() == OPEN_TO_OTHERS && saved.details().shareResources() != 0)
+                held.nodeRequirement() == NodeRequirement.AVAILABLE
+                    && saved.details().shareResources() != 0)
             .build());
   }
 
   /** The OverSubscribe at a job's start, as far as its resources show it; NO_VAL16 otherwise. */
   static int startMaxShare(SavedJob saved) {
     long requirement = saved.resources().nodeRequirement();
-    return requirement == RESERVED ? 0 : requirement == ONE_ROW ? 1 : NoVal.NO_VAL16;
+    return requirement == NodeRequirement.RESERVED
+        ? 0
+        : requirement == NodeRequirement.ONE_ROW ? 1 : NoVal.NO_VAL16;
   }
 
   private static int cpusOfTask(SavedJob saved) {

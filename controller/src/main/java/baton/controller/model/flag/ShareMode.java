@@ -21,4 +21,18 @@ public final class ShareMode {
   public static final int UNSET = NoVal.NO_VAL16;
 
   private ShareMode() {}
+
+  /** How a job that has started shares its nodes: the numbers of slurmctld's {@code node_req}. */
+  public static final class NodeRequirement {
+    /** Other jobs may share its cores. */
+    public static final long AVAILABLE = 0;
+
+    /** Other jobs may run beside it, but on other cores. */
+    public static final long ONE_ROW = 1;
+
+    /** No other job may use its nodes. */
+    public static final long RESERVED = 64_000;
+
+    private NodeRequirement() {}
+  }
 }
