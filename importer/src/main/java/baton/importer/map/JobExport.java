@@ -167,6 +167,7 @@ final class JobExport {
     parts.put("its prologs", this::prologs);
     parts.put("its allocation", allocations::hold);
     parts.put("its TRES counts", allocations::count);
+    parts.put("its TRES if it never ran", (now, was, saved, own) -> neverRan(now, saved));
     parts.put(
         "its counts of TRES added since the takeover",
         (now, was, saved, own) -> allocations.countAdded(now, saved));
@@ -226,6 +227,20 @@ final class JobExport {
       change.accept(details);
     } finally {
       saved.details(details.build());
+    }
+  }
+
+  /**
+   * A start of slurmctld gives a job that ended without a run allocated TRES that name no node. The
+   * next start would send them to slurmdbd, and sacct would then show 0 nodes. Without them,
+   * slurmctld computes the same again, but only after it has sent the job's end.
+   */
+  private static void neverRan(Job now, SavedJob.Builder saved) {
+    if (JobLifecycle.isFinished(now)
+        && now.allocation().isEmpty()
+        && now.consumedJoules() == NoVal.NO_VAL64
+        && SavedTresIds.isOfNoRun(saved.tresAllocated())) {
+      saved.tresAllocated(null);
     }
   }
 

@@ -99,6 +99,13 @@ final class SavedTresIds {
             .build();
   }
 
+  /** Whether saved amounts are those that slurmctld computes for a job without nodes. */
+  static boolean isOfNoRun(String kept) {
+    Map<String, String> amounts = parse(kept);
+    return UNKNOWN.equals(amounts.get("" + TresId.ENERGY))
+        && !amounts.containsKey("" + TresId.NODE);
+  }
+
   /** The energy among saved amounts; NO_VAL64 if there is none. */
   static long joules(String kept) {
     try {

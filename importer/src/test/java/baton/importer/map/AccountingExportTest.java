@@ -400,6 +400,24 @@ final class AccountingExportTest {
         fixture.export(fixture.state().with(own)).of(own).orElseThrow().tresAllocated());
   }
 
+  /** Once slurmctld has told slurmdbd of these, sacct shows no nodes instead of those requested. */
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "26.05"})
+  void aJobThatNeverRanGoesBackWithoutTheTresOfARestart(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    SavedJob saved =
+        fixture.saved(fixture.job("held")).toBuilder()
+            .jobState(JobState.CANCELLED.value())
+            .tresAllocated("3=18446744073709551614")
+            .build();
+    assertNull(back(fixture, fixture.state().with(taken(fixture, saved)), saved).tresAllocated());
+
+    SavedJob ran = saved.toBuilder().tresAllocated("1=1,4=1,5=1").build();
+    assertEquals(
+        ran.tresAllocated(),
+        back(fixture, fixture.state().with(taken(fixture, ran)), ran).tresAllocated());
+  }
+
   /** slurmctld works out licences anew from the first, and tells slurmdbd the second. */
   @Test
   void licencesAndReservationGoBackAsAskedFor() {
