@@ -405,6 +405,27 @@ final class ListedCausesTest {
     assertFalse(weaker.passAfter(steps + "root scontrol hold {b};root squeue"));
   }
 
+  @Test
+  void aLateRecordExcusesOnlyThePartitionsOfAJobThatNeverRan() throws IOException {
+    String steps = "a = bob sbatch --partition=short,long x;bob scancel {a};root sacct";
+    String record = "JobID|State|NodeList|Partition;{a}|CANCELLED by 2002|";
+    String never = record + "None assigned|";
+    assertTrue(new Results("22.05", never + "short", never + "short,long").passAfter(steps));
+    assertFalse(new Results("22.05", never + "main", never + "short,long").passAfter(steps));
+    assertFalse(
+        new Results("22.05", record + "n2|short", record + "n2|short,long").passAfter(steps));
+  }
+
+  @Test
+  void onlyASecondRestartExcusesARecordWithoutNodes() throws IOException {
+    String record = "JobID|NodeList|NNodes;{a}|None assigned|";
+    String steps = "a = bob sbatch x;bob scancel {a};event restart controller;%sroot sacct";
+    String twice = steps.formatted("event restart controller;");
+    assertTrue(new Results("22.05", record + "0", record + "1").passAfter(twice));
+    assertFalse(new Results("22.05", record + "1", record + "0").passAfter(twice));
+    assertFalse(new Results("22.05", record + "0", record + "1").passAfter(steps.formatted("")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
