@@ -7,6 +7,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.node.Loopback;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.setting.SlurmctldParameters;
@@ -97,8 +98,7 @@ final class NodeAddresses {
    * reach the slurmd of its own.
    */
   private static boolean isBetter(String address, Node node) {
-    boolean loopback = address.startsWith("127.") || address.equals("0:0:0:0:0:0:0:1");
-    return !loopback || node.name().value().equals(node.definition().address());
+    return !Loopback.is(address) || node.name().value().equals(node.definition().address());
   }
 
   private static boolean isGiven(String text) {

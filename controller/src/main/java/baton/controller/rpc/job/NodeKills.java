@@ -10,6 +10,7 @@ import baton.controller.model.flag.KillFlag;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.node.Loopback;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.message.JobRequeue;
 import baton.protocol.message.JobStepKill;
@@ -28,7 +29,6 @@ import java.util.regex.Pattern;
 final class NodeKills {
 
   private static final Pattern PLAIN_NUMBER = Pattern.compile("[0-9]*");
-  private static final Pattern LOOPBACK = Pattern.compile("127\\..*|0:0:0:0:0:0:0:1");
 
   private NodeKills() {}
 
@@ -96,6 +96,6 @@ final class NodeKills {
     if (known == null) {
       return !node.registration().isEmpty() || node.importedProtocolVersion() != 0;
     }
-    return known.equals(address) || LOOPBACK.matcher(known).matches();
+    return known.equals(address) || Loopback.is(known);
   }
 }
