@@ -194,9 +194,15 @@ public final class Dependents {
 
   /** True if a held job's last minute begins or ends, though its dependency has not changed. */
   private static boolean hasNewFate(Change change, Job job, Dependencies.Parsed now) {
-    boolean isSpared =
-        isDoomed(change, job, job.request(), now) && isSpared(change, job, now.remaining());
-    return isSpared != (job.dependencyKillTime() != null);
+    return !Objects.equals(killTime(change, job, job.request(), now), job.dependencyKillTime());
+  }
+
+  /** When a doomed job that its hold still spares will be cancelled; null for any other job. */
+  private static Instant killTime(
+      Change change, Job job, JobRequest request, Dependencies.Parsed now) {
+    return isDoomed(change, job, request, now) && isSpared(change, job, now.remaining())
+        ? Objects.requireNonNullElse(job.dependencyKillTime(), change.now().plus(PURGE_INTERVAL))
+        : null;
   }
 
   private static boolean isSpared(Change change, Job job, String dependency) {
@@ -230,12 +236,9 @@ public final class Dependents {
         job.reason() == JobReason.DEPENDENCY
             || job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED;
     next.dependencySatisfied(now.remaining() == null);
-    next.dependencyKillTime(null);
-    boolean isDoomed = isDoomed(change, job, request, now);
-    if (isDoomed && isSpared(change, job, now.remaining())) {
-      next.dependencyKillTime(
-          Objects.requireNonNullElse(job.dependencyKillTime(), change.now().plus(PURGE_INTERVAL)));
-    } else if (isDoomed) {
+    Instant killTime = killTime(change, job, request, now);
+    next.dependencyKillTime(killTime);
+    if (killTime == null && isDoomed(change, job, request, now)) {
       // with these times, even while nodes clean up after an earlier run
       Transitions.bring(change, next, JobState.CANCELLED)
           .reason(JobReason.DEPENDENCY_NEVER_SATISFIED)
