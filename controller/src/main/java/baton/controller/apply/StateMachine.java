@@ -4,6 +4,7 @@ import baton.controller.apply.accounting.AccountingLists;
 import baton.controller.apply.accounting.DbdQueue;
 import baton.controller.apply.accounting.DbdRecords;
 import baton.controller.apply.accounting.UsageCount;
+import baton.controller.apply.array.StagedTasks;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
@@ -235,6 +236,7 @@ public final class StateMachine {
       return change.outcome(reply);
     }
     GangScheduling.update(change);
+    StagedTasks.update(change);
     Dependents.update(change);
     Set<JobId> followed = new HashSet<>();
     while (HetJobs.update(change, followed)

@@ -320,6 +320,9 @@ public enum JobRule implements FormatRule {
   /** A new allocation's singleton dependency is judged before the job may start at once. */
   SINGLETONS_ARE_JUDGED_AT_SUBMISSION(Format.V5),
 
+  /** Ten pending tasks of an array with a burst buffer have records ({@code StagedTasks}). */
+  BURST_BUFFERS_SPLIT_ARRAYS(Format.V5),
+
   /** A held job is cancelled for an invalid dependency after a minute, or at its release. */
   HOLDS_DELAY_DEPENDENCY_KILLS(Format.V5),
 

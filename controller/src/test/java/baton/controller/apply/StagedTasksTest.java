@@ -1,0 +1,42 @@
+package baton.controller.apply;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.model.ArrayIndex;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Arrays with {@code --bb}, on a cluster without a burst buffer plugin. */
+class StagedTasksTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  @Test
+  void eachTaskOfASmallArrayHasARecord() {
+    JobId id = cluster.accepted(Fixture.batch().arrayIndexes("0-2").burstBuffer("one"));
+    assertEquals(
+        List.of(JobId.of(id.value() + 1), JobId.of(id.value() + 2), id),
+        cluster.state().arrays().tasksOf(id));
+    assertNull(cluster.job(id).arrayPendingTasks());
+    StateAudit.check(cluster.state());
+  }
+
+  @Test
+  void tenPendingTasksHaveRecordsWhileOthersStart() {
+    JobId id = cluster.accepted(Fixture.batch().arrayIndexes("0-99%2").burstBuffer("one"));
+    assertEquals(10, cluster.state().arrays().size(id));
+    cluster.schedule();
+    ArrayIndex.Counts counts = cluster.state().arrays().counts(id);
+    assertEquals(2, counts.running());
+    assertEquals(10, counts.pending());
+    StateAudit.check(cluster.state());
+  }
+
+  @Test
+  void anotherArrayStaysOneRecord() {
+    JobId id = cluster.accepted(Fixture.batch().arrayIndexes("0-2"));
+    assertTrue(cluster.state().arrays().tasksOf(id).isEmpty());
+  }
+}
