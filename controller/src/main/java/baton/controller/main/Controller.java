@@ -64,7 +64,6 @@ import baton.controller.rpc.handler.MemberGate;
 import baton.controller.rpc.handler.RateLimitGate;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.job.StepHandlers;
-import baton.controller.rpc.job.SubmitThrottleGate;
 import baton.controller.rpc.node.SlurmdHandlers;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.startup.Configurator;
@@ -543,8 +542,7 @@ public final class Controller implements AutoCloseable {
             workers.clock()::isRecoveringFromPause,
             configuration::controllers,
             executor);
-    Gate throttle = new SubmitThrottleGate(() -> log.state().config(), time, member);
-    return new RateLimitGate(() -> log.state().config(), time, throttle);
+    return new RateLimitGate(() -> log.state().config(), time, member);
   }
 
   /**

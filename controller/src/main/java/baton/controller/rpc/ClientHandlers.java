@@ -24,8 +24,10 @@ import baton.controller.rpc.job.JobHandlers;
 import baton.controller.rpc.job.JobInfoHandlers;
 import baton.controller.rpc.job.KillJobsHandlers;
 import baton.controller.rpc.job.PriorityHandlers;
+import baton.controller.rpc.job.SubmissionScreening;
 import baton.controller.rpc.job.SubmitHosts;
 import baton.controller.rpc.job.WillRunHandlers;
+import baton.controller.rpc.submit.JobSubmitChain;
 import java.util.concurrent.Executor;
 
 /**
@@ -35,12 +37,18 @@ import java.util.concurrent.Executor;
 public final class ClientHandlers {
   private final RpcContext context;
   private final SubmitHosts hosts;
+  private final JobSubmitChain plugins;
 
   public ClientHandlers(RpcContext context) {
     this(context, SubmitHosts.byDns(context.time()));
   }
 
   public ClientHandlers(RpcContext context, SubmitHosts hosts) {
+    this(context, hosts, JobSubmitChain.builtIn(context.time()));
+  }
+
+  public ClientHandlers(RpcContext context, SubmitHosts hosts, JobSubmitChain plugins) {
+    this.plugins = plugins;
     this.context = context;
     this.hosts = hosts;
   }
@@ -52,20 +60,21 @@ public final class ClientHandlers {
    */
   public void register(HandlerTable.Builder table, Executor readers) {
     BulkReads reads = new BulkReads(context.snapshots()::current, context.time()::now, readers);
+    SubmissionScreening screening = new SubmissionScreening(context, hosts, plugins);
     new JobInfoHandlers(context).register(table, reads);
     new PriorityHandlers(context).register(table);
     new NodeInfoHandlers(context).register(table, reads);
     new LicenseHandlers(context).register(table);
     new ClusterInfoHandlers(context).register(table);
-    new JobHandlers(context, hosts).register(table);
-    new AllocationHandlers(context, hosts).register(table);
+    new JobHandlers(context, hosts, screening).register(table);
+    new AllocationHandlers(context, hosts, screening).register(table);
     new JobControlHandlers(context).register(table);
-    new HetJobHandlers(context, hosts).register(table);
-    new CrontabHandlers(context, hosts).register(table);
+    new HetJobHandlers(context, hosts, screening).register(table);
+    new CrontabHandlers(context, hosts, screening).register(table);
     new TriggerHandlers(context).register(table);
     new ClusterControlHandlers(context).register(table);
     new JobDetailHandlers(context).register(table);
-    new WillRunHandlers(context, hosts).register(table);
+    new WillRunHandlers(context, hosts, screening).register(table);
     new TopologyHandlers(context).register(table);
     new UnconfiguredFeatureHandlers(context).register(table);
     new KillJobsHandlers(context).register(table);

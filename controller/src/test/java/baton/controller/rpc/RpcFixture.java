@@ -41,7 +41,9 @@ import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.SharedConfiguration;
 import baton.controller.rpc.handler.TunedSetting;
 import baton.controller.rpc.job.StepHandlers;
+import baton.controller.rpc.job.SubmitHosts;
 import baton.controller.rpc.node.SlurmdHandlers;
+import baton.controller.rpc.submit.JobSubmitChain;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.controller.scheduler.SchedulerStatistics;
@@ -107,6 +109,10 @@ final class RpcFixture implements ClusterLog {
    * @param leader answers what this one passes on; without it this one leads
    */
   RpcFixture(Optional<RpcFixture> leader) {
+    this(leader, JobSubmitChain.builtIn(TimeSource.system()));
+  }
+
+  RpcFixture(Optional<RpcFixture> leader, JobSubmitChain plugins) {
     apply(Configure.builder().time(START).config(config()).start(true).build());
     for (NodeName node : List.copyOf(state.order().names())) {
       NodeRegistration said =
@@ -133,7 +139,8 @@ final class RpcFixture implements ClusterLog {
             new Nobody(),
             TimeSource.system(),
             quarantine);
-    new ClientHandlers(context).register(builder, Runnable::run);
+    new ClientHandlers(context, SubmitHosts.byDns(context.time()), plugins)
+        .register(builder, Runnable::run);
     statistics = new StatisticsHandlers(context, builder.counters());
     statistics.register(builder);
     StepCredentials credentials =

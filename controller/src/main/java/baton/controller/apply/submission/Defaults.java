@@ -9,8 +9,6 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.access.Access;
-import baton.controller.rules.access.Permission;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.placement.ArbitraryLayout;
@@ -24,11 +22,12 @@ final class Defaults {
   private Defaults() {}
 
   /**
+   * @param keepsPriority whether the priority comes from an operator or a plugin
    * @param hasTasks whether the client has named the number of tasks
    */
   static JobRequest completed(
       Change change,
-      Access caller,
+      boolean keepsPriority,
       JobRequest asked,
       List<PartitionName> partitions,
       boolean hasTasks) {
@@ -72,7 +71,7 @@ final class Defaults {
     if (spreads && asked.maxNodes() == 0 && !none) {
       full.maxNodes(Math.min(change.nodes().size(), asked.taskCount()));
     }
-    if (!caller.may(Permission.FAVOUR_JOBS) && asked.priorityAsked() != 0) {
+    if (!keepsPriority && asked.priorityAsked() != 0) {
       full.priorityAsked(NoVal.NO_VAL);
     }
     boolean namesEachTask =

@@ -28,13 +28,13 @@ import baton.controller.rules.limit.MinuteLimits;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
-import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.function.Function;
 
 /** Accepts a job, or refuses it as slurmctld would: same checks, same order, same error numbers. */
 public final class Submission {
+  public static final String REBOOT_REFUSAL = "rebooting of nodes is only allowed for admins";
 
   private Submission() {}
 
@@ -49,11 +49,11 @@ public final class Submission {
 
   private static Reply submit(Change change, SubmitJob command, boolean mayStart) {
     Access caller = change.access(command.caller());
-    SlurmError refusal = callerMay(caller, command.caller().gid(), command.request());
+    SlurmError refusal = callerMay(caller, command);
     if (refusal == SlurmError.ESLURM_ACCESS_DENIED
         && command.request().adminComment() == null
         && change.follows(NodeRule.JOBS_MAY_ASK_FOR_REBOOTS)) {
-      return new Reply.Rejected(refusal, "rebooting of nodes is only allowed for admins");
+      return new Reply.Rejected(refusal, REBOOT_REFUSAL);
     }
     if (refusal == null
         && ExpeditedRequeue.isAskedBy(command.request())
@@ -115,8 +115,9 @@ public final class Submission {
     JobRequest given =
         change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN) ? command.request() : asked;
     boolean hasTasks = given.taskCount() != NoVal.NO_VAL;
+    boolean keepsPriority = command.screened() || caller.may(Permission.FAVOUR_JOBS);
     JobRequest open =
-        Defaults.completed(change, caller, standing.request(), choice.names(), hasTasks);
+        Defaults.completed(change, keepsPriority, standing.request(), choice.names(), hasTasks);
     boolean lacksTasks = RequestedNodeCounts.exceedTasks(change, open, standing.qos());
     open = RequestedNodeCounts.raised(change, open, standing.qos());
     JobRequest full = withinWallLimits(change, open, standing);
@@ -268,13 +269,17 @@ public final class Submission {
         : request;
   }
 
-  private static SlurmError callerMay(Access caller, Gid group, JobRequest asked) {
+  private static SlurmError callerMay(Access caller, SubmitJob command) {
+    JobRequest asked = command.request();
     boolean forOthers = caller.may(Permission.SUBMIT_FOR_OTHERS);
     if (!forOthers && !caller.uid().equals(asked.userId())) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
-    if (!forOthers && !group.equals(asked.groupId())) {
+    if (!forOthers && !command.caller().gid().equals(asked.groupId())) {
       return SlurmError.ESLURM_GROUP_ID_MISSING;
+    }
+    if (command.screened()) {
+      return null;
     }
     if (!caller.may(Permission.FAVOUR_JOBS) && asked.nice() < Nice.OFFSET) {
       return SlurmError.ESLURM_INVALID_NICE;

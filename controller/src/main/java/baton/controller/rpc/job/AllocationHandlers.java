@@ -17,6 +17,7 @@ import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rpc.job.SubmissionScreening.Screened;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.McsPrivacy;
 import baton.controller.rules.access.Permission;
@@ -46,11 +47,13 @@ public final class AllocationHandlers {
   private static final int PROLOG_DONE = 4;
 
   private final RpcContext context;
+  private final SubmissionScreening screening;
   private final IncomingJob incoming;
   private final AllocationAttempts attempts;
 
-  public AllocationHandlers(RpcContext context, SubmitHosts hosts) {
+  public AllocationHandlers(RpcContext context, SubmitHosts hosts, SubmissionScreening screening) {
     this.context = context;
+    this.screening = screening;
     this.incoming = new IncomingJob(context, hosts);
     this.attempts =
         new AllocationAttempts(
@@ -71,16 +74,22 @@ public final class AllocationHandlers {
 
   private CompletionStage<Answer> allocate(Request request) {
     ClusterConfig config = context.snapshots().current().config();
-    JobDescription asked =
+    JobDescription owned =
         DescriptionCheck.allocated(request, (JobDescription) request.body(), config);
-    Reply.Rejected refusal = DescriptionCheck.refusal(asked, config);
+    return screening.handle(request, owned, screened -> allocate(request, screened));
+  }
+
+  private CompletionStage<Answer> allocate(Request request, Screened screened) {
+    JobDescription asked = screened.job();
+    Reply.Rejected refusal =
+        DescriptionCheck.refusal(asked, context.snapshots().current().config());
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }
     return incoming.handle(
         request,
         asked,
-        job -> submission(request, asked, answered(request, job)),
+        job -> submission(request, screened, answered(request, job)),
         command -> submit(request, command));
   }
 
@@ -94,12 +103,12 @@ public final class AllocationHandlers {
         .build();
   }
 
-  private SubmitJob submission(Request request, JobDescription asked, JobRequest job) {
-    return SubmitJob.builder()
+  private SubmitJob submission(Request request, Screened screened, JobRequest job) {
+    return screened
+        .command(job)
         .time(context.now())
         .caller(RequestAuthorization.caller(request, context.snapshots().current()))
-        .request(job)
-        .immediate(asked.immediate() != 0)
+        .immediate(screened.job().immediate() != 0)
         .build();
   }
 

@@ -16,6 +16,8 @@ import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.TextLimits;
+import baton.controller.rpc.job.SubmissionScreening.Verdicts;
+import baton.controller.rpc.submit.UserMessages;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.Cron;
 import baton.protocol.error.SlurmError;
@@ -45,11 +47,13 @@ public final class CrontabHandlers {
   private static final int MAX_CHARACTERS = 1 << 20;
 
   private final RpcContext context;
+  private final SubmissionScreening screening;
   private final SubmitHosts hosts;
 
-  public CrontabHandlers(RpcContext context, SubmitHosts hosts) {
+  public CrontabHandlers(RpcContext context, SubmitHosts hosts, SubmissionScreening screening) {
     this.hosts = hosts;
     this.context = context;
+    this.screening = screening;
   }
 
   public void register(HandlerTable.Builder table) {
@@ -82,8 +86,7 @@ public final class CrontabHandlers {
                 .build()));
   }
 
-  private static String lines(JobRequest entry) {
-    CronSchedule schedule = entry.cron().get(0);
+  private static String lines(CronSchedule schedule) {
     return schedule.lineStart() + "-" + schedule.lineEnd();
   }
 
@@ -106,46 +109,77 @@ public final class CrontabHandlers {
     if (asked.crontab() != null && asked.crontab().length() > MAX_CHARACTERS) {
       return refused(SlurmError.ESLURM_WRITING_TO_FILE);
     }
+    List<JobDescription> lines = new ArrayList<>();
+    // Without a text the table goes, whatever jobs came along.
+    for (JobDescription line : asked.crontab() == null ? List.<JobDescription>of() : asked.jobs()) {
+      Optional<Instant> begin =
+          CronEntries.schedule(line.crontabEntry())
+              .filter(Cron::isValid)
+              .flatMap(one -> Cron.next(one, context.now(), ZoneId.systemDefault()));
+      if (begin.isEmpty()) {
+        return refused(SlurmError.SLURM_ERROR);
+      }
+      lines.add(
+          line.toBuilder()
+              .userId(asked.userId())
+              .groupId(asked.groupId())
+              .beginTime(begin.get().getEpochSecond())
+              .bitFlags(line.bitFlags() | RequestFlag.CRON_JOB.bit())
+              .build());
+    }
+    return screening
+        .ofCrontab(request, asked.userId(), lines)
+        .thenCompose(
+            verdicts ->
+                update(request, asked, lines, verdicts)
+                    .thenApply(answer -> UserMessages.addedToCrontab(answer, verdicts.all())));
+  }
+
+  private CompletionStage<Answer> update(
+      Request request, CrontabUpdateRequest asked, List<JobDescription> lines, Verdicts verdicts) {
+    if (verdicts.refusal() != null) {
+      JobDescription line = lines.get(verdicts.all().size() - 1);
+      return Replies.now(
+          Answer.of(
+              MessageType.RESPONSE_UPDATE_CRONTAB,
+              CrontabUpdateResponse.builder()
+                  .returnCode(verdicts.refusal().wireCode())
+                  .failedLines(lines(schedule(line)))
+                  .build()));
+    }
     return context
         .identities()
         .of(asked.userId(), asked.groupId())
-        .thenCombine(hosts.of(request), (identity, host) -> update(request, asked, identity, host))
+        .thenCombine(
+            hosts.of(request), (identity, host) -> update(request, asked, verdicts, identity, host))
         .thenCompose(Function.identity());
+  }
+
+  private static CronSchedule schedule(JobDescription validLine) {
+    return CronEntries.schedule(validLine.crontabEntry()).orElseThrow();
   }
 
   private CompletionStage<Answer> update(
       Request request,
       CrontabUpdateRequest asked,
+      Verdicts verdicts,
       Optional<Identities.Identity> identity,
       String host) {
     ClusterState state = context.snapshots().current();
     Instant now = context.now();
     List<SubmitJob> entries = new ArrayList<>();
-    // Without a text the table goes, whatever jobs came along.
-    for (JobDescription line : asked.crontab() == null ? List.<JobDescription>of() : asked.jobs()) {
-      Optional<CronSchedule> schedule = CronEntries.schedule(line.crontabEntry());
-      Optional<Instant> begin =
-          schedule
-              .filter(Cron::isValid)
-              .flatMap(one -> Cron.next(one, now, ZoneId.systemDefault()));
-      if (begin.isEmpty()) {
-        return refused(SlurmError.SLURM_ERROR);
-      }
+    for (int i = 0; i < verdicts.all().size(); i++) {
+      JobDescription line = verdicts.get(i).job();
       SlurmError tooLong = TextLimits.refusal(line, state.config());
       if (tooLong != null) {
         return refused(tooLong);
       }
       entries.add(
-          SubmitJob.builder()
+          verdicts
+              .get(i)
+              .command(job(request, line, identity).submitHost(host).build())
               .time(now)
               .caller(RequestAuthorization.caller(request, state))
-              .request(
-                  job(request, asked, line, identity)
-                      .submitHost(host)
-                      .cron(List.of(schedule.get()))
-                      .cronSpecification(Cron.specification(schedule.get()))
-                      .beginTime(begin.get())
-                      .build())
               .script(JobDescriptions.script(line))
               .environment(JobDescriptions.environment(line))
               .build());
@@ -162,21 +196,17 @@ public final class CrontabHandlers {
   }
 
   private JobRequest.Builder job(
-      Request request,
-      CrontabUpdateRequest asked,
-      JobDescription line,
-      Optional<Identities.Identity> identity) {
-    JobDescription theirs =
-        line.toBuilder().userId(asked.userId()).groupId(asked.groupId()).build();
+      Request request, JobDescription line, Optional<Identities.Identity> identity) {
     ClusterState state = context.snapshots().current();
     JobRequest.Builder job =
         JobDescriptions.request(
-            JobDescriptions.withNodeNames(theirs, state),
+            JobDescriptions.withNodeNames(line, state),
             state.config(),
             request.release().protocolVersion())
             .toBuilder();
     identity.ifPresent(known -> known.into(job));
-    return job.bitFlags(theirs.bitFlags() | RequestFlag.CRON_JOB.bit());
+    CronSchedule schedule = schedule(line);
+    return job.cron(List.of(schedule)).cronSpecification(Cron.specification(schedule));
   }
 
   private static CompletionStage<Answer> refused(SlurmError error) {
@@ -201,7 +231,8 @@ public final class CrontabHandlers {
       answer
           .returnCode(rejected.error().wireNumber())
           .errorMessage(rejected.text())
-          .failedLines(rejected.entry() == null ? null : lines(rejected.entry().request()));
+          .failedLines(
+              rejected.entry() == null ? null : lines(rejected.entry().request().cron().get(0)));
     } else {
       // slurmctld tells the last one first
       List<JobId> jobs = new ArrayList<>(((Reply.CrontabAccepted) reply).jobs());

@@ -15,6 +15,7 @@ import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rpc.job.SubmissionScreening.Verdicts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.protocol.error.SlurmError;
@@ -41,11 +42,13 @@ import java.util.function.Function;
 /** Submissions of heterogeneous jobs: several descriptions that make one job. */
 public final class HetJobHandlers {
   private final RpcContext context;
+  private final SubmissionScreening screening;
   private final SubmitHosts hosts;
 
-  public HetJobHandlers(RpcContext context, SubmitHosts hosts) {
+  public HetJobHandlers(RpcContext context, SubmitHosts hosts, SubmissionScreening screening) {
     this.hosts = hosts;
     this.context = context;
+    this.screening = screening;
   }
 
   public void register(HandlerTable.Builder table) {
@@ -68,11 +71,20 @@ public final class HetJobHandlers {
                             ? DescriptionCheck.owned(request, one)
                             : DescriptionCheck.allocated(request, one, config))
                 .toList();
-    // each function costs a pass over all nodes; too many components are refused anyway
+    SlurmError refusal = refusal(sent, batch);
+    return refusal != null
+        ? Replies.refusedNow(refusal)
+        : screening.handleComponents(request, sent, verdicts -> submit(request, verdicts, batch));
+  }
+
+  private CompletionStage<Answer> submit(Request request, Verdicts verdicts, boolean batch) {
+    ClusterState state = context.snapshots().current();
+    ClusterConfig config = state.config();
     List<JobDescription> asked =
-        sent.size() > CommandSize.MOST_COMPONENTS
-            ? sent
-            : sent.stream().map(one -> JobDescriptions.withNodeNames(one, state)).toList();
+        verdicts.all().stream()
+            .map(one -> JobDescriptions.withNodeNames(one.job(), state))
+            .toList();
+    // again, because plugins and functions may have named more nodes
     SlurmError refusal = refusal(asked, batch);
     if (refusal != null) {
       return Replies.refusedNow(refusal);
@@ -97,7 +109,8 @@ public final class HetJobHandlers {
         .identities()
         .of(first.userId(), first.groupId())
         .thenCombine(
-            hosts.of(request), (identity, host) -> submit(request, asked, identity, host, batch))
+            hosts.of(request),
+            (identity, host) -> submit(request, verdicts, asked, identity, host, batch))
         .thenCompose(Function.identity());
   }
 
@@ -139,6 +152,7 @@ public final class HetJobHandlers {
 
   private CompletionStage<Answer> submit(
       Request request,
+      Verdicts verdicts,
       List<JobDescription> asked,
       Optional<Identities.Identity> identity,
       String host,
@@ -164,10 +178,11 @@ public final class HetJobHandlers {
         named.mailType(0).mailUser(null);
       }
       components.add(
-          SubmitJob.builder()
+          verdicts
+              .get(i)
+              .command(named.build())
               .time(context.now())
               .caller(RequestAuthorization.caller(request, state))
-              .request(named.build())
               .script(runs ? JobDescriptions.script(asked.get(i)) : null)
               .environment(runs ? JobDescriptions.environment(asked.get(i)) : null)
               .build());

@@ -165,7 +165,8 @@ final class JobDescriptions {
         .warnTimeSeconds(orZero16(asked.warnTime()))
         .priorityAsked(asked.priority())
         .nice(asked.nice() == NoVal.NO_VAL ? Nice.OFFSET : asked.nice())
-        .siteFactor(Nice.OFFSET); // the site's to set, by an update, and never the submitter's
+        .siteFactor(
+            Nice.OFFSET); // the site's to set, by a plugin or an update, and never the submitter's
   }
 
   /** How many nodes are named; 1 if none are, or no proper ones. */
@@ -317,7 +318,7 @@ final class JobDescriptions {
     return value == NoVal.NO_VAL ? otherwise : value;
   }
 
-  private static boolean reboots(JobDescription asked) {
+  static boolean reboots(JobDescription asked) {
     return asked.reboot() != NoVal.NO_VAL16 && asked.reboot() != 0;
   }
 }

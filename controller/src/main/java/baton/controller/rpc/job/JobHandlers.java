@@ -19,6 +19,7 @@ import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.TextLimits;
+import baton.controller.rpc.job.SubmissionScreening.Screened;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
@@ -45,11 +46,13 @@ public final class JobHandlers {
       Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
 
   private final RpcContext context;
+  private final SubmissionScreening screening;
   private final RefusedKills refusedKills = new RefusedKills();
   private final IncomingJob incoming;
 
-  public JobHandlers(RpcContext context, SubmitHosts hosts) {
+  public JobHandlers(RpcContext context, SubmitHosts hosts, SubmissionScreening screening) {
     this.context = context;
+    this.screening = screening;
     this.incoming = new IncomingJob(context, hosts);
   }
 
@@ -63,7 +66,12 @@ public final class JobHandlers {
   }
 
   private CompletionStage<Answer> submit(Request request) {
-    JobDescription asked = DescriptionCheck.owned(request, (JobDescription) request.body());
+    JobDescription owned = DescriptionCheck.owned(request, (JobDescription) request.body());
+    return screening.handle(request, owned, screened -> submit(request, screened));
+  }
+
+  private CompletionStage<Answer> submit(Request request, Screened screened) {
+    JobDescription asked = screened.job();
     Reply.Rejected refusal =
         DescriptionCheck.batchRefusal(request, asked, context.snapshots().current().config());
     if (refusal != null) {
@@ -75,17 +83,18 @@ public final class JobHandlers {
     if (asked.environment().isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_ENVIRONMENT_MISSING);
     }
-    return incoming.handle(request, asked, job -> submission(request, asked, job), this::propose);
+    return incoming.handle(
+        request, asked, job -> submission(request, screened, job), this::propose);
   }
 
-  private SubmitJob submission(Request request, JobDescription asked, JobRequest job) {
+  private SubmitJob submission(Request request, Screened screened, JobRequest job) {
     ClusterState state = context.snapshots().current();
-    return SubmitJob.builder()
+    return screened
+        .command(job)
         .time(context.now())
         .caller(RequestAuthorization.caller(request, state))
-        .request(job)
-        .script(JobDescriptions.script(asked))
-        .environment(JobDescriptions.environment(asked))
+        .script(JobDescriptions.script(screened.job()))
+        .environment(JobDescriptions.environment(screened.job()))
         .build();
   }
 

@@ -6,7 +6,6 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
@@ -15,6 +14,7 @@ import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rpc.job.SubmissionScreening.Screened;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.Reservations;
@@ -36,10 +36,12 @@ import java.util.concurrent.CompletionStage;
 /** When a job would start: it is submitted to a copy of the state, which is then forgotten. */
 public final class WillRunHandlers {
   private final RpcContext context;
+  private final SubmissionScreening screening;
   private final IncomingJob incoming;
 
-  public WillRunHandlers(RpcContext context, SubmitHosts hosts) {
+  public WillRunHandlers(RpcContext context, SubmitHosts hosts, SubmissionScreening screening) {
     this.context = context;
+    this.screening = screening;
     this.incoming = new IncomingJob(context, hosts);
   }
 
@@ -47,9 +49,14 @@ public final class WillRunHandlers {
     table.on(MessageType.REQUEST_JOB_WILL_RUN, this::willRun);
   }
 
-  /** Planning may take long, so it is not done on a network thread. */
   private CompletionStage<Answer> willRun(Request request) {
-    JobDescription asked = DescriptionCheck.owned(request, (JobDescription) request.body());
+    JobDescription owned = DescriptionCheck.owned(request, (JobDescription) request.body());
+    return screening.handle(request, owned, screened -> willRun(request, screened));
+  }
+
+  /** Planning may take long, so it is not done on a network thread. */
+  private CompletionStage<Answer> willRun(Request request, Screened screened) {
+    JobDescription asked = screened.job();
     ClusterState state = context.snapshots().current();
     Reply.Rejected refusal = DescriptionCheck.batchRefusal(request, asked, state.config());
     if (refusal != null) {
@@ -58,15 +65,14 @@ public final class WillRunHandlers {
     return incoming.handle(
         request,
         asked,
-        job -> submission(request, state, job),
+        job -> submission(request, state, screened.command(job)),
         command -> CompletableFuture.supplyAsync(() -> answer(state, command, request.release())));
   }
 
-  private SubmitJob submission(Request request, ClusterState state, JobRequest job) {
-    return SubmitJob.builder()
+  private SubmitJob submission(Request request, ClusterState state, SubmitJob.Builder command) {
+    return command
         .time(context.requester(request, state, 0).now())
         .caller(RequestAuthorization.caller(request, state))
-        .request(job)
         .build();
   }
 

@@ -31,9 +31,14 @@ public final class Settings {
       Setting.text("TaskPlugin").map(name -> !name.isEmpty() && !name.equals("task/none"));
   public static final Setting<Boolean> HAS_BURST_BUFFER =
       Setting.text("BurstBufferType").map(name -> !name.isEmpty() && !name.endsWith("none"));
-  public static final Setting<Boolean> THROTTLES_SUBMISSIONS =
+  public static final Setting<List<String>> JOB_SUBMIT_PLUGINS =
       Setting.items("JobSubmitPlugins")
-          .map(names -> names.contains("throttle") || names.contains("job_submit/throttle"));
+          .map(
+              names ->
+                  names.stream()
+                      .filter(name -> !name.isEmpty())
+                      .map(name -> name.replaceFirst("^job_submit/", ""))
+                      .toList());
   public static final Setting<List<String>> GRES_TYPES =
       Setting.items("GresTypes").map(Settings::distinct);
   public static final Setting<Licenses> LICENSES =

@@ -1,0 +1,178 @@
+package baton.controller.rpc.job;
+
+import baton.controller.apply.submission.Submission;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.job.Nice;
+import baton.controller.rpc.handler.Replies;
+import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rpc.submit.JobSubmitChain;
+import baton.controller.rpc.submit.PluginCall;
+import baton.controller.rpc.submit.UserMessages;
+import baton.controller.rpc.submit.Verdict;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobDescription;
+import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.Request;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Uid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Takes new jobs through JobSubmitPlugins. What the caller may ask for is checked first, because a
+ * plugin may set what he may not.
+ */
+public final class SubmissionScreening {
+  private final RpcContext context;
+  private final SubmitHosts hosts;
+  private final JobSubmitChain chain;
+
+  /**
+   * A description that may be submitted.
+   *
+   * @param byPlugins false if the site has none, so that {@code apply} checks the caller
+   */
+  record Screened(JobDescription job, boolean byPlugins) {
+    /** Begins the job's command, with what only plugins decide. */
+    SubmitJob.Builder command(JobRequest request) {
+      boolean hasFactor = byPlugins && job.siteFactor() != NoVal.NO_VAL;
+      return SubmitJob.builder()
+          .screened(byPlugins)
+          .request(hasFactor ? request.toBuilder().siteFactor(job.siteFactor()).build() : request);
+    }
+  }
+
+  /** The verdicts on several descriptions, in order. Only the last one may be a refusal. */
+  record Verdicts(List<Verdict> all, boolean byPlugins) {
+    /** Null if all were accepted. */
+    Verdict refusal() {
+      return all.stream().filter(Verdict::isRefusal).findFirst().orElse(null);
+    }
+
+    Screened get(int index) {
+      return new Screened(all.get(index).job(), byPlugins);
+    }
+  }
+
+  public SubmissionScreening(RpcContext context, SubmitHosts hosts, JobSubmitChain chain) {
+    this.context = context;
+    this.hosts = hosts;
+    this.chain = chain;
+  }
+
+  /** Passes an accepted job to {@code handler}, and adds the plugins' message to its answer. */
+  CompletionStage<Answer> handle(
+      Request request, JobDescription owned, Function<Screened, CompletionStage<Answer>> handler) {
+    return screen(request, request.caller().uid(), List.of(owned), false)
+        .thenCompose(
+            verdicts -> {
+              Verdict only = verdicts.all().get(0);
+              return only.isRefusal()
+                  ? Replies.now(UserMessages.returnCode(only.wireCode(), only.message()))
+                  : handler
+                      .apply(verdicts.get(0))
+                      .thenApply(answer -> UserMessages.added(answer, only.message()));
+            });
+  }
+
+  /** The same for the components of a heterogeneous job. */
+  CompletionStage<Answer> handleComponents(
+      Request request,
+      List<JobDescription> owned,
+      Function<Verdicts, CompletionStage<Answer>> handler) {
+    return screen(request, request.caller().uid(), owned, true)
+        .thenCompose(
+            verdicts ->
+                (verdicts.refusal() == null
+                        ? handler.apply(verdicts)
+                        : Replies.now(UserMessages.returnCode(verdicts.refusal().wireCode(), null)))
+                    .thenApply(answer -> UserMessages.added(answer, verdicts.all())));
+  }
+
+  /** The verdicts on the entries of a crontab, which its owner submits, whoever sent it. */
+  CompletionStage<Verdicts> ofCrontab(Request request, Uid owner, List<JobDescription> entries) {
+    return screen(request, owner, entries, false);
+  }
+
+  private CompletionStage<Verdicts> screen(
+      Request request, Uid caller, List<JobDescription> jobs, boolean areComponents) {
+    ClusterState state = context.snapshots().current();
+    if (!chain.isUsed(state.config())) {
+      return CompletableFuture.completedStage(
+          new Verdicts(jobs.stream().map(Verdict::accepted).toList(), false));
+    }
+    return hosts
+        .of(request)
+        .thenCompose(
+            host -> {
+              List<PluginCall> calls = new ArrayList<>();
+              for (JobDescription job : jobs) {
+                long offset = areComponents ? calls.size() : PluginCall.NO_COMPONENT;
+                calls.add(
+                    new PluginCall(job.toBuilder().allocNode(host).build(), caller, state, offset));
+              }
+              return untilRefused(request, calls);
+            })
+        .thenApply(all -> new Verdicts(all, true));
+  }
+
+  private CompletionStage<List<Verdict>> untilRefused(Request request, List<PluginCall> calls) {
+    List<Verdict> all = new ArrayList<>();
+    CompletionStage<Boolean> goesOn = CompletableFuture.completedStage(true);
+    for (PluginCall call : calls) {
+      goesOn =
+          goesOn.thenCompose(
+              accepted ->
+                  accepted
+                      ? judge(request, call).thenApply(next -> all.add(next) && !next.isRefusal())
+                      : CompletableFuture.completedStage(false));
+    }
+    return goesOn.thenApply(done -> all);
+  }
+
+  private CompletionStage<Verdict> judge(Request request, PluginCall call) {
+    Access caller = Access.of(call.state(), call.caller());
+    Verdict refusal = ownerRefusal(request, call);
+    refusal = refusal == null ? privilegeRefusal(caller, call.job()) : refusal;
+    if (refusal != null) {
+      return refusal.now();
+    }
+    boolean keepsPriority = call.job().priority() == 0 || caller.may(Permission.FAVOUR_JOBS);
+    return chain.submit(
+        keepsPriority ? call : call.about(call.job().toBuilder().priority(NoVal.NO_VAL).build()));
+  }
+
+  /** Plugins trust the owner's name, and some count by it. */
+  private static Verdict ownerRefusal(Request request, PluginCall call) {
+    if (Access.of(call.state(), request.caller().uid()).may(Permission.SUBMIT_FOR_OTHERS)) {
+      return null;
+    }
+    if (!call.job().userId().equals(request.caller().uid())) {
+      return Verdict.refused(SlurmError.ESLURM_USER_ID_MISSING);
+    }
+    return call.job().groupId().equals(request.caller().gid())
+        ? null
+        : Verdict.refused(SlurmError.ESLURM_GROUP_ID_MISSING);
+  }
+
+  private static Verdict privilegeRefusal(Access caller, JobDescription job) {
+    if (job.nice() < Nice.OFFSET && !caller.may(Permission.FAVOUR_JOBS)) {
+      return Verdict.refused(SlurmError.ESLURM_INVALID_NICE);
+    }
+    if (caller.may(Permission.ADMINISTER_JOBS)) {
+      return null;
+    }
+    Verdict denied = Verdict.refused(SlurmError.ESLURM_ACCESS_DENIED);
+    if (job.adminComment() != null) {
+      return denied;
+    }
+    return JobDescriptions.reboots(job) ? denied.withMessage(Submission.REBOOT_REFUSAL) : null;
+  }
+}

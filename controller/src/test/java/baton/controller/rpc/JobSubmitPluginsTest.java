@@ -1,0 +1,170 @@
+package baton.controller.rpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.clock.TimeSource;
+import baton.controller.command.Configure;
+import baton.controller.model.Job;
+import baton.controller.model.Parameter;
+import baton.controller.model.job.Nice;
+import baton.controller.rpc.submit.JobSubmitChain;
+import baton.controller.rpc.submit.JobSubmitPlugin;
+import baton.controller.rpc.submit.PluginCall;
+import baton.controller.rpc.submit.Verdict;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobDescription;
+import baton.protocol.message.JobDescriptionList;
+import baton.protocol.message.MessageType;
+import baton.protocol.message.ReturnCode;
+import baton.protocol.message.ReturnCodeMessage;
+import baton.protocol.message.SubmitBatchJobResponse;
+import baton.protocol.type.Gid;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class JobSubmitPluginsTest {
+  private static final long OWNER = 1000;
+
+  private RpcFixture controller;
+
+  @ParameterizedTest
+  @EnumSource(
+      names = {"REQUEST_SUBMIT_BATCH_JOB", "REQUEST_RESOURCE_ALLOCATION", "REQUEST_JOB_WILL_RUN"})
+  void aRefusalHasAnyCodeAndAMessage(MessageType type) {
+    start("site", call -> Verdict.refused(4711).withMessage("no").now());
+    assertEquals(refusal(4711, "no"), ask(type, job().build()));
+    assertTrue(controller.state().jobs().values().isEmpty());
+  }
+
+  @Test
+  void aPluginSetsWhatTheUserMayNot() {
+    start(
+        "site",
+        call ->
+            Verdict.accepted(
+                    call.job().toBuilder()
+                        .priority(77)
+                        .nice(Nice.OFFSET - 5)
+                        .adminComment("seen")
+                        .siteFactor(Nice.OFFSET + 9)
+                        .build())
+                .withMessage("welcome")
+                .now());
+    assertEquals("welcome", ((SubmitBatchJobResponse) submit(job())).jobSubmitUserMessage());
+    assertEquals(77, stored(1).priority());
+    assertEquals(Nice.OFFSET - 5, stored(1).request().nice());
+    assertEquals("seen", stored(1).request().adminComment());
+    assertEquals(Nice.OFFSET + 9, stored(1).request().siteFactor());
+  }
+
+  @Test
+  void theUsersRightsAreCheckedFirst() {
+    List<PluginCall> calls = new ArrayList<>();
+    start(
+        "site",
+        call -> {
+          calls.add(call);
+          return Verdict.accepted(call.job()).now();
+        });
+    assertEquals(code(SlurmError.ESLURM_INVALID_NICE), submit(job().nice(Nice.OFFSET - 1)));
+    assertEquals(code(SlurmError.ESLURM_ACCESS_DENIED), submit(job().adminComment("x")));
+    assertEquals(code(SlurmError.ESLURM_USER_ID_MISSING), submit(job().userId(Uid.of(1001))));
+    assertEquals(code(SlurmError.ESLURM_GROUP_ID_MISSING), submit(job().groupId(Gid.of(0))));
+    assertEquals(
+        refusal(2002, "rebooting of nodes is only allowed for admins"), submit(job().reboot(1)));
+    assertEquals(List.of(), calls);
+    submit(job().priority(77).siteFactor(Nice.OFFSET + 9));
+    assertEquals(NoVal.NO_VAL, stored(1).request().priorityAsked());
+    assertEquals(Nice.OFFSET, stored(1).request().siteFactor());
+  }
+
+  @Test
+  void pluginsRunInTheListedOrder() {
+    JobSubmitPlugin site =
+        call -> Verdict.accepted(call.job().toBuilder().timeLimit(5).build()).now();
+    start("require_timelimit,site", site);
+    assertEquals(code(SlurmError.ESLURM_MISSING_TIME_LIMIT), submit(job()));
+    assertEquals(
+        code(SlurmError.ESLURM_INVALID_TIME_LIMIT), submit(job().timeLimit(NoVal.INFINITE)));
+    start("unknown,site,job_submit/require_timelimit", site);
+    submit(job());
+    assertEquals(5, stored(1).request().timeLimitMinutes());
+  }
+
+  @Test
+  void aMessageComesBeforeALaterRefusal() {
+    start("site", call -> Verdict.accepted(call.job()).withMessage("hello").now());
+    assertEquals(
+        refusal(2000, "hello\ninvalid partition specified: x"), submit(job().partition("x")));
+  }
+
+  @Test
+  void messagesOfComponentsAreNumbered() {
+    start(
+        "site",
+        call ->
+            (call.hetOffset() == 0 ? Verdict.accepted(call.job()) : Verdict.refused(-1))
+                .withMessage("a\nb")
+                .now());
+    JobDescription one = job().build();
+    assertEquals(
+        refusal(0xffffffffL, "0: a\n0: b\n1: a\n1: b"),
+        ask(
+            MessageType.REQUEST_SUBMIT_BATCH_HET_JOB,
+            JobDescriptionList.builder().jobs(List.of(one, one, one)).build()));
+  }
+
+  private void start(String plugins, JobSubmitPlugin site) {
+    controller =
+        new RpcFixture(
+            Optional.empty(), JobSubmitChain.builtIn(TimeSource.system()).with("site", site));
+    Parameter key = Parameter.builder().name("JobSubmitPlugins").value(plugins).build();
+    controller.apply(
+        Configure.builder()
+            .time(controller.now())
+            .config(
+                RpcFixture.config().toBuilder()
+                    .schedulerType("sched/backfill")
+                    .parameters(List.of(key))
+                    .build())
+            .build());
+  }
+
+  private static JobDescription.Builder job() {
+    return JobDescription.builder()
+        .userId(Uid.of(OWNER))
+        .groupId(Gid.of(OWNER))
+        .workDir("/tmp")
+        .script("#!/bin/sh\n")
+        .environment(List.of("PATH=/bin"));
+  }
+
+  private Job stored(long id) {
+    return controller.state().jobs().require(JobId.of(id));
+  }
+
+  private Object submit(JobDescription.Builder job) {
+    return ask(MessageType.REQUEST_SUBMIT_BATCH_JOB, job.build());
+  }
+
+  private Object ask(MessageType type, Object body) {
+    return controller.ask(Release.V22_05, type, body, OWNER).messages().get(0).body();
+  }
+
+  private static ReturnCode code(SlurmError error) {
+    return ReturnCode.builder().returnCode(error.wireNumber()).build();
+  }
+
+  private static ReturnCodeMessage refusal(long code, String text) {
+    return ReturnCodeMessage.builder().returnCode(code).errorMessage(text).build();
+  }
+}
