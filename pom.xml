@@ -36,6 +36,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <jackson.version>2.22.4</jackson.version>
+    <java-jwt.version>4.6.2</java-jwt.version>
     <jna.version>5.19.1</jna.version>
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>6.1.3</junit.version>
@@ -82,6 +83,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.auth0</groupId>
+        <artifactId>java-jwt</artifactId>
+        <version>${java-jwt.version}</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>

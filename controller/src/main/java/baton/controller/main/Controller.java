@@ -3,6 +3,8 @@ package baton.controller.main;
 import baton.controller.access.AdministratorRequests;
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
+import baton.controller.auth.JwtAuthenticator;
+import baton.controller.auth.JwtSettings;
 import baton.controller.clock.Background;
 import baton.controller.clock.GroupTime;
 import baton.controller.clock.TimeSource;
@@ -58,6 +60,7 @@ import baton.controller.rpc.ClientHandlers;
 import baton.controller.rpc.cluster.AccountingUpdateHandlers;
 import baton.controller.rpc.cluster.NodeAddressHandlers;
 import baton.controller.rpc.cluster.StatisticsHandlers;
+import baton.controller.rpc.cluster.TokenHandlers;
 import baton.controller.rpc.handler.Gate;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.MemberGate;
@@ -416,13 +419,14 @@ public final class Controller implements AutoCloseable {
     new StepHandlers(context, credentials, targets).register(table);
     AddressCredentials addresses = new AddressCredentials(signer(munge, () -> MungeDecoded.ANYONE));
     new NodeAddressHandlers(context, targets, addresses, lookUps).register(table);
+    Authenticator withTokens = serveTokens(context, table).beside(authenticator);
     HandlerTable handlers = table.build(gate(munge::execute), quarantine);
     // what is answered while they are closed may need the background thread
     ExecutorService opening = Executors.newSingleThreadExecutor(work -> daemon(work, "ports"));
     toClose.push(opening::shutdownNow);
     ServerLimits limits = ServerLimits.DEFAULT.unlimitedFor(configuration.conf().slurmUser().uid());
     ServicePorts.Binding binding =
-        address -> SlurmServer.bind(loops, address, authenticator, limits, handlers);
+        address -> SlurmServer.bind(loops, address, withTokens, limits, handlers);
     ports = new ServicePorts(addresses(), binding, log, opening);
     toClose.push(ports);
     ports.begin();
@@ -444,6 +448,16 @@ public final class Controller implements AutoCloseable {
     pages.serves(
         new ControllerPages.Serving(
             this::isReady, () -> mungeWatch.standing() + groupStanding(), metrics::text));
+  }
+
+  private JwtAuthenticator serveTokens(RpcContext context, HandlerTable.Builder table) {
+    JwtAuthenticator tokens =
+        new JwtAuthenticator(() -> JwtSettings.of(configuration.conf()), time);
+    toClose.push(tokens);
+    configuration.onReload(tokens::reloadKeys);
+    tokens.reloadKeys();
+    new TokenHandlers(context, tokens).register(table);
+    return tokens;
   }
 
   private void watchMunge() {

@@ -53,6 +53,7 @@ public final class LoadedConfiguration implements SharedConfiguration {
 
   private final Path slurmConf;
   private volatile IntConsumer debugLevel = level -> {};
+  private volatile Runnable reloaded = () -> {};
   private volatile String slurmVersion;
   private volatile Loaded loaded;
   private volatile Set<String> told = Set.of();
@@ -100,6 +101,12 @@ public final class LoadedConfiguration implements SharedConfiguration {
     loaded = new Loaded(conf, ConfigFiles.read(conf), ClusterConfigs.of(conf, new SystemGroups()));
     tuned.clear();
     debugLevel.accept(LEVEL_OF_START);
+    reloaded.run();
+  }
+
+  /** Runs {@code listener} each time the files have been read again. */
+  public void onReload(Runnable listener) {
+    reloaded = listener;
   }
 
   /** Returns an action that restores the files as they are loaded now. */

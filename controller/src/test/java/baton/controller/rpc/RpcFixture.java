@@ -4,6 +4,8 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
+import baton.controller.auth.JwtAuthenticator;
+import baton.controller.auth.JwtSettings;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
@@ -33,6 +35,7 @@ import baton.controller.query.Requester;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.rpc.cluster.NodeAddressHandlers;
 import baton.controller.rpc.cluster.StatisticsHandlers;
+import baton.controller.rpc.cluster.TokenHandlers;
 import baton.controller.rpc.handler.Administration;
 import baton.controller.rpc.handler.Gate;
 import baton.controller.rpc.handler.HandlerTable;
@@ -141,6 +144,9 @@ final class RpcFixture implements ClusterLog {
             quarantine);
     new ClientHandlers(context, SubmitHosts.byDns(context.time()), plugins)
         .register(builder, Runnable::run);
+    JwtSettings noTokens = new JwtSettings(false, "", "/", Uid.ROOT, Duration.ZERO, Release.NEWEST);
+    new TokenHandlers(context, new JwtAuthenticator(() -> noTokens, TimeSource.system()))
+        .register(builder);
     statistics = new StatisticsHandlers(context, builder.counters());
     statistics.register(builder);
     StepCredentials credentials =

@@ -2,6 +2,7 @@ package baton.controller.dispatch.credential;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.NameServiceFailure;
+import baton.protocol.auth.Caller;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Longs;
@@ -30,6 +31,7 @@ public final class NameService implements IdentitySource {
   private static final Logger LOG = LoggerFactory.getLogger(NameService.class);
   private static final int STRUCT_BYTES = 48;
   private static final int NAME_OFFSET = 0;
+  private static final int USER_OFFSET = 16;
   private static final int GROUP_OFFSET = 20;
   private static final int GECOS_OFFSET = 24;
   private static final int HOME_OFFSET = 32;
@@ -48,6 +50,9 @@ public final class NameService implements IdentitySource {
   /** The functions of the C library; their names and parameters are POSIX's and glibc's. */
   private interface LibC extends Library {
     int getpwuid_r(int uid, Pointer entry, Pointer text, long textBytes, PointerByReference found);
+
+    int getpwnam_r(
+        String name, Pointer entry, Pointer text, long textBytes, PointerByReference found);
 
     int getgrgid_r(int gid, Pointer entry, Pointer text, long textBytes, PointerByReference found);
 
@@ -140,6 +145,28 @@ public final class NameService implements IdentitySource {
         Memory text = new Memory(TEXT_BYTES)) {
       return find(user, entry, text) ? Optional.of(loginGroup(entry)) : Optional.empty();
     }
+  }
+
+  /** The user with this name, or else with this number, in the login group. Not cached. */
+  public Optional<Caller> named(String name) {
+    if (name.indexOf(0) >= 0) {
+      return Optional.empty(); // C would read only the part before it
+    }
+    try (Memory entry = new Memory(STRUCT_BYTES);
+        Memory text = new Memory(TEXT_BYTES)) {
+      PointerByReference found = new PointerByReference();
+      int error = library.getpwnam_r(name, entry, text, TEXT_BYTES, found);
+      if (!isThere(error, found.getValue() != null, "a user by name")
+          && !(isUid(name) && find(Uid.of(Long.parseLong(name)), entry, text))) {
+        return Optional.empty();
+      }
+      Uid user = Uid.of(Integer.toUnsignedLong(entry.getInt(USER_OFFSET)));
+      return Optional.of(new Caller(user, loginGroup(entry), Optional.empty()));
+    }
+  }
+
+  private static boolean isUid(String text) {
+    return text.matches("[0-9]{1,10}") && Long.parseLong(text) <= Integer.MAX_VALUE;
   }
 
   private static Gid loginGroup(Memory entry) {

@@ -14,13 +14,10 @@ import baton.protocol.message.BuildInfoRequest;
 import baton.protocol.message.ConfigRequest;
 import baton.protocol.message.ControlStatusResponse;
 import baton.protocol.message.MessageType;
-import baton.protocol.message.TokenRequest;
-import baton.protocol.message.TokenResponse;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
-import baton.protocol.type.Behaviour;
 
-/** What anybody may ask of the controller: its configuration, its state, a token. */
+/** What anybody may ask of the controller: its configuration and its state. */
 public final class ClusterInfoHandlers {
   private static final int FOR_SLURMD = 1;
 
@@ -35,7 +32,6 @@ public final class ClusterInfoHandlers {
     table.atOnce(MessageType.REQUEST_BUILD_INFO, this::configuration);
     table.atOnce(MessageType.REQUEST_CONFIG, this::files);
     table.atOnce(MessageType.REQUEST_CONTROL_STATUS, request -> controlStatus());
-    table.atOnce(MessageType.REQUEST_AUTH_TOKEN, HandlerTable.Support.UNCONFIGURED, this::token);
   }
 
   private Answer configuration(Request request) {
@@ -77,18 +73,5 @@ public final class ClusterInfoHandlers {
             .backupIndex(0)
             .controlTime(context.snapshots().current().facts().bootTime().getEpochSecond())
             .build());
-  }
-
-  /** Without auth/jwt there are no tokens; up to 22.05 an empty one says so. */
-  private Answer token(Request request) {
-    TokenRequest asked = (TokenRequest) request.body();
-    boolean forAnother =
-        asked.userName() != null && !context.access(request).may(Permission.SUBMIT_FOR_OTHERS);
-    if (!Behaviour.TOKENS_MAY_BE_EMPTY.in(request.release())) {
-      return Answer.returnCode(SlurmError.ESLURM_PLUGIN_NOT_LOADED);
-    }
-    return forAnother
-        ? Answer.returnCode(SlurmError.ESLURM_USER_ID_MISSING)
-        : Answer.of(MessageType.RESPONSE_AUTH_TOKEN, TokenResponse.builder().build());
   }
 }

@@ -86,6 +86,8 @@ public enum Permission {
   RESET_STATISTICS(PermissionHolders.from(OPERATOR)),
   /** To manage nodes, partitions and the controller, and to tell what slurmdbd has changed. */
   ADMINISTER_CLUSTER(PermissionHolders.from(ADMINISTRATOR)),
+  /** To get a token for any user and any lifespan, even if token creation is disabled. */
+  CREATE_ANY_TOKEN(PermissionHolders.from(SLURM_USER)),
   /** To speak for a node, and to get the files that only nodes need. */
   ACT_FOR_NODES(
       PermissionHolders.from(SLURM_USER), PermissionHolders.from(ADMINISTRATOR).inOldCommands()),

@@ -52,7 +52,7 @@ public record AuthSection(AuthPlugin plugin, String token, Optional<String> user
   /** Writes the section. */
   public void encode(WireWriter out) {
     out.u32("auth.plugin", plugin.id());
-    out.string("auth.token", token, MAX_TOKEN_BYTES);
+    out.string("auth.token", token.isEmpty() ? null : token, MAX_TOKEN_BYTES);
     if (plugin == AuthPlugin.JWT) {
       out.string("auth.user", user.orElse(null), MAX_USER_BYTES);
     }

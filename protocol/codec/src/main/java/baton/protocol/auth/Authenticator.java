@@ -35,6 +35,11 @@ public interface Authenticator extends AutoCloseable {
    */
   CompletionStage<SealOutcome> seal(Supplier<Bytes> payload, Audience audience);
 
+  /** Makes the section for the reply to a request, for its sender alone. */
+  default CompletionStage<SealOutcome> sealReply(Supplier<Bytes> payload, Verified request) {
+    return seal(payload, Audience.only(request.caller().uid()));
+  }
+
   /**
    * Checks the section of an incoming message, once: a second check of the same one is a replay.
    *

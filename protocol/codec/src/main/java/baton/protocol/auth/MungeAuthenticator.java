@@ -71,7 +71,7 @@ public final class MungeAuthenticator implements Authenticator {
     }
     Caller caller =
         new Caller(Uid.of(decoded.uid()), Gid.of(decoded.gid()), host(decoded.address()));
-    return new Verified(caller, digest.get());
+    return new Verified(caller, digest.get(), AuthPlugin.MUNGE);
   }
 
   // in_addr of a little-endian host: the first byte of the address is the lowest of the number

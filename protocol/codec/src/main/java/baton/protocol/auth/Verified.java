@@ -5,5 +5,7 @@ package baton.protocol.auth;
  *
  * @param caller who made it
  * @param digest the digest the caller uses; a 22.05 peer wants the reply in the same
+ * @param plugin what checked it, and seals the reply
  */
-public record Verified(Caller caller, DigestType digest) implements VerifyOutcome {}
+public record Verified(Caller caller, DigestType digest, AuthPlugin plugin)
+    implements VerifyOutcome {}

@@ -603,6 +603,14 @@ public enum Behaviour {
   PRIORITIES_NEED_MULTIFACTOR(V22_05, V22_05),
   /** scontrol token without auth/jwt gets an empty token, and no error. */
   TOKENS_MAY_BE_EMPTY(V22_05, V22_05),
+  /** AuthAltParameters=userclaimfield names a claim that holds the user (auth_jwt.c). */
+  TOKENS_HAVE_A_SITES_USER_CLAIM(V23_02),
+  /** A key file of auth/jwt that is open to other users is refused (auth_jwt.c). */
+  TOKEN_KEYS_MUST_BE_PROTECTED(V23_11),
+  /** A key of a JWKS file that names no algorithm counts as RS256 (auth_jwt.c). */
+  TOKEN_KEYS_NEED_NO_ALGORITHM(V25_05),
+  /** AuthAltParameters=use_jwt_client_ids takes uid and gid from a token (auth_jwt.c). */
+  TOKENS_MAY_CARRY_IDS(V26_05),
 
   // What slurmdbd is told (accounting_storage_slurmdbd.c)
 

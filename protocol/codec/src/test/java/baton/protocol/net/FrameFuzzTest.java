@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.protocol.auth.Audience;
+import baton.protocol.auth.AuthPlugin;
 import baton.protocol.auth.AuthRefusal;
 import baton.protocol.auth.AuthSection;
 import baton.protocol.auth.Authenticator;
@@ -66,7 +67,9 @@ class FrameFuzzTest {
       return CompletableFuture.completedStage(
           section.token().equals("good")
               ? new Verified(
-                  new Caller(Uid.of(1000), Gid.of(1000), Optional.empty()), DigestType.K12)
+                  new Caller(Uid.of(1000), Gid.of(1000), Optional.empty()),
+                  DigestType.K12,
+                  AuthPlugin.MUNGE)
               : new AuthRefusal(AuthRefusal.Reason.INVALID, "not good"));
     }
 

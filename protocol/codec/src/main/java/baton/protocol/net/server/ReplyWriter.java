@@ -1,6 +1,5 @@
 package baton.protocol.net.server;
 
-import baton.protocol.auth.Audience;
 import baton.protocol.auth.AuthRefusal;
 import baton.protocol.auth.AuthSection;
 import baton.protocol.auth.BodyDigest;
@@ -30,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the answers of one request and then closes the connection. From 23.02 on answers carry no
- * credential; a 22.05 peer wants one, made for it alone and with the digest that it used itself.
- * Encodes on the calling thread, and hands all to the connection's at once.
+ * credential; a 22.05 peer wants one, made for it alone with the plugin and digest that it used
+ * itself. Encodes on the calling thread, and hands all to the connection's at once.
  */
 // what fails on a channel closes it, and the close is seen by channelInactive
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -153,8 +152,8 @@ final class ReplyWriter {
       MessageHeader.Builder header,
       ByteBuf body,
       List<ByteBuf> buffers) {
-    Audience audience = recipient.map(peer -> Audience.only(peer.caller().uid())).orElseThrow();
-    DigestType digest = recipient.map(Verified::digest).orElseThrow();
+    Verified peer = recipient.orElseThrow();
+    DigestType digest = peer.digest();
     int type = message.type().number(release);
     // a large answer is digested here: the authenticator's threads serve every other request too
     Bytes kept =
@@ -163,7 +162,7 @@ final class ReplyWriter {
         () -> kept != null ? kept : BodyDigest.payload(digest, type, OutgoingMessage.pieces(body));
     return context
         .authenticator()
-        .seal(payload, audience)
+        .sealReply(payload, peer)
         .handle(
             (outcome, fault) -> {
               if (outcome instanceof AuthSection section) {

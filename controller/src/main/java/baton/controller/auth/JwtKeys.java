@@ -1,0 +1,114 @@
+package baton.controller.auth;
+
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
+import com.auth0.jwt.algorithms.Algorithm;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.RSAPublicKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The keys of auth/jwt as read at one time. One unusable file does not disable the other. */
+public final class JwtKeys {
+  private final List<String> problems = new ArrayList<>();
+  private final Optional<Algorithm> secret;
+  private final Map<String, Algorithm> publicKeys;
+
+  private JwtKeys(JwtSettings settings) {
+    secret = settings.keyFile().flatMap(file -> readSecret(file, settings.release()));
+    publicKeys =
+        settings.keySetFile().map(file -> readKeySet(file, settings.release())).orElse(Map.of());
+  }
+
+  /** Blocks. */
+  public static JwtKeys read(JwtSettings settings) {
+    return new JwtKeys(settings);
+  }
+
+  /** One phrase for each file that could not be used. */
+  public List<String> problems() {
+    return List.copyOf(problems);
+  }
+
+  /** The HS256 key. */
+  Optional<Algorithm> secret() {
+    return secret;
+  }
+
+  boolean haveSigned(SignedToken token) {
+    return secret.filter(token::isSignedBy).isPresent()
+        || token.keyId().map(publicKeys::get).filter(token::isSignedBy).isPresent();
+  }
+
+  private Optional<Algorithm> readSecret(Path file, Release release) {
+    try {
+      return Optional.of(
+          Algorithm.HMAC256(KeyFile.bytes(file, forbidden(KeyFile.ANY_BY_OTHERS, release))));
+    } catch (UnusableKey unusable) {
+      problems.add(unusable.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private Map<String, Algorithm> readKeySet(Path file, Release release) {
+    Map<String, Algorithm> keys = new HashMap<>();
+    try {
+      for (JsonNode key : KeyFile.keySet(file, forbidden(KeyFile.WRITE_BY_OTHERS, release))) {
+        if (isRs256(key, release)) {
+          keys.putIfAbsent(field(file, key, "kid"), rs256(file, key));
+        }
+      }
+      return keys;
+    } catch (UnusableKey unusable) {
+      problems.add(unusable.getMessage());
+      return Map.of();
+    }
+  }
+
+  private static Set<PosixFilePermission> forbidden(
+      Set<PosixFilePermission> permissions, Release release) {
+    return Behaviour.TOKEN_KEYS_MUST_BE_PROTECTED.in(release) ? permissions : Set.of();
+  }
+
+  private static boolean isRs256(JsonNode key, Release release) {
+    return key.has("alg")
+        ? key.get("alg").asText().equalsIgnoreCase("RS256")
+        : Behaviour.TOKEN_KEYS_NEED_NO_ALGORITHM.in(release)
+            && key.path("kty").asText("RSA").equals("RSA");
+  }
+
+  private static Algorithm rs256(Path file, JsonNode key) throws UnusableKey {
+    try {
+      RSAPublicKeySpec numbers =
+          new RSAPublicKeySpec(number(field(file, key, "n")), number(field(file, key, "e")));
+      return Algorithm.RSA256(
+          (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(numbers), null);
+    } catch (GeneralSecurityException | IllegalArgumentException invalid) {
+      throw new UnusableKey(file, "has an invalid RSA key");
+    }
+  }
+
+  private static String field(Path file, JsonNode key, String name) throws UnusableKey {
+    if (!key.hasNonNull(name)) {
+      throw new UnusableKey(file, "has a key without \"" + name + "\"");
+    }
+    return key.get(name).asText();
+  }
+
+  /** Some providers use the standard alphabet of base64 instead of the one for URLs. */
+  private static BigInteger number(String base64) {
+    return new BigInteger(
+        1, Base64.getUrlDecoder().decode(base64.replace('+', '-').replace('/', '_')));
+  }
+}
