@@ -69,6 +69,7 @@ import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.job.StepHandlers;
 import baton.controller.rpc.node.SlurmdHandlers;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.setting.Settings;
 import baton.controller.startup.Configurator;
 import baton.controller.startup.ControllerOptions;
 import baton.controller.startup.ForeignControllerWatch;
@@ -191,7 +192,8 @@ public final class Controller implements AutoCloseable {
   }
 
   private void start() throws StartRefused, IOException, InterruptedException {
-    NameService names = new NameService(time);
+    NameService names =
+        new NameService(time, () -> Settings.ENABLE_NSS_SLURM.in(log.state().config()));
     SlurmUser user = configuration.conf().slurmUser();
     long group = names.groupOf(user.uid()).map(Gid::value).orElse(0L);
     Privileges.become(user, group, options.data());

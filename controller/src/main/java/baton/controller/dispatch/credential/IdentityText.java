@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * A user as a job's record keeps him, from where he was accepted: {@code
- * name|home|shell|gecos|gid,gid,…}. A bar in his own words becomes a blank.
+ * name|home|shell|gecos|gid,gid,…}. A group whose name his token told is {@code gid=name}. A bar in
+ * his own words becomes a blank.
  */
 public final class IdentityText {
   private static final int PARTS = 5;
@@ -20,6 +21,9 @@ public final class IdentityText {
     StringBuilder groups = new StringBuilder();
     for (int i = 0; i < identity.groupIds().size(); i++) {
       groups.append(i == 0 ? "" : ",").append(identity.groupIds().get(i));
+      if (i < identity.groupNames().size()) {
+        groups.append('=').append(word(identity.groupNames().get(i)).replace(',', ' '));
+      }
     }
     return String.join(
         "|",
@@ -38,6 +42,7 @@ public final class IdentityText {
       return Optional.empty();
     }
     List<Long> groups = new ArrayList<>();
+    List<String> names = new ArrayList<>();
     for (String entry : parts[4].split(",", -1)) {
       int equals = entry.indexOf('=');
       String number = equals < 0 ? entry : entry.substring(0, equals);
@@ -45,6 +50,9 @@ public final class IdentityText {
         return Optional.empty();
       }
       groups.add(Long.parseLong(number));
+      if (equals >= 0) {
+        names.add(entry.substring(equals + 1));
+      }
     }
     return Optional.of(
         numbers(request).toBuilder()
@@ -53,6 +61,7 @@ public final class IdentityText {
             .shell(parts[2])
             .gecos(parts[3])
             .groupIds(Longs.copyOf(groups))
+            .groupNames(names.size() == groups.size() ? names : List.of())
             .build());
   }
 

@@ -15,9 +15,11 @@ import com.sun.jna.ptr.IntByReference;
 import com.sun.jna.ptr.PointerByReference;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,8 @@ public final class NameService implements IdentitySource {
   private static final int HOME_OFFSET = 32;
   private static final int SHELL_OFFSET = 40;
   private static final int TEXT_BYTES = 64 << 10;
+  private static final int MAX_GROUP_BYTES = 64 << 20;
+  private static final int ERANGE = 34;
   private static final int MAX_GROUPS = 65536;
   private static final int MAX_KEPT = 4096;
   private static final Duration KEPT_FOR = Duration.ofMinutes(1);
@@ -71,6 +75,7 @@ public final class NameService implements IdentitySource {
 
   private final LibC library = Native.load("c", LibC.class);
   private final TimeSource time;
+  private final BooleanSupplier namesGroups;
   private final Map<Key, Kept> kept =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
@@ -81,8 +86,17 @@ public final class NameService implements IdentitySource {
         }
       };
 
+  /** One whose identities have no group names. */
   public NameService(TimeSource time) {
+    this(time, () -> false);
+  }
+
+  /**
+   * @param namesGroups whether identities need the names of their groups, at a look-up for each
+   */
+  public NameService(TimeSource time, BooleanSupplier namesGroups) {
     this.time = time;
+    this.namesGroups = namesGroups;
   }
 
   @Override
@@ -175,14 +189,24 @@ public final class NameService implements IdentitySource {
 
   /** A group's name; empty for a group that the name service does not know. */
   public Optional<String> groupName(Gid group) {
-    try (Memory entry = new Memory(STRUCT_BYTES);
-        Memory text = new Memory(TEXT_BYTES)) {
-      PointerByReference found = new PointerByReference();
-      int error = library.getgrgid_r((int) group.value(), entry, text, TEXT_BYTES, found);
-      return isThere(error, found.getValue() != null, "group " + group)
-          ? Optional.of(entry.getPointer(NAME_OFFSET).getString(0))
-          : Optional.empty();
+    // the entry lists all members, who may be a whole university
+    for (int bytes = TEXT_BYTES; ; bytes *= 4) {
+      try (Memory entry = new Memory(STRUCT_BYTES);
+          Memory text = new Memory(bytes)) {
+        PointerByReference found = new PointerByReference();
+        int error = library.getgrgid_r((int) group.value(), entry, text, bytes, found);
+        if (error != ERANGE || bytes >= MAX_GROUP_BYTES) {
+          return isThere(error, found.getValue() != null, "group " + group)
+              ? Optional.of(entry.getPointer(NAME_OFFSET).getString(0))
+              : Optional.empty();
+        }
+      }
     }
+  }
+
+  /** Nodes need as many names as ids, so a group without a name goes by its number. */
+  private List<String> names(Longs groups) {
+    return groups.stream().mapToObj(id -> groupName(Gid.of(id)).orElse(Long.toString(id))).toList();
   }
 
   private boolean find(Uid user, Memory entry, Memory text) {
@@ -207,14 +231,16 @@ public final class NameService implements IdentitySource {
         return Optional.empty();
       }
       String name = entry.getPointer(NAME_OFFSET).getString(0);
+      // from his login group: after newgrp the job has another one, and he keeps both
+      Longs groups = groups(name, loginGroup(entry));
       return Optional.of(
           builder
               .userName(name)
               .gecos(entry.getPointer(GECOS_OFFSET).getString(0))
               .homeDirectory(entry.getPointer(HOME_OFFSET).getString(0))
               .shell(entry.getPointer(SHELL_OFFSET).getString(0))
-              // from his login group: after newgrp the job has another one, and he keeps both
-              .groupIds(groups(name, loginGroup(entry)))
+              .groupIds(groups)
+              .groupNames(namesGroups.getAsBoolean() ? names(groups) : List.of())
               .build());
     }
   }

@@ -57,6 +57,8 @@ public final class Settings {
       Setting.text("JobAcctGatherFrequency", "30");
   public static final Setting<Optional<PortRange>> MPI_PORTS =
       Setting.text("MpiParams").map(Settings::ports);
+  public static final Setting<Boolean> ENABLE_NSS_SLURM =
+      Setting.optionSubstring("LaunchParameters", "enable_nss_slurm");
   public static final Setting<Boolean> SCRON_ENABLE =
       Setting.optionSubstring("ScronParameters", "enable");
   public static final Setting<Boolean> SCRON_EXPLICIT_SCANCEL =
