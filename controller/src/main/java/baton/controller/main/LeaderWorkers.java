@@ -8,6 +8,7 @@ import baton.controller.conf.SystemGroups;
 import baton.controller.dispatch.Dispatcher;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.ClientWatch;
+import baton.controller.dispatch.node.EnergyPoll;
 import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeWatch;
 import baton.controller.dispatch.script.ProcessScripts;
@@ -91,6 +92,7 @@ final class LeaderWorkers implements AutoCloseable {
     run(clock, clockBell);
     run(new ClientWatch(log, clients, time, clientBell, quarantine), clientBell);
     run(groups, new WakeSignal());
+    run(new EnergyPoll(context, nodes.channel(), nodes.targets()));
   }
 
   private void run(Worker worker, WakeSignal bell) {

@@ -309,6 +309,7 @@ public final class NodeAnswers {
 
   private static void registered(Node node, NodeInfo.Builder info) {
     info.cpuLoad(node.cpuLoad()).freeMemory(node.freeMemoryMiB());
+    EnergyReadings.shown(node).ifPresent(info::energy);
     if (!node.registration().isEmpty()) {
       NodeRegistration told = node.registration().get(0);
       info.version(told.version())

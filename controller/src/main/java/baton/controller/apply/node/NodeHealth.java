@@ -53,6 +53,9 @@ public final class NodeHealth {
     if (response.freeMemoryMiB() != NoVal.NO_VAL64) {
       next.freeMemoryMiB(response.freeMemoryMiB());
     }
+    if (response.energy() != null) {
+      next.energy(response.energy());
+    }
     boolean wasSilent = NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
     boolean unknown = node.baseState() == NodeState.UNKNOWN;
     next.flags(node.flags() & ~NodeFlag.NO_RESPOND.bit()).silentSince(null);

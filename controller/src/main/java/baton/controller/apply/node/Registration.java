@@ -71,6 +71,7 @@ public final class Registration {
             .registrationOwed(askedAgain)
             .cpuLoad(said.cpuLoad())
             .freeMemoryMiB(said.freeMemoryMiB())
+            .energy(command.energy())
             .memoryLoadTime(change.now())
             .silentSince(null)
             .flags(node.flags() & ~NO_LONGER_STARTING);

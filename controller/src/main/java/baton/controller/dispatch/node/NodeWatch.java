@@ -58,7 +58,7 @@ public final class NodeWatch implements Worker {
   private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long LONGEST_BACK_OFF_NANOS = Duration.ofSeconds(30).toNanos();
   private static final int ROUNDS_TO_REGISTRATION = 20;
-  private static final long NOT_TO_BE_ASKED =
+  static final long NOT_TO_BE_ASKED =
       NodeFlag.POWERED_DOWN.bit()
           | NodeFlag.POWERING_DOWN.bit()
           | NodeFlag.POWERING_UP.bit()

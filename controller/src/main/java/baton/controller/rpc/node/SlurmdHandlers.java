@@ -19,6 +19,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.StepUsage;
 import baton.controller.model.flag.RegistrationFlag;
+import baton.controller.query.EnergyReadings;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.rpc.handler.EarlierRuns;
 import baton.controller.rpc.handler.HandlerTable;
@@ -137,6 +138,7 @@ public final class SlurmdHandlers {
             .registration(Registrations.of(said, request.release(), log.now()))
             .address(request.peer().getAddress().getHostAddress())
             .topology(Registrations.topology(said))
+            .energy(EnergyReadings.of(said.energy()).orElse(null))
             .dynamicNode(mayJoin && said.dynamicType() == DYNAMIC_NORMAL ? dynamicNode(said) : null)
             .build();
     return submit(

@@ -99,6 +99,8 @@ public final class Settings {
       Setting.optionSubstring("SlurmdParameters", "config_override");
   public static final Setting<Boolean> CONFIG_OVERRIDES_BEFORE_V5 =
       Setting.optionFlag("SlurmdParameters", "config_overrides");
+  public static final Setting<Duration> ACCT_GATHER_NODE_FREQ =
+      Setting.number("AcctGatherNodeFreq", 0, 65_535).map(Duration::ofSeconds);
   public static final Setting<Boolean> KEEP_PART_INFO =
       Setting.optionFlag("ReconfigFlags", "KeepPartInfo");
   public static final Setting<Boolean> KEEP_POWER_SAVE_SETTINGS =
