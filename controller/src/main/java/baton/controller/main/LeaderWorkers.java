@@ -11,7 +11,9 @@ import baton.controller.dispatch.client.ClientWatch;
 import baton.controller.dispatch.node.EnergyPoll;
 import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeWatch;
+import baton.controller.dispatch.script.PrimaryPrograms;
 import baton.controller.dispatch.script.ProcessScripts;
+import baton.controller.dispatch.script.ScriptRunner;
 import baton.controller.fault.Quarantine;
 import baton.controller.host.PrivateFiles;
 import baton.controller.journal.ClusterLog;
@@ -64,15 +66,10 @@ final class LeaderWorkers implements AutoCloseable {
             time,
             watchBell,
             quarantine);
+    ScriptRunner programs =
+        new ProcessScripts(scripts, configuration.conf().file(), PrivateFiles::start);
     WakeSignal dispatchBell = new WakeSignal();
-    dispatcher =
-        new Dispatcher(
-            context,
-            nodes,
-            clients,
-            new ProcessScripts(scripts, configuration.conf().file(), PrivateFiles::start),
-            dispatchBell,
-            watch::ask);
+    dispatcher = new Dispatcher(context, nodes, clients, programs, dispatchBell, watch::ask);
     WakeSignal scheduleBell = new WakeSignal();
     scheduler = new SchedulerWorker(log, Scheduler::plan, time, scheduleBell, quarantine);
     GroupWatch groups =
@@ -93,6 +90,7 @@ final class LeaderWorkers implements AutoCloseable {
     run(new ClientWatch(log, clients, time, clientBell, quarantine), clientBell);
     run(groups, new WakeSignal());
     run(new EnergyPoll(context, nodes.channel(), nodes.targets()));
+    run(new PrimaryPrograms(log::state, log::isLeader, programs, time));
   }
 
   private void run(Worker worker, WakeSignal bell) {

@@ -86,6 +86,8 @@ public final class Settings {
   public static final Setting<List<String>> EPILOG_SLURMCTLD = Setting.lines("EpilogSlurmctld");
   public static final Setting<String> RESV_PROLOG = Setting.text("ResvProlog");
   public static final Setting<String> RESV_EPILOG = Setting.text("ResvEpilog");
+  public static final Setting<String> PRIMARY_ON_PROG = Setting.text("SlurmctldPrimaryOnProg");
+  public static final Setting<String> PRIMARY_OFF_PROG = Setting.text("SlurmctldPrimaryOffProg");
   public static final Setting<Optional<Duration>> PROLOG_EPILOG_TIMEOUT =
       Setting.number("PrologEpilogTimeout", -1, 65_533)
           .map(
