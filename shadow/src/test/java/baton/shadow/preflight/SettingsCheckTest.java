@@ -96,21 +96,21 @@ final class SettingsCheckTest {
   @Test
   void includedFilesAndDefaultsCount() throws IOException {
     Files.writeString(
-        directory.resolve("nodes.conf"), "NodeName=DEFAULT BcastAddr=fast\nNodeName=n1\n");
-    one(Verdict.WARN, "nodes.conf:1 BcastAddr=fast", of("GresTypes=gpu", "Include nodes.conf"));
+        directory.resolve("nodes.conf"), "NodeName=DEFAULT TRESWeights=fast\nNodeName=n1\n");
+    one(Verdict.WARN, "nodes.conf:1 TRESWeights=fast", of("GresTypes=gpu", "Include nodes.conf"));
   }
 
   @Test
   void manyPlacesAreOneFinding() throws IOException {
     one(
         Verdict.WARN,
-        "slurm.conf:1 BcastAddr=x, %1$s/slurm.conf:2 BcastAddr=x, %1$s/slurm.conf:3 BcastAddr=x and 1 more"
+        "slurm.conf:1 TRESWeights=x, %1$s/slurm.conf:2 TRESWeights=x, %1$s/slurm.conf:3 TRESWeights=x and 1 more"
             .formatted(directory),
         of(
-            "NodeName=a BcastAddr=x",
-            "NodeName=b BcastAddr=x",
-            "NodeName=c BcastAddr=x",
-            "NodeName=d BcastAddr=x"));
+            "NodeName=a TRESWeights=x",
+            "NodeName=b TRESWeights=x",
+            "NodeName=c TRESWeights=x",
+            "NodeName=d TRESWeights=x"));
   }
 
   @Test
@@ -128,11 +128,11 @@ final class SettingsCheckTest {
   void programsAreToldOfAllPlaces() throws IOException {
     String[] lines = new String[10];
     for (int i = 0; i < lines.length; i++) {
-      lines[i] = "NodeName=p" + i + " BcastAddr=x";
+      lines[i] = "NodeName=p" + i + " TRESWeights=x";
     }
     List<Finding> findings = of(lines);
     assertTrue(findings.get(0).brief().endsWith("and 7 more"), findings::toString);
-    assertTrue(findings.get(0).found().endsWith("slurm.conf:10 BcastAddr=x"), findings::toString);
+    assertTrue(findings.get(0).found().endsWith("slurm.conf:10 TRESWeights=x"), findings::toString);
   }
 
   @Test
