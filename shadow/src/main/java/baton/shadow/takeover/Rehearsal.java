@@ -1,5 +1,6 @@
 package baton.shadow.takeover;
 
+import baton.controller.auth.JwtSettings;
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.text.ConfReader;
 import baton.controller.model.GangRole;
@@ -52,9 +53,6 @@ public final class Rehearsal {
   private static final String SCRIPT = "rehearse.sh";
   private static final String CONF = "slurm.conf";
   private static final String SITE_CONF = "slurm.conf.site";
-
-  /** auth/jwt looks for its key beside the state, unless slurm.conf says otherwise. */
-  private static final String TOKEN_KEY = "jwt_hs256.key";
 
   /** What begins a command that reaches nobody. */
   private static final List<String> NAMESPACES =
@@ -124,7 +122,7 @@ public final class Rehearsal {
       copy(
           site.state(),
           work.resolve("state"),
-          one -> SlurmctldFile.isOne(one) || one.equals(TOKEN_KEY));
+          one -> SlurmctldFile.isOne(one) || one.equals(JwtSettings.DEFAULT_KEY));
       copy(conf.toRealPath().getParent(), work.resolve("conf"), one -> true);
       configure(work);
       withoutTriggers(work.resolve("state"));
