@@ -41,6 +41,7 @@
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
+    <luajava.version>4.0.2</luajava.version>
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.2.20.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
@@ -123,6 +124,33 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>luajava</artifactId>
+        <version>${luajava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>lua51</artifactId>
+        <version>${luajava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>lua54</artifactId>
+        <version>${luajava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>lua51-platform</artifactId>
+        <version>${luajava.version}</version>
+        <classifier>natives-desktop</classifier>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>lua54-platform</artifactId>
+        <version>${luajava.version}</version>
+        <classifier>natives-desktop</classifier>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>

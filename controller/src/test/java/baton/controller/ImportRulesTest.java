@@ -183,6 +183,18 @@ class ImportRulesTest {
             .resideInAnyPackage("org.apache.ratis.."));
   }
 
+  /** A crash in native Lua must not reach a controller (ADR 0071). */
+  @Test
+  void luaRunsOnlyInItsOwnProcess() {
+    check(
+        noClasses()
+            .that()
+            .doNotHaveFullyQualifiedName("baton.controller.lua.Interpreter")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("party.iroiro.."));
+  }
+
   /** A snapshot has them among the scalars, where a state has none. */
   @Test
   void reservationsAndTriggersAreReadFromTheirTables() {

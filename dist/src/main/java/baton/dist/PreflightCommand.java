@@ -18,6 +18,7 @@ import baton.shadow.preflight.DiskSpaceCheck;
 import baton.shadow.preflight.Finding;
 import baton.shadow.preflight.HostCheck;
 import baton.shadow.preflight.KeysCheck;
+import baton.shadow.preflight.LuaCheck;
 import baton.shadow.preflight.MungeCheck;
 import baton.shadow.preflight.NodesCheck;
 import baton.shadow.preflight.SettingsCheck;
@@ -126,6 +127,7 @@ final class PreflightCommand implements Callable<Integer> {
                 new ControllersCheck(conf, running),
                 new NodesCheck(conf, running.nodes()),
                 new SettingsCheck(conf.placedSettings()),
+                new LuaCheck(conf),
                 new StateCheck(conf, state, written ? SAVED_WITHIN : Duration.ZERO)));
     if (data != null) {
       checks.add(new DiskSpaceCheck(data));

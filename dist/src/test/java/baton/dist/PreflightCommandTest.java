@@ -76,6 +76,20 @@ final class PreflightCommandTest {
   }
 
   @Test
+  void jobSubmitLuaIsLoaded() throws IOException {
+    Path script = directory.resolve("job_submit.lua");
+    Files.writeString(script, "require('not_installed')");
+    run(conf("c", "JobSubmitPlugins=job_submit/lua\n"));
+    says("no-go  job_submit ");
+    says("module 'not_installed' not found");
+    Files.writeString(
+        script,
+        "-- baton: lua 5.4\nfunction slurm_job_submit() end function slurm_job_modify() end");
+    run(conf("c", "JobSubmitPlugins=lua\n"));
+    says("job_submit.lua loads with Lua 5.4");
+  }
+
+  @Test
   void oneObjectForPrograms() throws IOException {
     run(
         conf("c", "AccountingStoragePass=/run/other\n"),

@@ -67,6 +67,7 @@ import baton.controller.rpc.handler.MemberGate;
 import baton.controller.rpc.handler.RateLimitGate;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.job.StepHandlers;
+import baton.controller.rpc.job.SubmitHosts;
 import baton.controller.rpc.node.SlurmdHandlers;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.Settings;
@@ -154,6 +155,7 @@ public final class Controller implements AutoCloseable {
   private ExecutorService background;
   private ServicePorts ports;
   private MungeWatch mungeWatch;
+  private SubmitPlugins submitPlugins;
   private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
   private volatile Optional<String> rival = Optional.empty();
   private volatile boolean removed;
@@ -316,6 +318,7 @@ public final class Controller implements AutoCloseable {
   /** With a reconfiguration, users who are new on this host are let in, and new groups count. */
   private void usersChanged() {
     owners.askAgain();
+    submitPlugins.reconfigured();
     slurmdbd.usersChanged();
     slurmdbdRunner.wakeUp();
   }
@@ -411,7 +414,10 @@ public final class Controller implements AutoCloseable {
             quarantine);
     // at most half of the cores answer squeue and sinfo
     int readers = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    new ClientHandlers(context)
+    submitPlugins = new SubmitPlugins(context, configuration, options.data());
+    toClose.push(submitPlugins);
+    replicator.follow(submitPlugins);
+    new ClientHandlers(context, SubmitHosts.byDns(time), submitPlugins.chain())
         .register(
             table, Background.threads("reads", readers, ServerLimits.DEFAULT.maxConnections()));
     new AccountingUpdateHandlers(context, this::accountingChanged).register(table);
@@ -447,6 +453,7 @@ public final class Controller implements AutoCloseable {
             table.counters(),
             memory,
             configurator::isInForceHere);
+    metrics.add(submitPlugins.metrics());
     pages.serves(
         new ControllerPages.Serving(
             this::isReady, () -> mungeWatch.standing() + groupStanding(), metrics::text));

@@ -17,6 +17,7 @@ import baton.protocol.net.server.SlurmServer;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -131,6 +132,11 @@ public final class ControllerMetrics {
           .register(registry);
     }
     return registry.scrape();
+  }
+
+  /** Adds the meters of a part that keeps its own. */
+  public void add(MeterBinder meters) {
+    meters.bindTo(registry);
   }
 
   private static double seconds(long nanos) {

@@ -74,7 +74,8 @@ public final class ReservationAnswers {
     }
   }
 
-  private static ReservationInfo of(
+  /** One reservation, whoever may see it. */
+  public static ReservationInfo of(
       ClusterState state, Reservation reservation, Requester requester) {
     Span span = Reservations.span(reservation, requester.now());
     ReservationInfo.Builder info =

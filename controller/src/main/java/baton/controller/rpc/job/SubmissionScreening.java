@@ -11,8 +11,10 @@ import baton.controller.rpc.submit.JobSubmitChain;
 import baton.controller.rpc.submit.PluginCall;
 import baton.controller.rpc.submit.UserMessages;
 import baton.controller.rpc.submit.Verdict;
+import baton.controller.rpc.submit.lua.JobSubmitLua;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.net.server.Answer;
@@ -43,9 +45,11 @@ public final class SubmissionScreening {
     /** Begins the job's command, with what only plugins decide. */
     SubmitJob.Builder command(JobRequest request) {
       boolean hasFactor = byPlugins && job.siteFactor() != NoVal.NO_VAL;
-      return SubmitJob.builder()
-          .screened(byPlugins)
-          .request(hasFactor ? request.toBuilder().siteFactor(job.siteFactor()).build() : request);
+      JobRequest.Builder decided =
+          request.toBuilder()
+              .siteFactor(hasFactor ? job.siteFactor() : request.siteFactor())
+              .selinuxContext(job.selinuxContext());
+      return SubmitJob.builder().screened(byPlugins).request(byPlugins ? decided.build() : request);
     }
   }
 
@@ -108,6 +112,8 @@ public final class SubmissionScreening {
       return CompletableFuture.completedStage(
           new Verdicts(jobs.stream().map(Verdict::accepted).toList(), false));
     }
+    // An SELinux context is only a wish, which job_submit/lua replaces with the script's choice.
+    boolean runsLua = Settings.JOB_SUBMIT_PLUGINS.in(state.config()).contains(JobSubmitLua.NAME);
     return hosts
         .of(request)
         .thenCompose(
@@ -116,7 +122,14 @@ public final class SubmissionScreening {
               for (JobDescription job : jobs) {
                 long offset = areComponents ? calls.size() : PluginCall.NO_COMPONENT;
                 calls.add(
-                    new PluginCall(job.toBuilder().allocNode(host).build(), caller, state, offset));
+                    new PluginCall(
+                        job.toBuilder()
+                            .allocNode(host)
+                            .selinuxContext(runsLua ? job.selinuxContext() : null)
+                            .build(),
+                        caller,
+                        state,
+                        offset));
               }
               return untilRefused(request, calls);
             })

@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/reservation.c, _set_assoc_list().
  */
-final class ReservedAssociations {
+public final class ReservedAssociations {
   private static final String EXCEPT = "-";
 
   private ReservedAssociations() {}
 
   /** By number and between commas, those that are kept out with a minus; null for none. */
-  static String text(ClusterState state, Reservation reservation) {
+  public static String text(ClusterState state, Reservation reservation) {
     String ids =
         state.facts().format().atLeast(Format.V5)
             ? asSlurmctld(state, reservation)

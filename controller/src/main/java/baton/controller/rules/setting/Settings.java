@@ -31,6 +31,7 @@ public final class Settings {
       Setting.text("TaskPlugin").map(name -> !name.isEmpty() && !name.equals("task/none"));
   public static final Setting<Boolean> HAS_BURST_BUFFER =
       Setting.text("BurstBufferType").map(name -> !name.isEmpty() && !name.endsWith("none"));
+  public static final Setting<String> PLUGIN_DIR = Setting.text("PluginDir");
   public static final Setting<List<String>> JOB_SUBMIT_PLUGINS =
       Setting.items("JobSubmitPlugins")
           .map(

@@ -15,13 +15,13 @@ import java.util.Arrays;
  * strings without loss: a byte that is not part of valid UTF-8 becomes the lone surrogate U+DC00 +
  * byte (as Python's surrogateescape does) and turns into that byte again on the way out.
  */
-final class WireText {
+public final class WireText {
 
   private static final int ESCAPE = 0xdc00;
 
   private WireText() {}
 
-  static String decode(byte[] bytes, int start, int length) {
+  public static String decode(byte[] bytes, int start, int length) {
     for (int i = start; i < start + length; i++) {
       if (bytes[i] < 0) {
         return decodeUtf8(bytes, start, length);
@@ -63,7 +63,7 @@ final class WireText {
   }
 
   /** The bytes of a text that need not be ASCII. */
-  static byte[] encode(String text) {
+  public static byte[] encode(String text) {
     if (text.chars().noneMatch(WireText::isEscape)) {
       return text.getBytes(UTF_8);
     }

@@ -353,6 +353,31 @@ public enum Behaviour {
   /** What is told of the tasks of an array stands in brackets. */
   ARRAY_OUTCOMES_HAVE_BRACKETS(V26_05),
 
+  // What Lua scripts can use (slurm_lua.c, job_submit_lua.c)
+
+  /** job_desc has power_flags. */
+  LUA_HAS_POWER_FLAGS(V22_05, V23_11),
+  /** The slurm table names every error, not only eight. */
+  LUA_HAS_ALL_ERRORS(V23_02),
+  /** assoc_comment, selinux_context, a job's extra and max_cpus_per_socket can be read. */
+  LUA_HAS_COMMENTS_AND_CONTEXTS(V23_02),
+  /** slurm.log_user also works in slurm_job_modify. */
+  LUA_MESSAGES_REACH_UPDATES(V23_02),
+  /** mcs_label and the flags for shared GRES exist. */
+  LUA_HAS_MCS_AND_SHARING(V23_11),
+  /** A job's dependencies and slurm.STEPMGR_ENABLED exist. */
+  LUA_HAS_DEPENDENCIES(V24_05),
+  /** assoc_qos and slurm.get_qos_priority exist. */
+  LUA_HAS_QOS_DETAILS(V24_11),
+  /** segment_size, the flags for segments and slurm.EXPEDITED_REQUEUE exist. */
+  LUA_HAS_SEGMENTS(V25_11),
+  /** core_spec, thread_spec and a job's SLUIDs exist. */
+  LUA_HAS_CORE_SPEC_AND_SLUID(V26_05),
+  /** The slurm table converts to and from JSON and YAML. */
+  LUA_HAS_SERIALIZERS(V26_05),
+  /** An error in job_submit.lua refuses the request; before, it is only logged. */
+  LUA_ERRORS_REFUSE_JOBS(V26_05),
+
   // Constraints and dependencies (job_scheduler.c)
 
   /** What is wrong with --prefer is told of --prefer. */
