@@ -1,0 +1,2 @@
+-- Has a syntax error, so the previous script stays.
+function slurm_job_submit(
