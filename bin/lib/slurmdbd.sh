@@ -70,8 +70,7 @@ start_slurmdbd() {
   dir=$("$cluster" dir "$name")
   conf=$dir/conf/$release/slurmdbd.conf
   cat >"$conf" <<CONF
-AuthType=auth/munge
-AuthInfo=socket=$dir/munge/socket
+$(grep -E '^Auth(Type|Info)=' "$dir/conf/slurm.conf")
 DbdHost=login
 SlurmUser=slurm
 StorageType=accounting_storage/mysql

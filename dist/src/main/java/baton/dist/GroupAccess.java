@@ -2,6 +2,7 @@ package baton.dist;
 
 import baton.agent.group.AgentIdentity;
 import baton.agent.host.HostPaths;
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.host.StartRefused;
 import baton.controller.machine.MachineWire;
 import baton.controller.replication.control.ControlField;
@@ -10,7 +11,6 @@ import baton.controller.replication.group.FailureText;
 import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.identity.Trust;
 import baton.controller.replication.membership.GroupOptions;
-import baton.controller.startup.MungeTrust;
 import baton.dist.console.ExitCode;
 import baton.protocol.type.Release;
 import java.io.IOException;
@@ -80,7 +80,7 @@ final class GroupAccess {
   int ask(Map<String, String> fields, BiConsumer<PrintWriter, Map<String, String>> print) {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    try (MungeTrust trust = MungeTrust.of(slurmConf.file(), Release.NEWEST)) {
+    try (Trust trust = Authentication.trust(slurmConf.file(), Release.NEWEST)) {
       Map<String, String> answer = GroupClient.ask(addresses(), fields, trust);
       String outcome = answer.getOrDefault(ControlField.OUTCOME, "");
       if (outcome.equals(ControlField.DONE)) {

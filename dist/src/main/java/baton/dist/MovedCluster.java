@@ -1,12 +1,13 @@
 package baton.dist;
 
 import baton.controller.access.RunningControllers;
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.conf.SlurmConf;
 import baton.controller.host.Privileges;
 import baton.controller.host.StartRefused;
 import baton.controller.replication.control.GroupClient;
 import baton.controller.replication.group.FailureText;
-import baton.controller.startup.MungeTrust;
+import baton.controller.replication.identity.Trust;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
 import baton.dist.console.Signals;
@@ -106,7 +107,7 @@ final class MovedCluster {
 
   /** Says what is missing where too few controllers run, before anything else is looked for. */
   private boolean isLed() {
-    try (MungeTrust trust = MungeTrust.of(access.slurmConf().file(), Release.NEWEST)) {
+    try (Trust trust = Authentication.trust(access.slurmConf().file(), Release.NEWEST)) {
       Map<String, String> status = GroupClient.awaitLeader(access.addresses(), trust);
       PrintWriter err = spec.commandLine().getErr();
       GroupReport.outdatedCopies(status).forEach(err::println);

@@ -1,17 +1,18 @@
 package baton.dist;
 
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.text.PlacedSetting;
 import baton.controller.host.StartRefused;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.GroupClient;
+import baton.controller.replication.identity.Trust;
 import baton.controller.replication.membership.GroupOptions;
-import baton.controller.startup.MungeTrust;
 import baton.dist.console.ExitCode;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateSource;
-import baton.protocol.auth.AuthInfo;
 import baton.protocol.type.Release;
+import baton.shadow.preflight.AuthenticationCheck;
 import baton.shadow.preflight.Check;
 import baton.shadow.preflight.ControllersCheck;
 import baton.shadow.preflight.DiskSpaceCheck;
@@ -19,7 +20,6 @@ import baton.shadow.preflight.Finding;
 import baton.shadow.preflight.HostCheck;
 import baton.shadow.preflight.KeysCheck;
 import baton.shadow.preflight.LuaCheck;
-import baton.shadow.preflight.MungeCheck;
 import baton.shadow.preflight.NodesCheck;
 import baton.shadow.preflight.SettingsCheck;
 import baton.shadow.preflight.StateCheck;
@@ -117,13 +117,12 @@ final class PreflightCommand implements Callable<Integer> {
   }
 
   private List<Check> checks(SlurmConf conf, RunningController running, Path state) {
-    String authInfo = conf.authInfo() == null ? "" : conf.authInfo();
     boolean written = copy == null && running.live().isPresent();
     List<Check> checks =
         new ArrayList<>(
             List.of(
                 new HostCheck(conf),
-                new MungeCheck(AuthInfo.parse(authInfo, System.getenv())),
+                new AuthenticationCheck(conf),
                 new ControllersCheck(conf, running),
                 new NodesCheck(conf, running.nodes()),
                 new SettingsCheck(conf.placedSettings()),
@@ -141,7 +140,7 @@ final class PreflightCommand implements Callable<Integer> {
     if (!GroupOptions.isMember(data)) {
       return List.of();
     }
-    try (MungeTrust trust = MungeTrust.of(slurmConf.file(), Release.NEWEST)) {
+    try (Trust trust = Authentication.trust(slurmConf.file(), Release.NEWEST)) {
       Map<String, String> status =
           GroupClient.ask(
               GroupClient.addresses(data),

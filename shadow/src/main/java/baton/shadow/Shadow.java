@@ -1,5 +1,6 @@
 package baton.shadow;
 
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.SlurmConf;
@@ -12,10 +13,7 @@ import baton.controller.http.HttpEndpoint;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.startup.LoadedConfiguration;
-import baton.protocol.auth.AuthInfo;
-import baton.protocol.auth.DigestPolicy;
-import baton.protocol.auth.MungeAuthenticator;
-import baton.protocol.auth.MungePool;
+import baton.protocol.auth.Authenticator;
 import baton.protocol.net.EventLoops;
 import baton.protocol.net.client.SlurmClient;
 import baton.protocol.net.server.ListenFailure;
@@ -86,7 +84,7 @@ public final class Shadow implements AutoCloseable {
   private DifferenceGroups answers;
   private ComparisonQueue queue;
   private ClientAnswers clients;
-  private MungeAuthenticator authenticator;
+  private Authenticator authenticator;
   private EventLoops loops;
   private volatile Relay relay;
   private Report before;
@@ -269,11 +267,7 @@ public final class Shadow implements AutoCloseable {
   }
 
   private SlurmClient client() {
-    String info = configuration.conf().authInfo();
-    MungePool munge =
-        new MungePool(
-            MungePool.Settings.of(AuthInfo.parse(info == null ? "" : info, System.getenv())));
-    authenticator = new MungeAuthenticator(munge, DigestPolicy.STRICT);
+    authenticator = Authentication.of(configuration.conf()).authenticator();
     toClose.push(authenticator);
     loops = new EventLoops(1);
     toClose.push(loops);

@@ -1,5 +1,6 @@
 package baton.agent.munge;
 
+import baton.controller.host.LocalSockets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

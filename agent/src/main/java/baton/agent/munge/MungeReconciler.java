@@ -11,6 +11,7 @@ import baton.agent.reconcile.Checks;
 import baton.agent.reconcile.KeyStage;
 import baton.agent.reconcile.Reconciler;
 import baton.controller.clock.Pause;
+import baton.controller.host.LocalSockets;
 import baton.controller.machine.RestoredMachines;
 import baton.controller.machine.Secrets;
 import baton.controller.model.machine.GroupSecret;

@@ -1,6 +1,7 @@
 package baton.agent.munge;
 
 import baton.controller.clock.Background;
+import baton.controller.host.LocalSockets;
 import com.sun.jna.LastErrorException;
 import java.io.IOException;
 import java.nio.file.Files;

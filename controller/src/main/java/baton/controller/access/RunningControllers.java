@@ -1,5 +1,6 @@
 package baton.controller.access;
 
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.clock.Pause;
 import baton.controller.command.Command;
 import baton.controller.command.HoldMove;
@@ -15,7 +16,6 @@ import baton.controller.replication.control.GroupClient;
 import baton.controller.replication.control.GroupSession;
 import baton.controller.replication.control.StatusAnswer;
 import baton.controller.replication.identity.Trust;
-import baton.controller.startup.MungeTrust;
 import baton.protocol.type.Release;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -70,7 +70,7 @@ public final class RunningControllers implements ClusterAccess {
   public static RunningControllers open(
       Collection<String> addresses, Path slurmConf, Release release)
       throws StartRefused, IOException {
-    MungeTrust trust = MungeTrust.of(slurmConf, release);
+    Trust trust = Authentication.trust(slurmConf, release);
     return open(addresses, trust, trust::close);
   }
 

@@ -14,9 +14,9 @@ import java.util.Collections;
 import java.util.Set;
 
 /** Reads a key or a key set from disk. Blocks. */
-final class KeyFile {
+public final class KeyFile {
   /** What a secret key must not allow. */
-  static final Set<PosixFilePermission> ANY_BY_OTHERS =
+  public static final Set<PosixFilePermission> ANY_BY_OTHERS =
       PosixFilePermissions.fromString("------rwx");
 
   /** What public keys must not allow. */
@@ -27,7 +27,7 @@ final class KeyFile {
   private KeyFile() {}
 
   /** Every byte is part of a key, a final newline too. */
-  static byte[] bytes(Path file, Set<PosixFilePermission> forbidden) throws UnusableKey {
+  public static byte[] bytes(Path file, Set<PosixFilePermission> forbidden) throws UnusableKey {
     try {
       PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
       if (!attributes.isRegularFile() || attributes.size() > MAX_BYTES) {
@@ -52,7 +52,7 @@ final class KeyFile {
   }
 
   /** The array {@code keys} of a JSON web key set (RFC 7517). */
-  static JsonNode keySet(Path file, Set<PosixFilePermission> forbidden) throws UnusableKey {
+  public static JsonNode keySet(Path file, Set<PosixFilePermission> forbidden) throws UnusableKey {
     try {
       JsonNode keys = new ObjectMapper().readTree(bytes(file, forbidden)).path("keys");
       if (!keys.isArray()) {

@@ -6,10 +6,12 @@ import com.auth0.jwt.exceptions.SignatureVerificationException;
 import com.auth0.jwt.interfaces.Claim;
 import com.auth0.jwt.interfaces.DecodedJWT;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** A JSON web token as it arrived. Its claims mean nothing until {@link #isSignedBy} holds. */
-final class SignedToken {
+public final class SignedToken {
   private final DecodedJWT decoded;
 
   private SignedToken(DecodedJWT decoded) {
@@ -17,7 +19,7 @@ final class SignedToken {
   }
 
   /** Empty for text that is no token. */
-  static Optional<SignedToken> parse(String text) {
+  public static Optional<SignedToken> parse(String text) {
     try {
       DecodedJWT decoded = JWT.decode(text);
       boolean complete = decoded.getAlgorithm() != null && decoded.getClaims() != null;
@@ -29,12 +31,12 @@ final class SignedToken {
   }
 
   /** The header's {@code kid}. */
-  Optional<String> keyId() {
+  public Optional<String> keyId() {
     return Optional.ofNullable(decoded.getKeyId());
   }
 
   /** The key decides the algorithm: a token that names another, or none, is not signed by it. */
-  boolean isSignedBy(Algorithm key) {
+  public boolean isSignedBy(Algorithm key) {
     if (!key.getName().equals(decoded.getAlgorithm())) {
       return false;
     }
@@ -47,7 +49,7 @@ final class SignedToken {
   }
 
   /** A token holds through the second of its {@code exp}. Without one it never holds. */
-  boolean isExpired(Instant now) {
+  public boolean isExpired(Instant now) {
     Instant end = decoded.getExpiresAtAsInstant();
     return end == null || end.getEpochSecond() < now.getEpochSecond();
   }
@@ -55,6 +57,13 @@ final class SignedToken {
   /** Empty for a claim that is missing or no string. */
   Optional<String> text(String name) {
     return Optional.ofNullable(claim(name).asString());
+  }
+
+  /** All claims as strings, numbers, lists and maps. */
+  public Map<String, Object> claims() {
+    Map<String, Object> values = new HashMap<>();
+    decoded.getClaims().forEach((name, claim) -> values.put(name, claim.as(Object.class)));
+    return values;
   }
 
   Claim claim(String name) {

@@ -5,10 +5,10 @@ import java.nio.file.Path;
 /**
  * A key file cannot be used. The message names the file and the reason, and none of its content.
  */
-final class UnusableKey extends Exception {
+public final class UnusableKey extends Exception {
   private static final long serialVersionUID = 1;
 
-  UnusableKey(Path file, String reason) {
+  public UnusableKey(Path file, String reason) {
     super(file + " " + reason);
   }
 }

@@ -71,8 +71,9 @@ public final class IdentityCache implements Identities {
   }
 
   private static Set<String> findGroups(NameService names, Key key) {
-    return names.identity(key.user(), key.group()).groupIds().stream()
-        .mapToObj(id -> names.groupName(Gid.of(id)))
+    baton.protocol.message.Identity user = names.identity(key.user(), key.group());
+    return user.groupIds().stream()
+        .mapToObj(id -> names.groupName(user, Gid.of(id)))
         .flatMap(Optional::stream)
         .collect(Collectors.toUnmodifiableSet());
   }
@@ -84,7 +85,7 @@ public final class IdentityCache implements Identities {
         : Optional.of(
             new Identity(
                 found.userName(),
-                names.groupName(key.group()).orElse(null),
+                names.groupName(found, key.group()).orElse(null),
                 IdentityText.of(found)));
   }
 }

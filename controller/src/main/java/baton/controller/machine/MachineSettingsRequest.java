@@ -50,7 +50,7 @@ final class MachineSettingsRequest {
       throw new IOException("--conf-lines must not exceed 32 KiB");
     }
     if (!ConfLinesChange.keepsMunge(conf)) {
-      throw new IOException("--conf-lines: Baton supports only munge for AuthType and CredType");
+      throw new IOException("--conf-lines: agents support only munge for AuthType and CredType");
     }
     if (number(request, MachineWire.PORT) > HIGHEST_MESH_PORT) {
       throw new IOException("--mesh-port must not exceed " + HIGHEST_MESH_PORT);

@@ -5,6 +5,7 @@ import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
 import baton.controller.auth.JwtAuthenticator;
 import baton.controller.auth.JwtSettings;
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.clock.Background;
 import baton.controller.clock.GroupTime;
 import baton.controller.clock.TimeSource;
@@ -14,7 +15,6 @@ import baton.controller.conf.SystemUsers;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.SlurmClientChannel;
 import baton.controller.dispatch.credential.AddressCredentials;
-import baton.controller.dispatch.credential.CredentialSigner;
 import baton.controller.dispatch.credential.NameService;
 import baton.controller.dispatch.credential.PromptIdentities;
 import baton.controller.dispatch.credential.StepCredentials;
@@ -77,15 +77,9 @@ import baton.controller.startup.ForeignControllerWatch;
 import baton.controller.startup.ForeignControllers;
 import baton.controller.startup.FormatAdoption;
 import baton.controller.startup.LoadedConfiguration;
-import baton.controller.startup.MungeTrust;
 import baton.protocol.auth.Audience;
-import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.Authenticator;
-import baton.protocol.auth.DigestPolicy;
 import baton.protocol.auth.DigestType;
-import baton.protocol.auth.MungeAuthenticator;
-import baton.protocol.auth.MungeDecoded;
-import baton.protocol.auth.MungePool;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.AccountingUpdate;
 import baton.protocol.net.EventLoops;
@@ -112,7 +106,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -154,8 +147,9 @@ public final class Controller implements AutoCloseable {
   private WorkerRunner slurmdbdRunner;
   private ExecutorService background;
   private ServicePorts ports;
-  private MungeWatch mungeWatch;
   private SubmitPlugins submitPlugins;
+  private AuthStart auth;
+  private Optional<MungeWatch> mungeWatch;
   private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
   private volatile Optional<String> rival = Optional.empty();
   private volatile boolean removed;
@@ -198,11 +192,13 @@ public final class Controller implements AutoCloseable {
         new NameService(time, () -> Settings.ENABLE_NSS_SLURM.in(log.state().config()));
     SlurmUser user = configuration.conf().slurmUser();
     long group = names.groupOf(user.uid()).map(Gid::value).orElse(0L);
+    AuthStart.prepare(configuration.conf());
     Privileges.become(user, group, options.data());
     PrivateFiles.keep(options.data());
     options.http().ifPresent(this::servePages);
     Optional.ofNullable(System.getenv("NOTIFY_SOCKET")).ifPresent(this::tellSystemd);
-    awaitMunge();
+    auth = new AuthStart(configuration, toClose::push);
+    auth.await(pages::waitsFor);
     background = Executors.newSingleThreadExecutor(work -> daemon(work, "background"));
     toClose.push(background::shutdownNow);
     startReplica();
@@ -234,28 +230,28 @@ public final class Controller implements AutoCloseable {
     awaitService();
     EventLoops loops = new EventLoops(networkThreads());
     toClose.push(loops);
-    MungePool munge = new MungePool(MungePool.Settings.of(authInfo()));
-    Authenticator authenticator = new MungeAuthenticator(munge, DigestPolicy.STRICT);
-    toClose.push(authenticator);
+    Authentication.Serving plugins =
+        auth.authentication()
+            .serving(() -> configuration.conf().slurmdUser().uid(), names.clients()::tell);
+    toClose.push(plugins);
+    Authenticator authenticator = plugins.authenticator();
     SlurmClient client = new SlurmClient(loops, authenticator, SlurmClient.Settings.DEFAULT);
     toClose.push(client);
-    channel = new SlurmNodeChannel(client, this::treeOptions);
+    channel = new SlurmNodeChannel(client, this::treeOptions, plugins.signer());
     configurator.tellThrough(channel);
     clientChannel =
         new SlurmClientChannel(client, addresses, () -> configuration.conf().messageTimeout());
     startWorkers(formats);
     startAccounting(authenticator);
     followState();
-    StepCredentials credentials =
-        new StepCredentials(
-            owners, signer(munge, () -> configuration.conf().slurmdUser().uid().value()));
-    serve(loops, munge, authenticator, client, names, userLookUps, credentials);
+    serve(loops, plugins, client, names, userLookUps);
     toClose.push(ForeignControllerWatch.start(foreignControllers, log::isLeader, this::stepAside));
   }
 
   private void startReplica() throws StartRefused, IOException, InterruptedException {
     ReplicaStart.Started replica =
-        new ReplicaStart(options, configuration.conf(), authInfo(), faults, toClose::push, pages)
+        new ReplicaStart(
+                options, configuration.conf(), auth.authentication(), faults, toClose::push, pages)
             .start();
     replicator = replica.replicator();
     quarantine = replicator.quarantine();
@@ -345,11 +341,6 @@ public final class Controller implements AutoCloseable {
     return membership.map(ControllerGroup::formatKnownToAll).orElse(Format.newest());
   }
 
-  private AuthInfo authInfo() {
-    String text = configuration.conf().authInfo();
-    return AuthInfo.parse(text == null ? "" : text, System.getenv());
-  }
-
   /**
    * They only move bytes, what is asked is handled elsewhere: more of them than there is work for
    * would only be woken in turn, for each connection several.
@@ -371,24 +362,12 @@ public final class Controller implements AutoCloseable {
     return configuration.conf().messageTimeout().dividedBy(2);
   }
 
-  /** What it signs is for the user whom {@code reader} names at that time. */
-  private static CredentialSigner signer(MungePool munge, LongSupplier reader) {
-    return certified ->
-        munge
-            .encode(certified, reader.getAsLong())
-            .thenApply(
-                encoded ->
-                    encoded.succeeded() ? Optional.of(encoded.credential()) : Optional.empty());
-  }
-
   private void serve(
       EventLoops loops,
-      MungePool munge,
-      Authenticator authenticator,
+      Authentication.Serving plugins,
       SlurmClient client,
       NameService names,
-      Executor lookUps,
-      StepCredentials credentials)
+      Executor lookUps)
       throws IOException {
     HandlerTable.Builder table = HandlerTable.builder();
     new SlurmdHandlers(
@@ -398,7 +377,7 @@ public final class Controller implements AutoCloseable {
         new ClientCommands(replicator, log, () -> configuration.conf().messageTimeout());
     RpcContext context =
         new RpcContext(
-            command -> commands.submit(command, munge::execute),
+            command -> commands.submit(command, plugins.threads()),
             log::state,
             log::blob,
             configuration,
@@ -424,11 +403,12 @@ public final class Controller implements AutoCloseable {
     StatisticsHandlers statistics = new StatisticsHandlers(context, table.counters());
     statistics.register(table);
     membership.ifPresent(member -> answerOthers(member, statistics));
+    StepCredentials credentials = new StepCredentials(owners, plugins.signer());
     new StepHandlers(context, credentials, targets).register(table);
-    AddressCredentials addresses = new AddressCredentials(signer(munge, () -> MungeDecoded.ANYONE));
+    AddressCredentials addresses = new AddressCredentials(plugins.signer());
     new NodeAddressHandlers(context, targets, addresses, lookUps).register(table);
-    Authenticator withTokens = serveTokens(context, table).beside(authenticator);
-    HandlerTable handlers = table.build(gate(munge::execute), quarantine);
+    Authenticator withTokens = serveTokens(context, table).beside(plugins.authenticator());
+    HandlerTable handlers = table.build(gate(plugins.threads()), quarantine);
     // what is answered while they are closed may need the background thread
     ExecutorService opening = Executors.newSingleThreadExecutor(work -> daemon(work, "ports"));
     toClose.push(opening::shutdownNow);
@@ -456,7 +436,9 @@ public final class Controller implements AutoCloseable {
     metrics.add(submitPlugins.metrics());
     pages.serves(
         new ControllerPages.Serving(
-            this::isReady, () -> mungeWatch.standing() + groupStanding(), metrics::text));
+            this::isReady,
+            () -> mungeWatch.map(MungeWatch::standing).orElse("") + groupStanding(),
+            metrics::text));
   }
 
   private JwtAuthenticator serveTokens(RpcContext context, HandlerTable.Builder table) {
@@ -470,19 +452,14 @@ public final class Controller implements AutoCloseable {
   }
 
   private void watchMunge() {
-    MungeTrust munge = new MungeTrust(authInfo(), configuration.conf().slurmUser().uid().value());
-    toClose.push(munge);
     mungeWatch =
-        new MungeWatch(
-            munge,
+        auth.watchMunge(
             time,
             away -> {
               workers.clock().cutOff(away);
               ports.pause(away);
             },
             () -> membership.ifPresent(ControllerGroup::handOver));
-    toClose.push(mungeWatch);
-    mungeWatch.start();
   }
 
   private void tellSystemd(String socket) {
@@ -492,14 +469,6 @@ public final class Controller implements AutoCloseable {
             () -> pages.forSystemd(() -> StatusLine.of(log.state(), replicator.group().view())));
     systemd.start();
     toClose.push(systemd);
-  }
-
-  /** Nobody can be asked or answered without munge, and nothing else would say so. */
-  private void awaitMunge() throws InterruptedException {
-    try (MungeTrust munge =
-        new MungeTrust(authInfo(), configuration.conf().slurmUser().uid().value())) {
-      munge.await(pages::waitsFor);
-    }
   }
 
   /** From the start on, as that may wait for other controllers. */
@@ -644,7 +613,9 @@ public final class Controller implements AutoCloseable {
 
   /** True while it can answer and commit. Takes a moment. */
   public boolean isReady() {
-    return !mungeWatch.isAway() && isCurrent() && (!replicator.isLeader() || replicator.hasRoom());
+    return mungeWatch.filter(MungeWatch::isAway).isEmpty()
+        && isCurrent()
+        && (!replicator.isLeader() || replicator.hasRoom());
   }
 
   /** True while it leads or follows one that does. */

@@ -2,6 +2,7 @@ package baton.controller.main;
 
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.conf.SlurmConf;
 import baton.controller.fault.FaultHandler;
 import baton.controller.host.StartRefused;
@@ -10,13 +11,12 @@ import baton.controller.model.ClusterState;
 import baton.controller.monitoring.ControllerPages;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.group.ReplicationSettings;
+import baton.controller.replication.identity.Trust;
 import baton.controller.replication.membership.ControllerGroup;
 import baton.controller.replication.membership.GroupOptions;
 import baton.controller.replication.membership.GroupRefused;
 import baton.controller.replication.storage.DamagedDataException;
 import baton.controller.startup.ControllerOptions;
-import baton.controller.startup.MungeTrust;
-import baton.protocol.auth.AuthInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +32,7 @@ final class ReplicaStart {
 
   private final ControllerOptions options;
   private final SlurmConf conf;
-  private final AuthInfo authInfo;
+  private final Authentication authentication;
   private final FaultHandler faults;
   private final Consumer<AutoCloseable> toClose;
   private final ControllerPages pages;
@@ -52,13 +52,13 @@ final class ReplicaStart {
   ReplicaStart(
       ControllerOptions options,
       SlurmConf conf,
-      AuthInfo authInfo,
+      Authentication authentication,
       FaultHandler faults,
       Consumer<AutoCloseable> toClose,
       ControllerPages pages) {
     this.options = options;
     this.conf = conf;
-    this.authInfo = authInfo;
+    this.authentication = authentication;
     this.faults = faults;
     this.toClose = toClose;
     this.pages = pages;
@@ -76,7 +76,7 @@ final class ReplicaStart {
     if (!asked.isGroup()) {
       return new Started(startAlone(alone), Optional.empty());
     }
-    MungeTrust trust = new MungeTrust(authInfo, conf.slurmUser().uid().value());
+    Trust trust = authentication.trust();
     toClose.accept(trust);
     try {
       ControllerGroup entered = ControllerGroup.enter(asked, trust, this::say);

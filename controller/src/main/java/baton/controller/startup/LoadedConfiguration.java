@@ -1,5 +1,6 @@
 package baton.controller.startup;
 
+import baton.controller.conf.AuthPlugins;
 import baton.controller.conf.ClusterConfigs;
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.ConfigFiles;
@@ -19,6 +20,7 @@ import baton.controller.rpc.handler.MemberGate;
 import baton.controller.rpc.handler.SharedConfiguration;
 import baton.controller.rpc.handler.TunedSetting;
 import baton.controller.snapshot.Digests;
+import baton.protocol.auth.AuthPlugin;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.ConfigResponse;
 import baton.protocol.net.OwnHost;
@@ -29,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
@@ -41,19 +44,17 @@ public final class LoadedConfiguration implements SharedConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(LoadedConfiguration.class);
 
   /** Of this machine, without a domain. */
-  private static final String HOSTNAME = hostname();
+  public static final String HOSTNAME = hostname();
 
   /** Changes of flags that are remembered. */
   private static final int MOST_TUNED = 1000;
-
-  private static final String MUNGE = "auth/munge";
 
   /** Says that the log level is that of the start again. */
   private static final int LEVEL_OF_START = -1;
 
   private final Path slurmConf;
   private volatile IntConsumer debugLevel = level -> {};
-  private volatile Runnable reloaded = () -> {};
+  private final List<Runnable> reloaded = new CopyOnWriteArrayList<>();
   private volatile String slurmVersion;
   private volatile Loaded loaded;
   private volatile Set<String> told = Set.of();
@@ -97,16 +98,17 @@ public final class LoadedConfiguration implements SharedConfiguration {
       }
     }
     SlurmConf conf = usable(outcome);
-    requireMunge(conf);
+    requireKnownPlugins(conf);
+    requireSamePlugins(conf);
     loaded = new Loaded(conf, ConfigFiles.read(conf), ClusterConfigs.of(conf, new SystemGroups()));
     tuned.clear();
     debugLevel.accept(LEVEL_OF_START);
-    reloaded.run();
+    reloaded.forEach(Runnable::run);
   }
 
   /** Runs {@code listener} each time the files have been read again. */
   public void onReload(Runnable listener) {
-    reloaded = listener;
+    reloaded.add(listener);
   }
 
   /** Returns an action that restores the files as they are loaded now. */
@@ -132,24 +134,42 @@ public final class LoadedConfiguration implements SharedConfiguration {
   }
 
   /** Nobody could be answered else, and nobody would be told why. */
-  public static void requireMunge(SlurmConf conf) throws StartRefused {
-    if (!conf.authType().equalsIgnoreCase(MUNGE)) {
-      String place =
-          conf.placedSettings().stream()
-              .filter(setting -> setting.key().equals("AuthType"))
-              .map(setting -> setting.file() + ":" + setting.line())
-              .findFirst()
-              .orElse(conf.file().toString());
-      throw new StartRefused(
-          true,
-          List.of(
-              place
-                  + ": error: AuthType="
-                  + conf.authType()
-                  + ": Baton supports only "
-                  + MUNGE
-                  + " and would reject every request"));
+  private static void requireKnownPlugins(SlurmConf conf) throws StartRefused {
+    Optional<String> key = AuthPlugins.unsupportedKey(conf);
+    if (key.isPresent()) {
+      throw refusal(conf, key.get(), "Baton supports only munge, none and, from 23.11, slurm");
     }
+  }
+
+  /** Else the file would name one plugin while the controller accepts another. */
+  private void requireSamePlugins(SlurmConf conf) throws StartRefused {
+    AuthPlugins named = AuthPlugins.of(conf);
+    AuthPlugins used = loaded == null ? named : AuthPlugins.of(loaded.conf());
+    if (!named.equals(used)) {
+      String key = named.auth() == used.auth() ? "CredType" : "AuthType";
+      throw refusal(conf, key, "restart the controllers to change this plugin");
+    }
+  }
+
+  /** For the agents, which distribute no other key than munge's. */
+  public static void requireMunge(SlurmConf conf) throws StartRefused {
+    requireKnownPlugins(conf);
+    AuthPlugins named = AuthPlugins.of(conf);
+    if (named.auth() != AuthPlugin.MUNGE || named.cred() != AuthPlugin.MUNGE) {
+      String key = named.auth() == AuthPlugin.MUNGE ? "CredType" : "AuthType";
+      throw refusal(conf, key, "a cluster that agents manage must use munge");
+    }
+  }
+
+  private static StartRefused refusal(SlurmConf conf, String key, String why) {
+    String place =
+        conf.placedSettings().stream()
+            .filter(setting -> setting.key().equals(key))
+            .map(setting -> setting.file() + ":" + setting.line())
+            .findFirst()
+            .orElse(conf.file().toString());
+    String value = conf.values().text(key, conf.release());
+    return new StartRefused(true, List.of(place + ": error: " + key + "=" + value + ": " + why));
   }
 
   /**

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Authenticates controllers and commands with munge, as Slurm does. Thread-safe. */
-public final class MungeTrust implements Trust, AutoCloseable {
+public final class MungeTrust implements Trust {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   /** On a busy machine munged is there, and takes its time. */

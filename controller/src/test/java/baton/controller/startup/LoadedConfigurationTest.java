@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.controller.host.StartRefused;
+import baton.protocol.type.Release;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LoadedConfigurationTest {
@@ -15,25 +18,48 @@ final class LoadedConfigurationTest {
 
   /** It would be ready, and answer nobody. */
   @Test
-  void aClusterThatDoesNotUseMungeIsRefused() throws Exception {
-    Path file = directory.resolve("slurm.conf");
-    Files.writeString(
-        file,
+  void anUnknownPluginIsRefused() throws Exception {
+    Path file = withAuthType("auth/jwt");
+    assertRefused(
+        file
+            + ":4: error: AuthType=auth/jwt: Baton supports only munge, none and, from 23.11, slurm",
+        () -> LoadedConfiguration.read(file, "24.11.0"));
+    assertThrows(
+        StartRefused.class, () -> LoadedConfiguration.read(withAuthType("auth/slurm"), "23.02.0"));
+  }
+
+  @Test
+  void aReloadDoesNotChangeThePlugin() throws Exception {
+    LoadedConfiguration loaded = LoadedConfiguration.read(withAuthType("auth/slurm"), "24.11.0");
+    Path file = withAuthType("auth/none");
+    assertRefused(
+        file + ":4: error: AuthType=auth/none: restart the controllers to change this plugin",
+        loaded::reload);
+  }
+
+  @Test
+  void agentsNeedMunge() throws Exception {
+    Path file = withAuthType("auth/none");
+    assertRefused(
+        file + ":4: error: AuthType=auth/none: a cluster that agents manage must use munge",
+        () -> LoadedConfiguration.requireMunge(LoadedConfiguration.quietly(file, Release.NEWEST)));
+  }
+
+  private static void assertRefused(String line, Executable start) {
+    assertEquals(List.of(line), assertThrows(StartRefused.class, start).lines());
+  }
+
+  private Path withAuthType(String type) throws IOException {
+    return Files.writeString(
+        directory.resolve("slurm.conf"),
         """
         ClusterName=c
         SlurmctldHost=ctl
         SlurmUser=root
-        AuthType=auth/none
+        AuthType=%s
         NodeName=n1
         PartitionName=p Nodes=ALL
-        """);
-    StartRefused refused =
-        assertThrows(StartRefused.class, () -> LoadedConfiguration.read(file, "24.11.0"));
-    assertEquals(
-        List.of(
-            file
-                + ":4: error: AuthType=auth/none: Baton supports only auth/munge and would "
-                + "reject every request"),
-        refused.lines());
+        """
+            .formatted(type));
   }
 }

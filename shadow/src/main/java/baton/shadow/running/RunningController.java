@@ -1,5 +1,6 @@
 package baton.shadow.running;
 
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.SlurmConf;
 import baton.controller.model.flag.ShowFlag;
@@ -7,11 +8,7 @@ import baton.controller.startup.ControllerOptions;
 import baton.controller.startup.SeenController;
 import baton.controller.startup.SeenController.Role;
 import baton.protocol.auth.Audience;
-import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.Authenticator;
-import baton.protocol.auth.DigestPolicy;
-import baton.protocol.auth.MungeAuthenticator;
-import baton.protocol.auth.MungePool;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.BuildInfoRequest;
 import baton.protocol.message.ClusterConfiguration;
@@ -198,12 +195,9 @@ public record RunningController(
    */
   private static <T> T asking(
       SlurmConf conf, List<Release> releases, Function<Asking, T> questions, Supplier<T> without) {
-    String authInfo = conf.authInfo() == null ? "" : conf.authInfo();
-    MungePool.Settings settings =
-        new MungePool.Settings(AuthInfo.parse(authInfo, System.getenv()), 1, 64, MUNGE_PATIENCE);
     try (EventLoops loops = new EventLoops(1);
-        Authenticator munge = new MungeAuthenticator(new MungePool(settings), DigestPolicy.STRICT);
-        SlurmClient client = new SlurmClient(loops, munge, SlurmClient.Settings.DEFAULT)) {
+        Authenticator auth = Authentication.of(conf).authenticator(MUNGE_PATIENCE);
+        SlurmClient client = new SlurmClient(loops, auth, SlurmClient.Settings.DEFAULT)) {
       return questions.apply(new Asking(client, releases));
     } catch (UnsatisfiedLinkError noMunge) {
       return without.get();

@@ -1,11 +1,8 @@
 package baton.shadow.takeover;
 
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.conf.SlurmConf;
-import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.Authenticator;
-import baton.protocol.auth.DigestPolicy;
-import baton.protocol.auth.MungeAuthenticator;
-import baton.protocol.auth.MungePool;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.ControlStatusResponse;
 import baton.protocol.message.MessageType;
@@ -69,11 +66,7 @@ final class BackupResponder implements AutoCloseable {
             conf.messageTimeout(), conf.slurmctldTimeout(), conf.controllers().size());
     this.patience =
         Duration.ofMillis((long) (conf.messageTimeout().toMillis() * SHARE_OF_PATIENCE));
-    String authInfo = conf.authInfo() == null ? "" : conf.authInfo();
-    this.authenticator =
-        new MungeAuthenticator(
-            new MungePool(MungePool.Settings.of(AuthInfo.parse(authInfo, System.getenv()))),
-            DigestPolicy.STRICT);
+    this.authenticator = Authentication.of(conf).authenticator();
   }
 
   /**

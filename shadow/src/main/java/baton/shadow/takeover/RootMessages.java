@@ -1,13 +1,10 @@
 package baton.shadow.takeover;
 
+import baton.controller.auth.plugin.Authentication;
 import baton.controller.dispatch.dbd.ConfiguredSlurmdbd;
 import baton.controller.model.ClusterConfig;
 import baton.protocol.auth.Audience;
-import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.Authenticator;
-import baton.protocol.auth.DigestPolicy;
-import baton.protocol.auth.MungeAuthenticator;
-import baton.protocol.auth.MungePool;
 import baton.protocol.net.EventLoops;
 import baton.protocol.net.client.SendOptions;
 import baton.protocol.net.client.SendOutcome;
@@ -47,9 +44,6 @@ final class RootMessages {
   }
 
   private static Authenticator authenticator(Site site) {
-    String authInfo = site.conf().authInfo();
-    MungePool.Settings munge =
-        MungePool.Settings.of(AuthInfo.parse(authInfo == null ? "" : authInfo, System.getenv()));
-    return new MungeAuthenticator(new MungePool(munge), DigestPolicy.STRICT);
+    return Authentication.of(site.conf()).authenticator();
   }
 }

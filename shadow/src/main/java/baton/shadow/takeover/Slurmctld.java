@@ -1,5 +1,7 @@
 package baton.shadow.takeover;
 
+import baton.controller.auth.plugin.Authentication;
+import baton.controller.auth.sack.SackSocket;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.SchedulingStatistics;
 import baton.shadow.running.RunningController;
@@ -121,7 +123,19 @@ final class Slurmctld {
     if (place.isPresent()) {
       throw new IOException("a controller still answers at " + place.get() + " after: " + way());
     }
+    restoreSackDirectory();
     return whole;
+  }
+
+  /** systemd removes it with slurmctld's unit, and a controller that stands by is not root. */
+  private void restoreSackDirectory() {
+    try {
+      if (Authentication.servesSack(site.conf())) {
+        SackSocket.prepareDirectory(site.conf().slurmUser().uid());
+      }
+    } catch (IOException readOnly) {
+      // no reason to stop the move: the controller warns that it cannot listen
+    }
   }
 
   /**

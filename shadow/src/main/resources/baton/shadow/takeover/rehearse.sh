@@ -14,6 +14,8 @@ while read -r _ place kind _; do
   if [ "$kind" = autofs ] || ! mountpoint -q "$place"; then continue; fi
   mount -o remount,bind,ro "$place" || { echo "cannot remount read-only: $place" >&2; exit 1; }
 done </proc/self/mounts
+# With auth/slurm, slurmctld needs a place for its sack socket, and the real one's must stay.
+[ ! -d /run/slurmctld ] || mount -t tmpfs -o mode=1777 rehearsal /run/slurmctld
 
 first=${HOSTS%%=*}
 hostname "$first"

@@ -86,7 +86,8 @@ final class SettingsCheckTest {
         Verdict.WARN,
         "slurm.conf:2 JobSubmitPlugins=lua",
         of("ClusterName=c", "JobSubmitPlugins=lua"));
-    one(Verdict.NO_GO, "slurm.conf:1 AuthType=auth/slurm", of("AuthType=auth/slurm"));
+    one(Verdict.NO_GO, "slurm.conf:1 AuthType=auth/jwt", of("AuthType=auth/jwt"));
+    assertEquals(Verdict.GO, of("AuthType=auth/slurm", "CredType=cred/slurm").get(0).verdict());
     one(Verdict.NO_GO, "slurm.conf:1 FrontendName=f1", of("FrontendName=f1"));
     String ranked = "TopologyPlugin=topology/hypercube";
     assertEquals(Verdict.GO, of("TopologyPlugin=topology/ring").get(0).verdict());

@@ -20,9 +20,6 @@ public final class AddressCredentials {
 
   private final CredentialSigner signer;
 
-  /**
-   * @param signer for any reader: unlike a step's credential, the client decodes this one itself
-   */
   public AddressCredentials(CredentialSigner signer) {
     this.signer = signer;
   }
@@ -35,7 +32,8 @@ public final class AddressCredentials {
             .nodeCount(nodes.size())
             .nodeList(HostList.of(nodes.stream().map(NodeTarget::name).toList()).ranged())
             .build();
-    return signer.sign(
+    return signer.signAddresses(
+        nodes,
         StepCredentials.bytes(out -> NodeAliasAddressesRequestCodec.encode(all, out, release)));
   }
 

@@ -76,6 +76,7 @@ public final class NameService implements IdentitySource {
   private final LibC library = Native.load("c", LibC.class);
   private final TimeSource time;
   private final BooleanSupplier namesGroups;
+  private final ClientIdentities clients;
   private final Map<Key, Kept> kept =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
@@ -97,10 +98,30 @@ public final class NameService implements IdentitySource {
   public NameService(TimeSource time, BooleanSupplier namesGroups) {
     this.time = time;
     this.namesGroups = namesGroups;
+    this.clients = new ClientIdentities(time);
+  }
+
+  /** What is told there goes before this host's own answers. */
+  public ClientIdentities clients() {
+    return clients;
   }
 
   @Override
   public Identity identity(Uid user, Gid group) {
+    return clients.of(user, group).orElseGet(() -> local(user, group));
+  }
+
+  /** The name of one of a user's groups; empty if neither his token nor this host tells it. */
+  public Optional<String> groupName(Identity user, Gid group) {
+    for (int i = 0; i < user.groupNames().size(); i++) {
+      if (user.groupIds().get(i) == group.value()) {
+        return Optional.of(user.groupNames().get(i));
+      }
+    }
+    return groupName(group);
+  }
+
+  private Identity local(Uid user, Gid group) {
     Key key = new Key(user, group);
     long now = time.monotonicNanos();
     Kept known = known(key);

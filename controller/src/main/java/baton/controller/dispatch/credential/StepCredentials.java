@@ -9,7 +9,9 @@ import baton.protocol.message.Address;
 import baton.protocol.message.Identity;
 import baton.protocol.message.JobCredential;
 import baton.protocol.message.JobCredentialBody;
+import baton.protocol.message.MessageType;
 import baton.protocol.message.SbcastCredential;
+import baton.protocol.net.frame.Message;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.Release;
 import baton.protocol.type.WireTimes;
@@ -99,6 +101,11 @@ public final class StepCredentials {
                       signature ->
                           signature.map(text -> unsigned.toBuilder().signature(text).build()));
             });
+  }
+
+  /** The answer that carries one of these credentials, as it is sent. */
+  public Message packed(MessageType type, Object body) {
+    return signer.packed(new Message(type, body));
   }
 
   private CompletionStage<Identity> identity(Job job) {

@@ -1,5 +1,6 @@
 package baton.controller.dispatch.node;
 
+import baton.controller.dispatch.credential.CredentialSigner;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.client.NodeTree;
 import baton.protocol.net.client.SendFailure;
@@ -18,11 +19,14 @@ public final class SlurmNodeChannel implements NodeChannel {
   private final SlurmClient client;
   private final NodeTree tree;
   private final Supplier<TreeOptions> options;
+  private final CredentialSigner signer;
 
   /**
    * @param options asked for each message, since a reconfiguration changes them
    */
-  public SlurmNodeChannel(SlurmClient client, Supplier<TreeOptions> options) {
+  public SlurmNodeChannel(
+      SlurmClient client, Supplier<TreeOptions> options, CredentialSigner signer) {
+    this.signer = signer;
     this.client = client;
     this.tree = new NodeTree(client);
     this.options = options;
@@ -36,7 +40,7 @@ public final class SlurmNodeChannel implements NodeChannel {
         new SendOptions(now.timeout(), now.audience(), now.digest(), answered, answered);
     CompletionStage<Void> unused =
         client
-            .send(node.address(), node.release(), message, direct)
+            .send(node.address(), node.release(), signer.packed(message), direct)
             .handle((outcome, fault) -> outcome == null ? failed(fault) : outcome)
             .thenAccept(outcome -> told.accept(node, outcome));
   }
@@ -49,7 +53,7 @@ public final class SlurmNodeChannel implements NodeChannel {
       nodes.forEach(node -> send(node, message, each));
       return;
     }
-    CompletionStage<Void> unused = tree.send(nodes, message, options.get(), each);
+    CompletionStage<Void> unused = tree.send(nodes, signer.packed(message), options.get(), each);
   }
 
   private static SendOutcome failed(Throwable fault) {

@@ -33,7 +33,6 @@ import baton.protocol.message.SbcastCredentialResponse;
 import baton.protocol.message.SelectedStep;
 import baton.protocol.message.StepId;
 import baton.protocol.message.UpdateJobStep;
-import baton.protocol.net.frame.Message;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
@@ -143,7 +142,7 @@ public final class StepHandlers {
                 return Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_CREDENTIAL);
               }
               return Answer.of(
-                      new Message(
+                      credentials.packed(
                           MessageType.RESPONSE_JOB_STEP_CREATE,
                           response(state, job, step, credential.get())))
                   .in(release);
@@ -253,12 +252,13 @@ public final class StepHandlers {
                 made.map(
                         credential ->
                             Answer.of(
-                                MessageType.RESPONSE_JOB_SBCAST_CRED,
-                                SbcastCredentialResponse.builder()
-                                    .jobId(job.id())
-                                    .nodeList(nodes.get())
-                                    .credential(credential)
-                                    .build()))
+                                credentials.packed(
+                                    MessageType.RESPONSE_JOB_SBCAST_CRED,
+                                    SbcastCredentialResponse.builder()
+                                        .jobId(job.id())
+                                        .nodeList(nodes.get())
+                                        .credential(credential)
+                                        .build())))
                     .orElseGet(() -> Answer.returnCode(SlurmError.SLURM_ERROR)));
   }
 

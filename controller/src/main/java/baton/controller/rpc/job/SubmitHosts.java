@@ -6,13 +6,14 @@ import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Names of the hosts that jobs are submitted from, by the address in the sender's credential. Any
- * thread.
+ * Names of the hosts that jobs are submitted from, by the name or address in the sender's
+ * credential. Any thread.
  */
 public final class SubmitHosts {
   /** A job is not kept waiting for the name of a host: DNS may be down. */
@@ -37,6 +38,10 @@ public final class SubmitHosts {
 
   /** The host's name without its domain, or its address if it has no name. */
   CompletionStage<String> of(Request request) {
+    Optional<String> named = request.caller().hostName();
+    if (named.isPresent()) {
+      return CompletableFuture.completedStage(named.get());
+    }
     InetAddress peer = request.peer().getAddress();
     InetAddress address = request.caller().host().orElse(peer);
     // What munge tells of a host that finds its own name at loopback is of no use to anybody.

@@ -85,7 +85,7 @@ public final class BodyDigest {
    *
    * @return the digest type it uses, or empty when the message must be refused
    */
-  static Optional<DigestType> check(
+  public static Optional<DigestType> check(
       Bytes payload, int messageType, List<ByteBuffer> body, DigestPolicy policy) {
     if (payload.isEmpty()) {
       return policy.allowNoPayload() ? Optional.of(DigestType.K12) : Optional.empty();

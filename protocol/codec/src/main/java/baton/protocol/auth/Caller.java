@@ -11,5 +11,16 @@ import java.util.Optional;
  * @param uid the user
  * @param gid the user's primary group
  * @param host where the credential was made, when the credential tells; not proven
+ * @param hostName the same, when the credential tells it by name
  */
-public record Caller(Uid uid, Gid gid, Optional<InetAddress> host) {}
+public record Caller(Uid uid, Gid gid, Optional<InetAddress> host, Optional<String> hostName) {
+  public Caller(Uid uid, Gid gid, Optional<InetAddress> host) {
+    this(uid, gid, host, Optional.empty());
+  }
+
+  /** A caller whose credential names its host; null or empty if it does not. */
+  public static Caller onHost(Uid uid, Gid gid, String name) {
+    return new Caller(
+        uid, gid, Optional.empty(), Optional.ofNullable(name).filter(text -> !text.isEmpty()));
+  }
+}

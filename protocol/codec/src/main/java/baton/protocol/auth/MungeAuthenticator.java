@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /** Authentication through munged, as auth/munge of Slurm does it. */
 public final class MungeAuthenticator implements Authenticator {
   /** All nodes of a wide job send these at once. Clients must not queue behind them. */
-  private static final Set<Integer> BULK_TYPES =
+  static final Set<Integer> BULK_TYPES =
       Set.of(
           MessageType.MESSAGE_EPILOG_COMPLETE.number(Release.NEWEST),
           MessageType.REQUEST_COMPLETE_PROLOG.number(Release.NEWEST));

@@ -1,4 +1,5 @@
 /**
- * Creates and verifies message credentials with munge, behind the {@code Authenticator} interface.
+ * Creates and verifies message credentials with munge or another plugin, behind the {@code
+ * Authenticator} interface.
  */
 package baton.protocol.auth;

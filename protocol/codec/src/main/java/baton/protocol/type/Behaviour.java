@@ -22,6 +22,8 @@ public enum Behaviour {
 
   /** A message may come without a credential (slurm_protocol_common.h). */
   CREDENTIALS_MAY_BE_LEFT_OUT(V23_02),
+  /** AuthType and CredType may be slurm (plugins/auth/slurm). */
+  HAS_AUTH_SLURM(V23_11),
   /** A program speaks with the three releases before its own, not two (slurm_protocol_common.h). */
   THREE_OLDER_RELEASES_ARE_KNOWN(V24_11),
   /** The header tells how deep a forwarding tree is, which shares out its time (forward.c). */

@@ -9,7 +9,8 @@ import java.util.Objects;
  * One message to send, free of release and header.
  *
  * @param type its type
- * @param body the record of that type's layout, an {@link EncodedBody}, or null for an empty body
+ * @param body the record of that type's layout, an {@link EncodedBody}, a {@link CustomBody}, or
+ *     null for an empty body
  */
 public record Message(MessageType type, Object body) {
   public Message {

@@ -46,7 +46,11 @@ public final class OutgoingMessage {
     }
     ByteBuf body = allocator.heapBuffer();
     try {
-      MessageCodec.encodeBody(type, message.body(), new WireWriter(body), release);
+      if (message.body() instanceof CustomBody custom) {
+        custom.encode(body, release);
+      } else {
+        MessageCodec.encodeBody(type, message.body(), new WireWriter(body), release);
+      }
       return body;
     } catch (WireException notToBeTold) {
       body.release();

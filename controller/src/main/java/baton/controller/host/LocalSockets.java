@@ -1,4 +1,4 @@
-package baton.agent.munge;
+package baton.controller.host;
 
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
@@ -10,10 +10,10 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Unix sockets with peer credentials, which munged uses to identify its clients. Java identifies
- * peers by name only, and connects only as the process's user.
+ * Unix sockets with peer credentials, by which munged and sack identify their clients. Java
+ * identifies peers by name only, and connects only as the process's user.
  */
-final class LocalSockets {
+public final class LocalSockets {
   private static final int AF_UNIX = 1;
   private static final int SOCK_STREAM = 1;
   private static final int CLOSE_ON_EXEC = 0x80000;
@@ -21,6 +21,7 @@ final class LocalSockets {
   private static final int SO_PEERCRED = 17;
   private static final int SO_RCVTIMEO = 20;
   private static final int SO_SNDTIMEO = 21;
+  private static final int SHUT_RDWR = 2;
   private static final int PATH_BYTES = 108;
   private static final int TIMEOUT_SECONDS = 15;
   private static final int BACKLOG = 1024;
@@ -33,7 +34,7 @@ final class LocalSockets {
   private LocalSockets() {}
 
   /** Who is at the other end. */
-  record Peer(int uid, int gid) {}
+  public record Peer(int uid, int gid) {}
 
   static native int socket(int domain, int type, int protocol) throws LastErrorException;
 
@@ -57,7 +58,9 @@ final class LocalSockets {
   static native NativeLong send(int socket, byte[] buffer, NativeLong length, int flags)
       throws LastErrorException;
 
-  static native int close(int socket) throws LastErrorException;
+  public static native int close(int socket) throws LastErrorException;
+
+  static native int shutdown(int socket, int how) throws LastErrorException;
 
   static native NativeLong syscall(
       NativeLong number, NativeLong first, NativeLong second, NativeLong third)
@@ -74,16 +77,26 @@ final class LocalSockets {
   }
 
   /** Listens at a path, at which nothing may be yet. */
-  static int listenAt(String path) throws IOException {
+  public static int listenAt(String path) throws IOException {
     int socket = socket(AF_UNIX, SOCK_STREAM | CLOSE_ON_EXEC, 0);
     byte[] address = address(path);
-    bind(socket, address, address.length);
-    listen(socket, BACKLOG);
-    return socket;
+    try {
+      bind(socket, address, address.length);
+      listen(socket, BACKLOG);
+      return socket;
+    } catch (LastErrorException e) {
+      close(socket);
+      throw e;
+    }
+  }
+
+  /** Refuses further connections, and makes a waiting {@link #next} fail. */
+  public static void stopListening(int listening) {
+    shutdown(listening, SHUT_RDWR);
   }
 
   /** Waits for the next one that connects. */
-  static int next(int listening) {
+  public static int next(int listening) {
     int socket = accept(listening, null, null);
     limit(socket);
     return socket;
@@ -95,7 +108,7 @@ final class LocalSockets {
     setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, time, 2 * Long.BYTES);
   }
 
-  static Peer peer(int socket) {
+  public static Peer peer(int socket) {
     int[] credentials = new int[3];
     int[] length = {credentials.length * Integer.BYTES};
     getsockopt(socket, SOL_SOCKET, SO_PEERCRED, credentials, length);
@@ -107,7 +120,7 @@ final class LocalSockets {
    * below change that of this thread alone, unlike the C library's. Between them nothing else may
    * be done here.
    */
-  static int connectAs(Peer user, String path) throws IOException {
+  public static int connectAs(Peer user, String path) throws IOException {
     int socket = socket(AF_UNIX, SOCK_STREAM | CLOSE_ON_EXEC, 0);
     byte[] address = address(path);
     try {
@@ -133,7 +146,7 @@ final class LocalSockets {
   }
 
   /** Whether the calls are known that change one thread's identity. */
-  static boolean isPossible() {
+  public static boolean isPossible() {
     return Platform.is64Bit() && (Platform.isIntel() || Platform.isARM());
   }
 
@@ -151,7 +164,7 @@ final class LocalSockets {
    *
    * @throws IOException when they do not come
    */
-  static byte[] read(int socket, int length) throws IOException {
+  public static byte[] read(int socket, int length) throws IOException {
     byte[] all = new byte[length];
     int filled = 0;
     while (filled < length) {
@@ -173,7 +186,7 @@ final class LocalSockets {
     return all;
   }
 
-  static void write(int socket, byte[] content) throws IOException {
+  public static void write(int socket, byte[] content) throws IOException {
     int done = 0;
     while (done < content.length) {
       byte[] rest =
