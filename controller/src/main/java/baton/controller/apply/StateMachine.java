@@ -39,8 +39,8 @@ import baton.controller.apply.step.StepCreation;
 import baton.controller.apply.step.Steps;
 import baton.controller.apply.submission.Crontabs;
 import baton.controller.apply.submission.HetJobs;
-import baton.controller.apply.submission.Submission;
 import baton.controller.apply.update.ArrayCommands;
+import baton.controller.apply.update.PbsJobs;
 import baton.controller.apply.update.TopOfQueue;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.AdoptFormat;
@@ -145,7 +145,7 @@ public final class StateMachine {
           RestoredNodes.restored(change);
           return reply;
         });
-    on(SubmitJob.class, Submission::submit);
+    on(SubmitJob.class, PbsJobs::submit);
     on(SubmitHetJob.class, HetJobs::submit);
     on(UpdateCrontab.class, Crontabs::update);
     on(CronStarts.class, Crontabs::starts);

@@ -56,7 +56,7 @@ public final class PartitionAnswers {
   }
 
   /** First those of slurm.conf, then those that were made since. */
-  private static List<Partition> inOrder(ClusterState state) {
+  public static List<Partition> inOrder(ClusterState state) {
     Set<PartitionName> names = new LinkedHashSet<>();
     state.config().partitions().forEach(partition -> names.add(partition.name()));
     state.partitions().values().forEach(partition -> names.add(partition.name()));

@@ -26,6 +26,7 @@ import baton.controller.rpc.job.KillJobsHandlers;
 import baton.controller.rpc.job.PriorityHandlers;
 import baton.controller.rpc.job.SubmissionScreening;
 import baton.controller.rpc.job.SubmitHosts;
+import baton.controller.rpc.job.UpdateScreening;
 import baton.controller.rpc.job.WillRunHandlers;
 import baton.controller.rpc.submit.JobSubmitChain;
 import java.util.concurrent.Executor;
@@ -66,7 +67,8 @@ public final class ClientHandlers {
     new NodeInfoHandlers(context).register(table, reads);
     new LicenseHandlers(context).register(table);
     new ClusterInfoHandlers(context).register(table);
-    new JobHandlers(context, hosts, screening).register(table);
+    new JobHandlers(context, hosts, screening, new UpdateScreening(context, hosts, plugins))
+        .register(table);
     new AllocationHandlers(context, hosts, screening).register(table);
     new JobControlHandlers(context).register(table);
     new HetJobHandlers(context, hosts, screening).register(table);

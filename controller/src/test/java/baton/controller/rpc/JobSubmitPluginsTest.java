@@ -1,6 +1,8 @@
 package baton.controller.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.clock.TimeSource;
@@ -13,6 +15,7 @@ import baton.controller.rpc.submit.JobSubmitPlugin;
 import baton.controller.rpc.submit.PluginCall;
 import baton.controller.rpc.submit.Verdict;
 import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobArrayErrors;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobDescriptionList;
 import baton.protocol.message.MessageType;
@@ -27,6 +30,9 @@ import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -123,6 +129,116 @@ final class JobSubmitPluginsTest {
             JobDescriptionList.builder().jobs(List.of(one, one, one)).build()));
   }
 
+  @Test
+  void anUpdateIsJudgedAgainIfAnotherCameBetween() {
+    CompletableFuture<Void> asked = new CompletableFuture<>();
+    CompletableFuture<Void> overtaken = new CompletableFuture<>();
+    // The site allows a name or a comment, but not both.
+    start(
+        "site",
+        onUpdate(
+            (call, record) -> {
+              boolean names = call.job().jobName() != null;
+              Verdict verdict =
+                  names && record.request().comment() != null
+                      ? Verdict.refused(4711)
+                      : Verdict.accepted(call.job());
+              return names && asked.complete(null)
+                  ? overtaken.thenApply(late -> verdict)
+                  : verdict.now();
+            }));
+    submit(job());
+    CompletableFuture<Object> slow =
+        CompletableFuture.supplyAsync(
+            () -> update(changes("1").jobName("late")), task -> new Thread(task).start());
+    asked.join();
+    assertEquals(code(SlurmError.SLURM_SUCCESS), update(changes("1").comment("first")));
+    overtaken.complete(null);
+    assertEquals(ReturnCode.builder().returnCode(4711).build(), slow.join());
+    assertNotEquals("late", stored(1).request().name());
+  }
+
+  @Test
+  void eachRecordOfAnArrayHasItsVerdict() {
+    start(
+        "site",
+        onUpdate(
+            (call, record) ->
+                ("locked".equals(record.request().comment())
+                        ? Verdict.refused(4711).withMessage("no")
+                        : Verdict.accepted(call.job()).withMessage("yes"))
+                    .now()));
+    submit(job().arrayIndexes("1-4"));
+    update(changes("1_2").comment("locked"));
+    List<String> outcomes =
+        ((JobArrayErrors) update(changes("1").jobName("new")))
+            .results().stream()
+                .map(one -> one.jobIdString() + " " + one.errorCode() + " " + one.errorMessage())
+                .toList();
+    assertEquals(List.of("1_1,3-4 0 yes", "1_2 4711 no"), outcomes);
+    assertEquals("new", stored(1).request().name());
+    assertNotEquals("new", stored(2).request().name());
+  }
+
+  @Test
+  void inAnUpdateAPluginSetsOnlyTheAdminCommentAndTheSiteFactor() {
+    start(
+        "site",
+        onUpdate(
+            (call, record) ->
+                Verdict.accepted(
+                        call.job().toBuilder()
+                            .adminComment("seen")
+                            .siteFactor(7)
+                            .nice(call.job().jobName() == null ? NoVal.NO_VAL : Nice.OFFSET - 1)
+                            .build())
+                    .now()));
+    submit(job());
+    assertEquals(code(SlurmError.ESLURM_ACCESS_DENIED), update(changes("1").jobName("nicer")));
+    assertEquals(code(SlurmError.ESLURM_ACCESS_DENIED), update(changes("1").adminComment("seen")));
+    assertEquals(code(SlurmError.ESLURM_ACCESS_DENIED), update(changes("1").siteFactor(7)));
+    assertNull(stored(1).request().adminComment());
+    assertEquals(code(SlurmError.SLURM_SUCCESS), update(changes("1").comment("x")));
+    assertEquals("seen", stored(1).request().adminComment());
+    assertEquals(7, stored(1).request().siteFactor());
+  }
+
+  @Test
+  void pbsReleasesAJobOnceAllItsPredecessorsAreKnown() {
+    start("pbs", call -> Verdict.refused(1).now());
+    submit(job().dependency("on:2"));
+    submit(job().dependency("beforeok:1"));
+    assertEquals(0, stored(1).priority());
+    submit(job().dependency("beforeany:1,unknown"));
+    assertNotEquals(0, stored(1).priority());
+    assertEquals("on:0,stdout=/tmp/slurm-1.out", stored(1).request().comment());
+    assertEquals(
+        "afterok:2(unfulfilled),afterany:3(unfulfilled)", stored(1).request().dependency());
+  }
+
+  private static JobSubmitPlugin onUpdate(
+      BiFunction<PluginCall, Job, CompletionStage<Verdict>> rule) {
+    return new JobSubmitPlugin() {
+      @Override
+      public CompletionStage<Verdict> submit(PluginCall call) {
+        return Verdict.accepted(call.job()).now();
+      }
+
+      @Override
+      public CompletionStage<Verdict> modify(PluginCall call, Job record) {
+        return rule.apply(call, record);
+      }
+    };
+  }
+
+  private static JobDescription.Builder changes(String jobs) {
+    return JobDescription.builder().jobIdString(jobs);
+  }
+
+  private Object update(JobDescription.Builder changes) {
+    return ask(MessageType.REQUEST_UPDATE_JOB, changes.build());
+  }
+
   private void start(String plugins, JobSubmitPlugin site) {
     controller =
         new RpcFixture(
@@ -133,6 +249,7 @@ final class JobSubmitPluginsTest {
             .time(controller.now())
             .config(
                 RpcFixture.config().toBuilder()
+                    .release("23.02")
                     .schedulerType("sched/backfill")
                     .parameters(List.of(key))
                     .build())

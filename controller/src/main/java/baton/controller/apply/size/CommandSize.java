@@ -12,6 +12,7 @@ import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateCrontab;
 import baton.controller.command.UpdateJob;
+import baton.controller.command.UpdateVerdict;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -45,6 +46,8 @@ public final class CommandSize {
 
   /** Of the texts of an array's tasks, as many as may have records at a time. */
   private static final long MOST_ARRAY_CHARACTERS = 512 << 20;
+
+  private static final int MOST_VERDICTS = 1000;
 
   private static final int TASKS_AT_A_TIME = 1000;
 
@@ -98,8 +101,24 @@ public final class CommandSize {
     return null;
   }
 
+  /** Each verdict is weighed as if it were for all records, which bounds their sum. */
   private static Reply.Rejected update(ClusterState state, UpdateJob command) {
-    JobChanges wanted = command.changes();
+    if (command.verdicts().size() > MOST_VERDICTS) {
+      return tooLarge("JobSubmitPlugins give too many of these jobs different changes");
+    }
+    Reply.Rejected refusal = update(state, command, command.changes());
+    for (UpdateVerdict verdict : command.verdicts()) {
+      if (refusal == null && !FieldSizes.fit(TEXT, verdict.adminComment())) {
+        refusal = tooLarge("a text is too long");
+      }
+      if (refusal == null && !verdict.changes().equals(command.changes())) {
+        refusal = update(state, command, verdict.changes());
+      }
+    }
+    return refusal;
+  }
+
+  private static Reply.Rejected update(ClusterState state, UpdateJob command, JobChanges wanted) {
     if (!FieldSizes.isShort(state, wanted.requiredNodes())
         || !FieldSizes.isShort(state, wanted.excludedNodes())) {
       return new Reply.Rejected(SlurmError.ESLURM_INVALID_NODE_NAME, null);

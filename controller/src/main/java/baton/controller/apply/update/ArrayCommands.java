@@ -154,6 +154,18 @@ public final class ArrayCommands {
   }
 
   public static Reply update(Change change, UpdateJob command) {
+    ScreenedUpdate screened = new ScreenedUpdate(change, command);
+    if (!command.screened()) {
+      return update(change, command, screened);
+    }
+    return change.undoneIfRefused(
+        () -> {
+          Reply reply = update(change, command, screened);
+          return screened.isOutdated() ? ScreenedUpdate.OUTDATED : reply;
+        });
+  }
+
+  private static Reply update(Change change, UpdateJob command, ScreenedUpdate screened) {
     boolean isForAll = !command.alone() && HetJobs.isWhole(change, command.jobId());
     Function<JobId, Reply> one =
         record -> {
@@ -162,12 +174,18 @@ public final class ArrayCommands {
                 SlurmError.ESLURM_NOT_SUPPORTED,
                 "Update of ArrayTaskThrottle is only allowed on ArrayJobId");
           }
-          UpdateJob alone = command.toBuilder().jobId(record).arrayTasks(null).build();
+          UpdateJob alone =
+              command.toBuilder().jobId(record).arrayTasks(null).verdicts(List.of()).build();
           Reply throttled = throttle(change, alone);
           if (throttled != null) {
             return throttled;
           }
-          return isForAll ? JobUpdates.update(change, alone) : WholeHetJob.update(change, alone);
+          return screened.update(
+              alone,
+              judged ->
+                  isForAll
+                      ? JobUpdates.update(change, judged)
+                      : WholeHetJob.update(change, judged));
         };
     JobId id = command.jobId();
     if (command.arrayTasks() == null) {

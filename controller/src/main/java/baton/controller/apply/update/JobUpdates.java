@@ -17,16 +17,12 @@ import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.AccountingSettings;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
-import baton.controller.rules.job.Cron;
-import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.tres.OriginalRequest;
 import baton.protocol.error.SlurmError;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.Set;
@@ -65,7 +61,7 @@ final class JobUpdates {
             : stored;
     JobChanges wanted = command.changes();
     Access caller = change.access(command.caller());
-    SlurmError refusal = mayChange(change, caller, job, wanted);
+    SlurmError refusal = UpdateRights.refusal(change.state(), caller, job, wanted);
     Job.Builder next = job.toBuilder();
     JobRequest.Builder request = job.request().toBuilder();
     if (refusal == null) {
@@ -177,39 +173,6 @@ final class JobUpdates {
         && change.follows(JobUpdateRule.UPDATES_END_KEPT_REASONS)) {
       next.reason(JobReason.PRIORITY).stateDescription(null);
     }
-  }
-
-  private static SlurmError mayChange(Change change, Access caller, Job job, JobChanges wanted) {
-    if (Cron.isOf(job)) {
-      return SlurmError.ESLURM_CANNOT_MODIFY_CRON_JOB;
-    }
-    boolean stranger =
-        !caller.may(Permission.MANAGE_JOB, job) || !mayMove(change, caller, job, wanted.account());
-    if (stranger && Behaviour.STRANGERS_CHANGE_NOTHING.in(EmulatedRelease.of(change.config()))) {
-      return SlurmError.ESLURM_USER_ID_MISSING;
-    }
-    boolean isLocked =
-        ExpeditedRequeue.isUnderWay(job)
-            && !caller.may(Permission.FAVOUR_JOBS)
-            && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED);
-    if (isLocked || wanted.burstBuffer() != null) {
-      return SlurmError.ESLURM_NOT_SUPPORTED;
-    }
-    if (JobLifecycle.isFinished(job)) {
-      return SlurmError.ESLURM_JOB_FINISHED;
-    }
-    if (wanted.adminComment() != null && !caller.may(Permission.ADMINISTER_JOBS)) {
-      return SlurmError.ESLURM_ACCESS_DENIED;
-    }
-    return stranger ? SlurmError.ESLURM_USER_ID_MISSING : null;
-  }
-
-  /** Who only coordinates a job's account moves it to accounts alone that he coordinates too. */
-  private static boolean mayMove(Change change, Access caller, Job job, String account) {
-    return account == null
-        || caller.may(Permission.MANAGE_JOB, job.request().userId())
-        || caller.coordinates(account)
-        || !change.follows(AccountingRule.RIGHTS_STAND_IN_ONE_TABLE);
   }
 
   private static SlurmError priority(

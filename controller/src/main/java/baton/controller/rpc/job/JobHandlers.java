@@ -39,6 +39,7 @@ import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Messages that make, change or end jobs. Who may do what is judged where the command applies. */
 public final class JobHandlers {
@@ -47,12 +48,18 @@ public final class JobHandlers {
 
   private final RpcContext context;
   private final SubmissionScreening screening;
+  private final UpdateScreening updates;
   private final RefusedKills refusedKills = new RefusedKills();
   private final IncomingJob incoming;
 
-  public JobHandlers(RpcContext context, SubmitHosts hosts, SubmissionScreening screening) {
+  public JobHandlers(
+      RpcContext context,
+      SubmitHosts hosts,
+      SubmissionScreening screening,
+      UpdateScreening updates) {
     this.context = context;
     this.screening = screening;
+    this.updates = updates;
     this.incoming = new IncomingJob(context, hosts);
   }
 
@@ -196,14 +203,22 @@ public final class JobHandlers {
     if (asked.mcsLabel() != null
         && Behaviour.MCS_LABELS_CAN_CHANGE.in(EmulatedRelease.of(state.config()))) {
       return updateWithLabel(
-          Access.of(state, user), target.get().records(state), command, asked.mcsLabel());
+          Access.of(state, user),
+          target.get().records(state),
+          command,
+          asked.mcsLabel(),
+          labelled -> updates.submit(request, asked, labelled));
     }
-    return context.commands().submit(command).thenApply(Replies::done);
+    return updates.submit(request, asked, command);
   }
 
   /** The label is checked before the log, because mcs/group needs the name service. */
   private CompletionStage<Answer> updateWithLabel(
-      Access caller, List<Job> records, UpdateJob command, String wanted) {
+      Access caller,
+      List<Job> records,
+      UpdateJob command,
+      String wanted,
+      Function<UpdateJob, CompletionStage<Answer>> submit) {
     if (records.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
@@ -232,8 +247,7 @@ public final class JobHandlers {
                 return Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL);
               }
               JobChanges changes = command.changes().toBuilder().mcsLabel(label).build();
-              UpdateJob labelled = command.toBuilder().changes(changes).build();
-              return context.commands().submit(labelled).thenApply(Replies::done);
+              return submit.apply(command.toBuilder().changes(changes).build());
             });
   }
 

@@ -21,10 +21,24 @@ public final class JobSubmitChain {
     this.plugins = Map.copyOf(plugins);
   }
 
-  /** The plugins that need nothing outside this process. */
+  /** The plugins that need nothing outside this process. As delivered, defaults does nothing. */
   public static JobSubmitChain builtIn(TimeSource time) {
     return new JobSubmitChain(
-        Map.of("require_timelimit", new RequireTimeLimit(), "throttle", new Throttle(time)));
+        Map.of(
+            "all_partitions",
+            new AllPartitions(),
+            "defaults",
+            call -> Verdict.accepted(call.job()).now(),
+            "logging",
+            new Logging(),
+            "partition",
+            new HighestPartition(),
+            "pbs",
+            new Pbs(),
+            "require_timelimit",
+            new RequireTimeLimit(),
+            "throttle",
+            new Throttle(time)));
   }
 
   /**

@@ -1,6 +1,8 @@
 package baton.controller.rpc.submit;
 
 import baton.protocol.message.CrontabUpdateResponse;
+import baton.protocol.message.JobArrayError;
+import baton.protocol.message.JobArrayErrors;
 import baton.protocol.message.JobWillRunResponse;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.ResourceAllocationList;
@@ -13,10 +15,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.function.LongFunction;
 
 /** Puts the messages of plugins into answers, where each client looks for them. */
 public final class UserMessages {
   private UserMessages() {}
+
+  /**
+   * How an update ended for some records.
+   *
+   * @param message null for none
+   */
+  public record Outcome(long code, String message) {}
 
   /** A return code, with a text unless that is null. */
   public static Answer returnCode(long code, String text) {
@@ -83,6 +93,35 @@ public final class UserMessages {
         : Answer.of(
             MessageType.RESPONSE_UPDATE_CRONTAB,
             body.toBuilder().jobSubmitUserMessage(text.toString()).build());
+  }
+
+  /**
+   * The same for an update.
+   *
+   * @param outcomes what to tell instead of each code in the answer
+   */
+  public static Answer addedToUpdate(Answer answer, LongFunction<Outcome> outcomes) {
+    Object body = answer.messages().get(0).body();
+    if (body instanceof ReturnCode plain) {
+      Outcome outcome = outcomes.apply(plain.returnCode());
+      return returnCode(outcome.code(), outcome.message());
+    }
+    if (!(body instanceof JobArrayErrors byTask)) {
+      return answer;
+    }
+    List<JobArrayError> told = new ArrayList<>();
+    for (JobArrayError group : byTask.results()) {
+      Outcome outcome = outcomes.apply(group.errorCode());
+      told.add(
+          group.errorMessage() != null
+              ? group
+              : group.toBuilder()
+                  .errorCode(outcome.code())
+                  .errorMessage(outcome.message())
+                  .build());
+    }
+    return Answer.of(
+        MessageType.RESPONSE_JOB_ARRAY_ERRORS, byTask.toBuilder().results(told).build());
   }
 
   /** All messages, each line after its component's number; null if there is none. */

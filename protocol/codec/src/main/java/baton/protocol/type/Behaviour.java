@@ -252,6 +252,8 @@ public enum Behaviour {
   JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE(V23_02),
   /** Nothing is judged in a change of a job that is not the caller's: it is refused. */
   STRANGERS_CHANGE_NOTHING(V23_02),
+  /** The answer to an update carries the message of a job_submit plugin (job_mgr.c). */
+  UPDATES_SHOW_PLUGIN_MESSAGES(V23_02),
   /** An update that repeats a running job's --nodelist is ignored; before, it shrank the job. */
   SAME_NODE_LIST_IS_NO_RESIZE(V23_02),
   /** An update can change a pending job's MCS label. */
