@@ -178,6 +178,8 @@ final class ControllerCommand implements Callable<Integer> {
     // An unhandled SIGHUP ends the JVM. One that arrives during startup takes effect after it.
     CompletableFuture<Controller> started = new CompletableFuture<>();
     Signals.on("HUP", () -> reconfigure(started));
+    Signals.onUsr2(
+        () -> Optional.ofNullable(started.getNow(null)).ifPresent(Controller::reopenLogs));
     try (Controller controller =
         Controller.start(options(), new ProcessFaultHandler(), stopped::countDown)) {
       Signals.on("TERM", stopped::countDown);

@@ -14,6 +14,7 @@ import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobCompRecord;
 import baton.controller.replication.state.Applied;
 import baton.controller.replication.state.ReplicatedState;
 import baton.controller.snapshot.BlobStore;
@@ -148,6 +149,11 @@ public final class ReplicatedCluster implements ReplicatedState<ClusterState, Re
       }
       if (job.request().environment() != null) {
         blobs.add(job.request().environment());
+      }
+    }
+    for (JobCompRecord record : state.jobCompRecords().values()) {
+      if (record.script() != null) {
+        blobs.add(record.script());
       }
     }
     state.facts().savedFiles().forEach(file -> blobs.addAll(file.chunks()));

@@ -11,6 +11,7 @@ import baton.controller.journal.wire.CrontabCodec;
 import baton.controller.journal.wire.DbdMessageCodec;
 import baton.controller.journal.wire.EffectCodec;
 import baton.controller.journal.wire.JobCodec;
+import baton.controller.journal.wire.JobCompRecordCodec;
 import baton.controller.journal.wire.MachineCodec;
 import baton.controller.journal.wire.MachineSettingsCodec;
 import baton.controller.journal.wire.NodeCodec;
@@ -34,6 +35,7 @@ import baton.controller.model.EffectId;
 import baton.controller.model.EventTrigger;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobCompRecord;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -48,6 +50,7 @@ import baton.controller.model.TresKind;
 import baton.controller.model.Usages;
 import baton.controller.model.Wckey;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.accounting.JobCompId;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.machine.Machine;
@@ -108,6 +111,8 @@ public final class StateCodec {
    */
   private static final int WITH_MISFITS = 19;
 
+  private static final int JOB_COMP_RECORD = 20;
+
   private static final int MAX_RECORD_BYTES = 256 << 20;
 
   private StateCodec() {}
@@ -146,6 +151,12 @@ public final class StateCodec {
           state.dbdMessages().values(),
           DbdMessage::id,
           DbdMessageCodec::encode);
+      records.all(
+          JOB_COMP_RECORD,
+          "job completion record",
+          state.jobCompRecords().values(),
+          JobCompRecord::id,
+          JobCompRecordCodec::encode);
       records.all(
           ASSOCIATION_USAGE,
           "usage of association",
@@ -257,6 +268,7 @@ public final class StateCodec {
     private final List<TresKind> tres = new ArrayList<>();
     private Accounting accounting = Accounting.NONE;
     private final Map<DbdMessageId, DbdMessage> dbdMessages = new TreeMap<>();
+    private final Map<JobCompId, JobCompRecord> jobCompRecords = new TreeMap<>();
     private Usages usages = Usages.NONE;
     private MachineSettings machineSettings = MachineSettings.DEFAULT;
     private final Map<MachineName, Machine> machines = new TreeMap<>();
@@ -298,6 +310,10 @@ public final class StateCodec {
         case DBD_MESSAGE -> {
           DbdMessage message = DbdMessageCodec.decode(from, format);
           dbdMessages.put(message.id(), message);
+        }
+        case JOB_COMP_RECORD -> {
+          JobCompRecord record = JobCompRecordCodec.decode(from, format);
+          jobCompRecords.put(record.id(), record);
         }
         case ASSOCIATION_USAGE -> usages = usages.with(AssociationUsageCodec.decode(from, format));
         case QOS_USAGE -> usages = usages.with(QosUsageCodec.decode(from, format));
@@ -352,6 +368,7 @@ public final class StateCodec {
           .crontabs(SortedTable.copyOf(crontabs))
           .accounting(accounting.withTres(tres))
           .dbdMessages(SortedTable.copyOf(dbdMessages))
+          .jobCompRecords(SortedTable.copyOf(jobCompRecords))
           .usages(usages)
           .machines(new Machines(machineSettings, SortedTable.copyOf(machines)))
           .build();

@@ -311,10 +311,14 @@ public final class Controller implements AutoCloseable {
     return counted;
   }
 
-  /** With a reconfiguration, users who are new on this host are let in, and new groups count. */
+  /**
+   * With a reconfiguration, users who are new on this host are let in, new groups count, and
+   * JobCompLoc is opened again.
+   */
   private void usersChanged() {
     owners.askAgain();
     submitPlugins.reconfigured();
+    workers.jobComp().reopen();
     slurmdbd.usersChanged();
     slurmdbdRunner.wakeUp();
   }
@@ -434,6 +438,7 @@ public final class Controller implements AutoCloseable {
             memory,
             configurator::isInForceHere);
     metrics.add(submitPlugins.metrics());
+    metrics.watch(workers.jobComp());
     pages.serves(
         new ControllerPages.Serving(
             this::isReady,
@@ -654,6 +659,11 @@ public final class Controller implements AutoCloseable {
   /** Reloads slurm.conf, for SIGHUP. */
   public CompletionStage<SlurmError> reload() {
     return configurator.reload();
+  }
+
+  /** Opens JobCompLoc again, for SIGUSR2. */
+  public void reopenLogs() {
+    workers.jobComp().reopen();
   }
 
   /** True while slurmctld runs the cluster. */

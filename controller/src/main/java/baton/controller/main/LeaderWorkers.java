@@ -1,5 +1,6 @@
 package baton.controller.main;
 
+import baton.controller.clock.Background;
 import baton.controller.clock.TimeSource;
 import baton.controller.clock.WakeSignal;
 import baton.controller.clock.Worker;
@@ -8,6 +9,10 @@ import baton.controller.conf.SystemGroups;
 import baton.controller.dispatch.Dispatcher;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.ClientWatch;
+import baton.controller.dispatch.credential.NameService;
+import baton.controller.dispatch.jobcomp.CompletedJobs;
+import baton.controller.dispatch.jobcomp.JobCompAgent;
+import baton.controller.dispatch.jobcomp.JobCompSinks;
 import baton.controller.dispatch.node.EnergyPoll;
 import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeWatch;
@@ -46,6 +51,7 @@ final class LeaderWorkers implements AutoCloseable {
   private final Dispatcher dispatcher;
   private final SchedulerWorker scheduler;
   private final TimerWorker clock;
+  private final JobCompAgent jobComp;
 
   /** Starts them all; they rest while this controller does not lead. */
   LeaderWorkers(
@@ -91,6 +97,14 @@ final class LeaderWorkers implements AutoCloseable {
     run(groups, new WakeSignal());
     run(new EnergyPoll(context, nodes.channel(), nodes.targets()));
     run(new PrimaryPrograms(log::state, log::isLeader, programs, time));
+    JobCompSinks sinks = new JobCompSinks();
+    jobComp =
+        new JobCompAgent(
+            context,
+            sinks::of,
+            new CompletedJobs(log, new NameService(time))::of,
+            Background.threads("jobcomp-sink"));
+    run(jobComp);
   }
 
   private void run(Worker worker, WakeSignal bell) {
@@ -126,6 +140,10 @@ final class LeaderWorkers implements AutoCloseable {
 
   Dispatcher dispatcher() {
     return dispatcher;
+  }
+
+  JobCompAgent jobComp() {
+    return jobComp;
   }
 
   TimerWorker clock() {

@@ -1,6 +1,7 @@
 package baton.controller.model;
 
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.accounting.JobCompId;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.machine.Machines;
@@ -25,6 +26,7 @@ import java.util.List;
  * @param triggers what strigger has set, in that order
  * @param accounting what slurmdbd keeps and the cluster goes by
  * @param dbdMessages what slurmdbd is still to be told, oldest first
+ * @param jobCompRecords job completion records that are still to be delivered, oldest first
  * @param usages what jobs have used, as priorities and limits count it
  * @param machines those that run an agent
  * @param order the cluster's node order; derived from {@code config}
@@ -44,6 +46,7 @@ public record ClusterState(
     OrderedTable<TriggerId, EventTrigger> triggers,
     Accounting accounting,
     SortedTable<DbdMessageId, DbdMessage> dbdMessages,
+    SortedTable<JobCompId, JobCompRecord> jobCompRecords,
     Usages usages,
     Machines machines,
     NodeOrder order,
@@ -290,6 +293,7 @@ public record ClusterState(
     private OrderedTable<TriggerId, EventTrigger> triggers = OrderedTable.empty();
     private Accounting accounting = Accounting.NONE;
     private SortedTable<DbdMessageId, DbdMessage> dbdMessages = SortedTable.empty();
+    private SortedTable<JobCompId, JobCompRecord> jobCompRecords = SortedTable.empty();
     private Usages usages = Usages.NONE;
     private Machines machines = Machines.NONE;
     private NodeOrder order = NodeOrder.EMPTY;
@@ -315,6 +319,7 @@ public record ClusterState(
       triggers = from.triggers;
       accounting = from.accounting;
       dbdMessages = from.dbdMessages;
+      jobCompRecords = from.jobCompRecords;
       usages = from.usages;
       machines = from.machines;
       order = from.order;
@@ -416,6 +421,11 @@ public record ClusterState(
       return this;
     }
 
+    public Builder jobCompRecords(SortedTable<JobCompId, JobCompRecord> next) {
+      jobCompRecords = next;
+      return this;
+    }
+
     public Builder usages(Usages next) {
       usages = next;
       return this;
@@ -444,6 +454,7 @@ public record ClusterState(
           triggers,
           accounting,
           dbdMessages,
+          jobCompRecords,
           usages,
           machines,
           order,

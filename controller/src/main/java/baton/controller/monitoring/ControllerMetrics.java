@@ -3,6 +3,7 @@ package baton.controller.monitoring;
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
 import baton.controller.dispatch.Dispatcher;
+import baton.controller.dispatch.jobcomp.JobCompAgent;
 import baton.controller.fault.Quarantine;
 import baton.controller.leader.SchedulerWorker;
 import baton.controller.model.ClusterFacts;
@@ -106,6 +107,12 @@ public final class ControllerMetrics {
     new ProcessorMetrics().bindTo(registry);
   }
 
+  /** Adds the count of this controller's failed deliveries of job completion records. */
+  public void watch(JobCompAgent agent) {
+    FunctionCounter.builder("baton.jobcomp.failures", agent, JobCompAgent::failures)
+        .register(registry);
+  }
+
   /** The answer to one scrape. */
   public synchronized String text() {
     quarantine.attempt(TASK, "jobs", null, this::countJobs);
@@ -166,6 +173,9 @@ public final class ControllerMetrics {
     gauge("baton.slurmdbd.queue", replicator, log -> log.state().dbdMessages().size());
     counter("baton.slurmdbd.dropped", ClusterFacts::dbdMessagesDropped);
     counter("baton.slurmdbd.refused", ClusterFacts::dbdMessagesRefused);
+    gauge("baton.jobcomp.queue", replicator, log -> log.state().jobCompRecords().size());
+    counter("baton.jobcomp.dropped", ClusterFacts::jobCompDropped);
+    counter("baton.jobcomp.refused", ClusterFacts::jobCompRefused);
     counter("baton.commands.applied", ClusterFacts::commandsApplied);
     FunctionCounter.builder("baton.commands.failed", replicator, Replicator::failures)
         .register(registry);

@@ -23,6 +23,7 @@ import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.placement.NodeCounts;
 import baton.controller.rules.tres.JobTres;
+import baton.controller.rules.tres.TresText;
 import baton.protocol.message.JobInfo;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;

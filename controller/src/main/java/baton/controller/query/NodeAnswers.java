@@ -34,6 +34,7 @@ import baton.controller.rules.topology.Topologies;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.controller.rules.tres.NodeBilling;
 import baton.controller.rules.tres.OtherTres;
+import baton.controller.rules.tres.TresText;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.type.Behaviour;

@@ -11,6 +11,7 @@ import baton.controller.rules.job.JobDefaults;
 import baton.controller.rules.tres.Billing;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.controller.rules.tres.OtherTres;
+import baton.controller.rules.tres.TresText;
 import baton.protocol.message.JobDefault;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.PartitionInfoResponse;

@@ -29,6 +29,7 @@ import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.setting.Settings;
 import baton.controller.rules.step.StepManagers;
 import baton.controller.rules.tres.OtherTres;
+import baton.controller.rules.tres.TresText;
 import baton.protocol.message.JobStepInfo;
 import baton.protocol.message.JobStepInfoResponse;
 import baton.protocol.message.NodeTasks;

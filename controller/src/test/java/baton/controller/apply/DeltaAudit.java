@@ -34,6 +34,7 @@ public final class DeltaAudit {
     changed(delta.reservations(), before.reservations()::get, after.reservations()::get);
     changed(delta.triggers(), before.triggers()::get, after.triggers()::get);
     changed(delta.dbdMessages(), before.dbdMessages()::get, after.dbdMessages()::get);
+    changed(delta.jobCompRecords(), before.jobCompRecords()::get, after.jobCompRecords()::get);
     assertEquals(delta.config(), !before.config().equals(after.config()), "configuration");
     assertEquals(delta.accounting(), !before.accounting().equals(after.accounting()), "accounting");
     // who counts all of it anew may come to the same: that alone is told without need
@@ -60,6 +61,8 @@ public final class DeltaAudit {
                     Reservation::name))
             .triggers(taken(image.triggers(), delta.triggers(), from.triggers(), EventTrigger::id))
             .dbdMessages(taken(image.dbdMessages(), delta.dbdMessages(), from.dbdMessages()))
+            .jobCompRecords(
+                taken(image.jobCompRecords(), delta.jobCompRecords(), from.jobCompRecords()))
             .accounting(delta.accounting() ? from.accounting() : image.accounting())
             .usages(delta.usages() ? from.usages() : image.usages())
             .machines(delta.machines() ? from.machines() : image.machines());

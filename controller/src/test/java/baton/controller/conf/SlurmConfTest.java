@@ -278,7 +278,7 @@ class SlurmConfTest {
                 + """
                 Gadget=1
                 gadget=2 more="x y"
-                JobCompType=jobcomp/none
+                PrEpParameters=none
                 KillWait=10
                 KillWait=20
                 NodeName=n5 Color=red TRESWeights=cpu=1 CPUs=1 CPUs=2
@@ -290,7 +290,7 @@ class SlurmConfTest {
         List.of(
             "slurm.conf:5: warning: unknown key Gadget: Baton ignores it, but slurmctld "
                 + "and slurmd do not start with it",
-            "slurm.conf:7: note: JobCompType is not honoured by Baton yet",
+            "slurm.conf:7: note: PrEpParameters is not honoured by Baton yet",
             "slurm.conf:9: warning: KillWait was set before (slurm.conf:8); the last value counts",
             "slurm.conf:10: warning: unknown key Color on NodeName lines: Baton ignores "
                 + "it, but slurmctld and slurmd do not start with it",

@@ -88,6 +88,7 @@ final class FaultyRecordTest {
         state.triggers(),
         state.accounting(),
         state.dbdMessages(),
+        state.jobCompRecords(),
         state.usages(),
         state.machines(),
         state.order(),

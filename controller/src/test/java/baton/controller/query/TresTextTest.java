@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.tres.OtherTres;
+import baton.controller.rules.tres.TresText;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -82,6 +82,7 @@ final class ApplyPlants {
         union(one.reservations(), other.reservations()),
         union(one.triggers(), other.triggers()),
         union(one.dbdMessages(), other.dbdMessages()),
+        union(one.jobCompRecords(), other.jobCompRecords()),
         union(one.touchedNodes(), other.touchedNodes()),
         one.config() || other.config(),
         one.accounting() || other.accounting(),

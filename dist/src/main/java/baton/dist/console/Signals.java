@@ -8,7 +8,20 @@ import java.lang.reflect.Proxy;
  * javac warns of; so it is reached by name.
  */
 public final class Signals {
+  /** The real-time signal that the launcher chooses. */
+  private static final String SUSPEND_SIGNAL = "50";
+
   private Signals() {}
+
+  /**
+   * Handles SIGUSR2, if it is free. HotSpot suspends threads with that signal unless the launcher
+   * gives it another, and replacing its handler could crash the process.
+   */
+  public static void onUsr2(Runnable action) {
+    if (SUSPEND_SIGNAL.equals(System.getenv("_JAVA_SR_SIGNUM"))) {
+      on("USR2", action);
+    }
+  }
 
   /** Runs something at each arrival of a signal, on a thread of the JVM's. */
   public static void on(String signal, Runnable action) {

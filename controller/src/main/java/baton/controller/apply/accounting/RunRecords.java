@@ -76,7 +76,7 @@ final class RunRecords {
 
   void became(JobTransition transition) {
     Job from = transition.from();
-    Job to = latest(transition.to());
+    Job to = latest(change, transition.to());
     if (transition.requeues() && JobLifecycle.isFinished(from)) {
       requeuedAfterEnd(from, transition.to());
       return;
@@ -92,7 +92,7 @@ final class RunRecords {
       }
       ended(from, to, transition.outcome());
     } else if (transition.requeues()) {
-      ended(from, run(from, to, transition.outcome()), transition.outcome());
+      ended(from, run(change, from, to, transition.outcome()), transition.outcome());
     } else if (from != null && isStopped(from) != isStopped(to)) {
       suspendedOrResumed(transition, to);
     }
@@ -137,13 +137,13 @@ final class RunRecords {
   /**
    * True once the record of a run is closed; one that is queued again has none until it is clean.
    */
-  private static boolean isOver(Job job) {
+  static boolean isOver(Job job) {
     return JobLifecycle.isFinished(job)
         || (JobLifecycle.isPending(job) && JobLifecycle.isCompleting(job));
   }
 
   /** What the same command still added to it, unless it is another run already. */
-  private Job latest(Job then) {
+  static Job latest(Change change, Job then) {
     Job now = change.job(then.id());
     if (JobLifecycle.isRunning(then) && GangRole.isWaiting(now)) {
       now = now.toBuilder().state(JobState.RUNNING).build(); // the suspension has its own record
@@ -154,7 +154,7 @@ final class RunRecords {
   }
 
   /** A run that has ended as its record knows it, though the job may look new already. */
-  private Job run(Job from, Job to, JobState outcome) {
+  static Job run(Change change, Job from, Job to, JobState outcome) {
     boolean byNode =
         outcome == JobState.NODE_FAIL
             && Behaviour.FAILED_NODES_ARE_EXIT_CODES.in(EmulatedRelease.of(change.config()));

@@ -157,6 +157,9 @@ public enum AccountingRule implements FormatRule {
   /** A waiting job whose association is another user's or account's now looks for its own. */
   WAITING_JOBS_LEAVE_OTHERS_ASSOCIATIONS(Format.V5),
 
+  /** Jobs get completion records (JobCompType); the key was ignored. */
+  JOBS_GET_COMPLETION_RECORDS(Format.V5),
+
   /** Allocations and plans that were judged by the same state count for each other. */
   CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS(Format.V5);
 

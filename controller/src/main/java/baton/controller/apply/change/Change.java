@@ -276,7 +276,8 @@ public final class Change extends ChangingState {
             .steps(SortedTable.empty())
             .crontabs(SortedTable.empty())
             .dbdMessages(SortedTable.empty())
-            .facts(facts().toBuilder().unfinished(List.of()).build())
+            .jobCompRecords(SortedTable.empty())
+            .facts(facts().toBuilder().unfinished(List.of()).jobCompBytes(0).build())
             .build();
   }
 

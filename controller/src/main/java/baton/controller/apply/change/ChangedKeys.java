@@ -12,6 +12,7 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.StepKey;
 import baton.controller.model.TriggerId;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.accounting.JobCompId;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
@@ -37,6 +38,7 @@ final class ChangedKeys {
   private final Set<ReservationName> reservations = new HashSet<>();
   private final Set<TriggerId> triggers = new HashSet<>();
   private final Set<DbdMessageId> dbdMessages = new HashSet<>();
+  private final Set<JobCompId> jobCompRecords = new HashSet<>();
   private List<Job> stirred = new ArrayList<>();
 
   /** Jobs that came, went or changed. */
@@ -147,6 +149,10 @@ final class ChangedKeys {
     dbdMessages.add(id);
   }
 
+  void jobCompRecord(JobCompId id) {
+    jobCompRecords.add(id);
+  }
+
   /** All jobs are forgotten, and all that is about jobs. */
   void cleared(ClusterState before) {
     jobs.addAll(before.jobs().keys());
@@ -155,6 +161,7 @@ final class ChangedKeys {
     steps.addAll(before.steps().keys());
     crontabs.addAll(before.crontabs().keys());
     dbdMessages.addAll(before.dbdMessages().keys());
+    jobCompRecords.addAll(before.jobCompRecords().keys());
   }
 
   /** The scalars in the end: clients ask since when something is as it is. */
@@ -191,6 +198,7 @@ final class ChangedKeys {
         changed(reservations, before.reservations()::get, after.reservations()::get),
         changed(triggers, before.triggers()::get, after.triggers()::get),
         changed(dbdMessages, before.dbdMessages()::get, after.dbdMessages()::get),
+        changed(jobCompRecords, before.jobCompRecords()::get, after.jobCompRecords()::get),
         nodes,
         !after.config().equals(before.config()),
         !after.accounting().equals(before.accounting()),

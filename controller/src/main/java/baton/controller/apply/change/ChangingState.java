@@ -7,6 +7,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Crontab;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.EventTrigger;
+import baton.controller.model.JobCompRecord;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
@@ -18,6 +19,7 @@ import baton.controller.model.StepKey;
 import baton.controller.model.TriggerId;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.accounting.JobCompId;
 import baton.controller.model.machine.Machines;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.Bytes;
@@ -171,6 +173,19 @@ abstract class ChangingState extends StateView {
   public void removeDbdMessage(DbdMessageId id) {
     state = state.without(id);
     touched.dbdMessage(id);
+  }
+
+  // --- job completion ---
+
+  public void put(JobCompRecord record) {
+    state =
+        state.toBuilder().jobCompRecords(state.jobCompRecords().with(record.id(), record)).build();
+    touched.jobCompRecord(record.id());
+  }
+
+  public void removeJobCompRecord(JobCompId id) {
+    state = state.toBuilder().jobCompRecords(state.jobCompRecords().without(id)).build();
+    touched.jobCompRecord(id);
   }
 
   /** Runs one part of a command. If that is refused, the other parts still stand. */

@@ -7,6 +7,7 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.StepKey;
 import baton.controller.model.TriggerId;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.accounting.JobCompId;
 import baton.controller.model.collection.LargeSets;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -25,6 +26,7 @@ import java.util.Set;
  * @param reservations reservations
  * @param triggers what strigger has set
  * @param dbdMessages what slurmdbd is still to be told
+ * @param jobCompRecords job completion records
  * @param touchedNodes nodes that were heard of, also those that are as they were, and those that
  *     jobs took or left: no news for the state, but a reason to try again what failed there
  * @param config true if the configuration changed
@@ -44,6 +46,7 @@ public record Delta(
     Set<ReservationName> reservations,
     Set<TriggerId> triggers,
     Set<DbdMessageId> dbdMessages,
+    Set<JobCompId> jobCompRecords,
     Set<NodeName> touchedNodes,
     boolean config,
     boolean accounting,
@@ -54,7 +57,7 @@ public record Delta(
   public static final Delta NONE =
       new Delta(
           Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(),
-          Set.of(), false, false, false, false, false);
+          Set.of(), Set.of(), false, false, false, false, false);
 
   public Delta {
     jobs = LargeSets.copyOf(jobs);
@@ -66,6 +69,7 @@ public record Delta(
     reservations = LargeSets.copyOf(reservations);
     triggers = LargeSets.copyOf(triggers);
     dbdMessages = LargeSets.copyOf(dbdMessages);
+    jobCompRecords = LargeSets.copyOf(jobCompRecords);
     touchedNodes = LargeSets.copyOf(touchedNodes);
   }
 }

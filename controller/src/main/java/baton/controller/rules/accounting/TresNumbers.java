@@ -28,7 +28,7 @@ public final class TresNumbers {
     return numbers.add(TresId.NODE, tres.nodes()).add(others).text();
   }
 
-  static String of(JobTres job) {
+  public static String of(JobTres job) {
     return withEnergy(job, 0);
   }
 
@@ -37,7 +37,7 @@ public final class TresNumbers {
    *
    * @param joules NO_VAL64 while nobody has told it
    */
-  static String withEnergy(JobTres job, long joules) {
+  public static String withEnergy(JobTres job, long joules) {
     return new TresNumbers()
         .add(TresId.CPU, job.tres().cpus())
         .add(TresId.MEMORY, job.tres().memoryMiB())

@@ -25,6 +25,7 @@ import baton.controller.model.StepRequest;
 import baton.controller.model.TriggerId;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.accounting.JobCompId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.accounting.WckeyId;
@@ -272,6 +273,7 @@ final class RandomCommands {
         DbdMessage message = anyOrNull(state.dbdMessages().values());
         yield message == null ? new DbdMessageId(small) : message.id();
       }
+      case "JobCompId" -> JobCompId.of(small);
       case "TriggerId" -> TriggerId.of(small);
       case "AssociationId" -> AssociationId.of(small);
       case "QosId" -> QosId.of(small);

@@ -1,8 +1,6 @@
-package baton.controller.query;
+package baton.controller.rules.tres;
 
 import baton.controller.model.resource.Tres;
-import baton.controller.rules.tres.JobTres;
-import baton.controller.rules.tres.OtherTres;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -15,7 +13,7 @@ public final class TresText {
   private TresText() {}
 
   /** What a job asks for or holds. */
-  static String of(JobTres job) {
+  public static String of(JobTres job) {
     return of(job.tres(), job.others(), (long) job.billing());
   }
 
@@ -54,7 +52,7 @@ public final class TresText {
   }
 
   /** The largest unit that keeps the amount whole, or half. */
-  static String memory(long mib) {
+  public static String memory(long mib) {
     double amount = mib;
     int unit = 0;
     while (amount >= STEP && (long) amount % (STEP / 2) == 0 && unit < UNITS.length() - 1) {

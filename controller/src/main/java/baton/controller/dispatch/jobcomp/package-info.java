@@ -1,0 +1,2 @@
+/** Delivers job completion records from the leader, with one sink for each JobCompType. */
+package baton.controller.dispatch.jobcomp;
