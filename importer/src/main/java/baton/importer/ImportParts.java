@@ -31,6 +31,7 @@ import baton.protocol.type.JobId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -58,6 +59,7 @@ final class ImportParts {
   private final List<Crontab> crontabs = new ArrayList<>();
   private final List<SavedFile> files = new ArrayList<>();
   private final List<DbdMessage> dbdMessages = new ArrayList<>();
+  private final List<String> jobCompDocuments = new ArrayList<>();
   private final List<AccountingChanged> accounting = new ArrayList<>();
   private final List<AssociationUsage> associationUsage = new ArrayList<>();
   private final List<QosUsage> qosUsage = new ArrayList<>();
@@ -165,6 +167,19 @@ final class ImportParts {
     }
   }
 
+  /** Adds a document that slurmctld had not sent to Elasticsearch; false if it fits no part. */
+  boolean addJobCompDocument(String document) throws IOException {
+    int size = document.getBytes(StandardCharsets.UTF_8).length;
+    if (size > JobFiles.MOST_BYTES) {
+      return false;
+    }
+    makeRoom(size);
+    jobCompDocuments.add(document);
+    bytes += size;
+    sendIfFull();
+    return true;
+  }
+
   /** Adds users, accounts and QOS, of which each command holds a bounded number. */
   void addAccounting(List<AccountingChanged> lists) throws IOException {
     for (AccountingChanged one : lists) {
@@ -259,6 +274,7 @@ final class ImportParts {
             .crontabs(List.copyOf(crontabs))
             .files(List.copyOf(files))
             .dbdMessages(List.copyOf(dbdMessages))
+            .jobCompDocuments(List.copyOf(jobCompDocuments))
             .accounting(List.copyOf(accounting))
             .associationUsage(List.copyOf(associationUsage))
             .qosUsage(List.copyOf(qosUsage))
@@ -270,6 +286,7 @@ final class ImportParts {
     crontabs.clear();
     files.clear();
     dbdMessages.clear();
+    jobCompDocuments.clear();
     accounting.clear();
     associationUsage.clear();
     qosUsage.clear();

@@ -123,7 +123,7 @@ public final class StateExporter {
           new ExportedScripts(state, contents, writer, aside).write(written, target);
       StateExporter exporter =
           new StateExporter(withCronTimes(given), saved, release, writer, aside);
-      exporter.write();
+      exporter.write(contents);
       writer.commit();
       return exporter.faults();
     } catch (UncheckedIOException e) {
@@ -170,13 +170,14 @@ public final class StateExporter {
         cluster);
   }
 
-  private void write() throws IOException {
+  private void write(Contents contents) throws IOException {
     nodes();
     partitions();
     reservations();
     triggers();
     jobs();
     Set<String> own = crontabs();
+    own.addAll(ExportedJobComp.write(state, contents, target, aside));
     boolean isAccounted = AccountingSettings.isOn(state.config());
     if (isAccounted) {
       own.add(accounting.messages());

@@ -4,12 +4,15 @@ import baton.controller.command.ImportState;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Crontab;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.Step;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.setting.JobCompSettings;
+import baton.controller.rules.setting.JobCompType;
 import baton.importer.map.JobImport.Blobs;
 import baton.importer.map.PartitionFacts;
 import baton.importer.map.StateImport;
@@ -17,6 +20,7 @@ import baton.importer.map.log.LoggedRuns;
 import baton.importer.read.DamagedState;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
+import baton.importer.state.ElasticsearchState;
 import baton.importer.state.Fault;
 import baton.importer.state.JobFiles;
 import baton.importer.state.StateFormats;
@@ -169,6 +173,7 @@ public final class StateImporter {
         faults.add(Fault.of(path, "is too large for scrontab to show; its jobs continue"));
       }
     }
+    takeJobComp(configured, paths, parts);
     keep(paths, parts);
     if (AccountingSettings.isOn(configured.config())) {
       parts.addAccounting(beside.accounting());
@@ -197,6 +202,25 @@ public final class StateImporter {
     SortedTable<JobId, Job> jobs = add(state, parts);
     keep(directory.pathsBesideScripts(), parts);
     return parts.endAhead(jobs, state.steps(), groups.ahead(state));
+  }
+
+  /** The file is not kept, or a handback would have slurmctld send its documents again. */
+  private void takeJobComp(ClusterState configured, Set<String> paths, ImportParts parts)
+      throws IOException {
+    if (JobCompSettings.TYPE.in(configured.config()).orElse(null) != JobCompType.ELASTICSEARCH
+        || !configured.facts().format().atLeast(Format.V5)) {
+      return;
+    }
+    byte[] file = directory.whole(ElasticsearchState.FILE).orElse(null);
+    if (file == null) {
+      return;
+    }
+    paths.remove(ElasticsearchState.FILE);
+    for (String document : ElasticsearchState.parse(file, faults).documents()) {
+      if (!parts.addJobCompDocument(document)) {
+        faults.add(Fault.of(ElasticsearchState.FILE, "has a document that is too large to take"));
+      }
+    }
   }
 
   /** Nodes that slurm.conf does not have are counted in the order in which they come. */

@@ -2,6 +2,7 @@ package baton.controller.apply;
 
 import baton.controller.apply.accounting.AccountingLists;
 import baton.controller.apply.accounting.DbdRecords;
+import baton.controller.apply.accounting.JobCompQueue;
 import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
@@ -84,6 +85,7 @@ final class Importing {
     part.steps().forEach(change::put);
     part.crontabs().forEach(change::put);
     part.dbdMessages().forEach(one -> change.tellDbd(one.protocolVersion(), one.message()));
+    part.jobCompDocuments().forEach(one -> JobCompQueue.imported(change, one));
     if (first) {
       change.put(Accounting.NONE);
     }

@@ -28,6 +28,7 @@ import baton.controller.leader.SchedulerWorker;
 import baton.controller.leader.TimerWorker;
 import baton.controller.scheduler.Scheduler;
 import baton.controller.startup.LoadedConfiguration;
+import java.io.File;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
@@ -97,7 +98,12 @@ final class LeaderWorkers implements AutoCloseable {
     run(groups, new WakeSignal());
     run(new EnergyPoll(context, nodes.channel(), nodes.targets()));
     run(new PrimaryPrograms(log::state, log::isLeader, programs, time));
-    JobCompSinks sinks = new JobCompSinks();
+    JobCompSinks sinks =
+        new JobCompSinks(
+            new ProcessScripts(
+                scripts,
+                configuration.conf().file(),
+                program -> PrivateFiles.start(program.directory(new File("/tmp")))));
     jobComp =
         new JobCompAgent(
             context,

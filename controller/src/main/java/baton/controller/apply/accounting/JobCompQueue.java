@@ -7,6 +7,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.JobCompRecord;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +21,13 @@ public final class JobCompQueue {
   private static final long LEAST_ROOM_BYTES = 128L << 20;
 
   private JobCompQueue() {}
+
+  /** Takes over a document that slurmctld had not sent. */
+  public static void imported(Change change, String document) {
+    if (document != null) {
+      add(change, JobCompRecord.builder().state(JobState.PENDING).document(document));
+    }
+  }
 
   /** Puts a record behind all others. */
   static void add(Change change, JobCompRecord.Builder next) {
@@ -68,6 +76,7 @@ public final class JobCompQueue {
     Stream<String> texts =
         Stream.of(
             record.nodes(),
+            record.job().givenDependency(),
             request.name(),
             request.identity(),
             request.comment(),

@@ -18,6 +18,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.jobcomp.JobCompRecords;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.reservation.Reservations;
@@ -162,6 +163,7 @@ final class JobCreation {
     JobRequest kept = request.toBuilder().dependency(dependency.remaining()).build();
     return job.id(id)
         .request(kept)
+        .givenDependency(JobCompRecords.keptDependency(change.state(), request.dependency()))
         .associationId(standing.association())
         .qosId(standing.qos())
         .state(JobState.PENDING)

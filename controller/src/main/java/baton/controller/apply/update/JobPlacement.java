@@ -20,6 +20,7 @@ import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.Expansion;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.jobcomp.JobCompRecords;
 import baton.controller.rules.node.SystemCores;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
@@ -230,6 +231,7 @@ final class JobPlacement {
       return parsed.refusal();
     }
     request.dependency(parsed.remaining());
+    next.givenDependency(JobCompRecords.keptDependency(change.state(), wanted.dependency()));
     next.expands(parsed.expands());
     if (parsed.expandsNow()) {
       JobRequest like = Expansion.like(request.build(), change.job(parsed.expands()), change.now());

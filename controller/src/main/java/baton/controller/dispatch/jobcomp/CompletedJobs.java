@@ -5,13 +5,16 @@ import baton.controller.journal.ClusterLog;
 import baton.controller.model.BlobId;
 import baton.controller.model.JobCompRecord;
 import baton.controller.model.JobRequest;
+import baton.controller.replication.group.FailureText;
 import baton.controller.rules.jobcomp.CompletedJob;
-import baton.protocol.buffer.WireText;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Adds to a record what is not in the state: its script, and the names that a job may lack. */
 public final class CompletedJobs {
+  private static final Logger LOG = LoggerFactory.getLogger(CompletedJobs.class);
+
   private final ClusterLog log;
   private final NameService names;
 
@@ -20,29 +23,28 @@ public final class CompletedJobs {
     this.names = names;
   }
 
-  /** May wait for the disk or the name service, and throws if they fail. */
+  /** May wait for the disk or the name service, and throws if the name service fails. */
   public CompletedJob of(JobCompRecord record) {
+    CompletedJob stored = CompletedJob.of(record, script(record.script()));
     if (record.job() == null) {
-      return new CompletedJob(record, null, null, null);
+      return stored;
     }
-    JobRequest request = record.job().request();
-    String user = request.userName();
-    String group = request.groupName();
+    JobRequest request = stored.request();
+    String user = stored.userName();
+    String group = stored.groupName();
     return new CompletedJob(
         record,
         user == null ? names.identity(request.userId(), request.groupId()).userName() : user,
         group == null ? names.groupName(request.groupId()).orElse(null) : group,
-        record.script() == null ? null : script(record.script()));
+        stored.script());
   }
 
-  /** Up to its first zero byte, as slurmctld reads it. */
-  private String script(BlobId id) {
+  private byte[] script(BlobId id) {
     try {
-      return log.blob(id)
-          .map(bytes -> WireText.decode(bytes, 0, bytes.length).split("\0", 2)[0])
-          .orElse(null);
+      return id == null ? null : log.blob(id).orElse(null);
     } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
+      LOG.warn("a job completion record goes without its script: {}", FailureText.of(unreadable));
+      return null;
     }
   }
 }

@@ -1,8 +1,11 @@
 package baton.controller.dispatch.jobcomp;
 
+import baton.controller.dispatch.script.ScriptRunner;
 import baton.controller.model.ClusterConfig;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.rules.setting.JobCompType;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.Optional;
@@ -11,7 +14,17 @@ import java.util.Optional;
 public final class JobCompSinks {
   private static final String DEFAULT_FILE = "/var/log/slurm_jobcomp.log";
 
-  public JobCompSinks() {}
+  private final ScriptRunner programs;
+
+  /** Made on first use and kept, because a client's threads cannot be stopped. */
+  private HttpClient http;
+
+  /**
+   * @param programs runs the program of jobcomp/script
+   */
+  public JobCompSinks(ScriptRunner programs) {
+    this.programs = programs;
+  }
 
   /** The sink of a configuration, not yet opened; empty if it has none. */
   public Optional<JobCompSink> of(ClusterConfig config) {
@@ -24,6 +37,15 @@ public final class JobCompSinks {
       case FILETXT ->
           new FiletxtSink(
               Path.of(location.isEmpty() ? DEFAULT_FILE : location), ZoneId.systemDefault());
+      case SCRIPT -> new ScriptSink(Path.of(location), programs, EmulatedRelease.of(config));
+      case ELASTICSEARCH -> new ElasticsearchSink(http(), config);
     };
+  }
+
+  private synchronized HttpClient http() {
+    if (http == null) {
+      http = ElasticsearchSink.newClient();
+    }
+    return http;
   }
 }

@@ -4,6 +4,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobCompRecord;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.protocol.buffer.WireText;
 import baton.protocol.type.NoVal;
 
 /**
@@ -16,6 +17,22 @@ import baton.protocol.type.NoVal;
  */
 public record CompletedJob(JobCompRecord record, String userName, String groupName, String script) {
   private static final long SIGNAL_BITS = 0x7f;
+
+  /**
+   * With the names that the job has stored.
+   *
+   * @param script the blob that the record names; null for none
+   */
+  public static CompletedJob of(JobCompRecord record, byte[] script) {
+    if (record.job() == null) {
+      return new CompletedJob(record, null, null, null);
+    }
+    JobRequest request = record.job().request();
+    // slurmctld reads a script up to its first zero byte
+    String text =
+        script == null ? null : WireText.decode(script, 0, script.length).split("\0", 2)[0];
+    return new CompletedJob(record, request.userName(), request.groupName(), text);
+  }
 
   /** Null for a document that slurmctld had not sent. */
   public Job job() {

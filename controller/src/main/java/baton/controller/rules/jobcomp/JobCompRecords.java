@@ -2,6 +2,7 @@ package baton.controller.rules.jobcomp;
 
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobCompRecord;
 import baton.controller.model.JobState;
@@ -55,6 +56,14 @@ public final class JobCompRecords {
 
   public static JobCompRecord.Builder started(ClusterState state, Job job) {
     return of(state, job).started(true).startTime(job.startTime());
+  }
+
+  /** What a job keeps of its dependency for its record: the request forgets fulfilled parts. */
+  public static String keptDependency(ClusterState state, String given) {
+    boolean isKept =
+        state.facts().format().atLeast(Format.V5)
+            && JobCompSettings.TYPE.in(state.config()).isPresent();
+    return isKept && given != null && !given.isEmpty() ? given : null;
   }
 
   private static JobCompRecord.Builder of(ClusterState state, Job job) {

@@ -13,6 +13,8 @@ public final class JobCompSettings {
 
   public static final Setting<Boolean> SEND_SCRIPT =
       Setting.optionSubstring("JobCompParams", "send_script");
+  public static final Setting<Boolean> SEND_COMMENT =
+      Setting.optionSubstring("JobCompParams", "send_comment");
   public static final Setting<Boolean> ENABLE_JOB_START =
       Setting.optionSubstring("JobCompParams", "enable_job_start");
 

@@ -5,7 +5,9 @@ import java.util.Optional;
 
 /** The job completion plugins that Baton has. */
 public enum JobCompType {
-  FILETXT(false, false);
+  FILETXT(false, false),
+  SCRIPT(false, false),
+  ELASTICSEARCH(true, false);
 
   private final boolean sendsScripts;
   private final boolean recordsStarts;

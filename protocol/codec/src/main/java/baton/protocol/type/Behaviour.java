@@ -205,6 +205,22 @@ public enum Behaviour {
   JOB_COMP_RESIZES_TAKE_NO_TIME(V24_11),
   /** A completion document has the job's script only with JobCompParams=send_script. */
   JOB_COMP_SCRIPTS_ARE_OPTIONAL(V25_05),
+  /** A completion document has failed_node. */
+  JOB_COMP_HAS_FAILED_NODES(V23_02),
+  /** A completion document has the job's constraints. */
+  JOB_COMP_HAS_FEATURES(V23_02),
+  /** A completion document leaves out times that are unknown, and a negative wait. */
+  JOB_COMP_OMITS_UNKNOWN_TIMES(V23_11),
+  /** A completion document has the TRES by number too. */
+  JOB_COMP_HAS_TRES_IDS(V23_11),
+  /** A completion document has the job's priority. */
+  JOB_COMP_HAS_PRIORITIES(V24_05),
+  /** The program of jobcomp/script gets ELIGIBLE. */
+  JOB_COMP_SCRIPTS_KNOW_ELIGIBILITY(V24_05),
+  /** Completion records other than filetxt's have the job's SLUIDs. */
+  JOB_COMP_HAS_SLUIDS(V26_05),
+  /** A completion document has admin_comment, and with send_comment the user's. */
+  JOB_COMP_HAS_COMMENTS(V26_05),
   /** With gres/gpu its memory and use are tracked too. */
   GPU_USE_IS_TRACKED(V23_02),
   /** A plugin's key without a value is told as (null), and mebibytes without a space. */

@@ -1,0 +1,63 @@
+package baton.controller.dispatch.jobcomp;
+
+import baton.controller.dispatch.script.ScriptRunner;
+import baton.controller.rules.jobcomp.CompletedJob;
+import baton.controller.rules.jobcomp.JobCompEnvironment;
+import baton.protocol.type.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.function.BooleanSupplier;
+
+/**
+ * jobcomp/script: runs the site's program once for each record. As with slurmctld, a run that fails
+ * is not repeated. One that a failover interrupts is, because nobody knows how far it came.
+ */
+final class ScriptSink implements JobCompSink {
+  /** slurmctld has no limit, and one program that hangs stops its records for good. */
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  private final Path program;
+  private final ScriptRunner runner;
+  private final Release release;
+
+  ScriptSink(Path program, ScriptRunner runner, Release release) {
+    this.program = program;
+    this.runner = runner;
+    this.release = release;
+  }
+
+  /** A program that is missing on this controller must not use up the records. */
+  @Override
+  public void open() throws IOException {
+    if (!Files.isRegularFile(program) || !Files.isExecutable(program)) {
+      throw new IOException("JobCompLoc " + program + " is not an executable file");
+    }
+  }
+
+  @Override
+  public int batchSize() {
+    return 1;
+  }
+
+  @Override
+  public int deliver(List<CompletedJob> records, BooleanSupplier leads)
+      throws IOException, InterruptedException {
+    open();
+    List<String> environment = new ArrayList<>(JobCompEnvironment.of(records.get(0), release));
+    environment.add("PATH=/usr/bin:/bin:/usr/sbin:/sbin");
+    Optional.ofNullable(System.getenv("TZ")).ifPresent(zone -> environment.add("TZ=" + zone));
+    if (!leads.getAsBoolean()) {
+      throw new IOException("this controller may not lead any more");
+    }
+    BlockingQueue<Boolean> ended = new ArrayBlockingQueue<>(1);
+    runner.run(List.of(program.toAbsolutePath().toString()), environment, LIMIT, ended::add);
+    return ended.take() ? 0 : 1;
+  }
+}

@@ -1,0 +1,222 @@
+package baton.controller.dispatch.jobcomp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.Configure;
+import baton.controller.command.SignalJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.dispatch.HandTime;
+import baton.controller.dispatch.LocalLog;
+import baton.controller.fault.Quarantine;
+import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.journal.ReplicatedCluster;
+import baton.controller.journal.StateCodec;
+import baton.controller.journal.WorkerContext;
+import baton.controller.model.BlobId;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.Parameter;
+import baton.controller.rules.jobcomp.CompletedJob;
+import baton.protocol.type.JobId;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Records reach an Elasticsearch server of the test's own, in order and once, whatever fails. */
+class JobCompAgentTest {
+  private final HandTime time = new HandTime();
+  private final LocalLog log = new LocalLog(time);
+  private final Map<String, String> documents = Collections.synchronizedMap(new LinkedHashMap<>());
+  private final AtomicInteger requests = new AtomicInteger();
+  private final JobCompSinks sinks = new JobCompSinks(null);
+  private volatile int failure;
+  private volatile String authorization;
+  private HttpServer server;
+  private String url;
+
+  @BeforeEach
+  void start() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::index);
+    server.start();
+    url = "http://slurm:p%40ss+@127.0.0.1:" + server.getAddress().getPort() + "/slurm/_doc";
+    configure("jobcomp/elasticsearch");
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  private void index(HttpExchange exchange) throws IOException {
+    requests.incrementAndGet();
+    authorization = exchange.getRequestHeaders().getFirst("Authorization");
+    JsonNode document = new ObjectMapper().readTree(exchange.getRequestBody());
+    String name = document.get("job_name").asText();
+    boolean isBad = name.equals("bad");
+    int status = isBad ? 400 : failure;
+    if (status == 0) {
+      status = documents.putIfAbsent(exchange.getRequestURI().getPath(), name) == null ? 201 : 409;
+    }
+    byte[] answer = (isBad ? "document_parsing_exception" : "{}").getBytes(StandardCharsets.UTF_8);
+    exchange.sendResponseHeaders(status, answer.length);
+    exchange.getResponseBody().write(answer);
+    exchange.close();
+  }
+
+  private void configure(String type) {
+    List<Parameter> keys =
+        List.of(
+            Parameter.builder().name("JobCompType").value(type).build(),
+            Parameter.builder().name("JobCompLoc").value(url).build());
+    ClusterConfig config =
+        Fixture.withNodes(1).state().config().toBuilder().parameters(keys).build();
+    log.apply(Configure.builder().time(log.now()).config(config).build());
+  }
+
+  private JobCompAgent newLeader() {
+    Quarantine quarantine = new Quarantine(new RecordingFaultHandler(), time::monotonicNanos);
+    return new JobCompAgent(
+        new WorkerContext(log, time, quarantine),
+        sinks::of,
+        record -> CompletedJob.of(record, null),
+        Runnable::run);
+  }
+
+  private void cancel(JobRequest.Builder request) {
+    SubmitJob submit =
+        SubmitJob.builder().time(log.now()).caller(Fixture.ALICE).request(request.build()).build();
+    JobId id = ((Reply.JobAccepted) log.apply(submit)).jobId();
+    log.apply(
+        SignalJob.builder().time(log.now()).caller(Fixture.ALICE).jobId(id).signal(9).build());
+  }
+
+  private void cancel(String... names) {
+    Stream.of(names).forEach(name -> cancel(Fixture.batch().name(name)));
+  }
+
+  private void assertDelivered(String... names) {
+    assertEquals(List.of(names), List.copyOf(documents.values()));
+    assertTrue(log.state().jobCompRecords().isEmpty());
+    assertEquals(0, log.state().facts().jobCompBytes());
+  }
+
+  @Test
+  void recordsWaitForAServerThatFails() {
+    JobCompAgent agent = newLeader();
+    cancel("a", "b");
+    for (int status : List.of(503, 401, 400)) {
+      failure = status;
+      agent.doWork();
+      agent.doWork();
+      time.pass(Duration.ofSeconds(30));
+    }
+    assertEquals(3, agent.failures());
+    failure = 0;
+    agent.doWork();
+    assertDelivered("a", "b");
+    assertEquals("Basic c2x1cm06cEBzcys=", authorization);
+  }
+
+  @Test
+  void aDeliveryThatWasNotCommittedIsRecognized() {
+    cancel("a", "b");
+    log.refuse(true);
+    JobCompAgent first = newLeader();
+    first.doWork();
+    first.doWork();
+    assertEquals(2, requests.get(), "the same leader only repeats its commit");
+    log.refuse(false);
+    cancel("c");
+    newLeader().doWork();
+    assertDelivered("a", "b", "c");
+  }
+
+  @Test
+  void aDocumentThatCannotBeParsedHoldsNoOtherUp() {
+    cancel("a", "bad", "b");
+    newLeader().doWork();
+    assertDelivered("a", "b");
+    assertEquals(1, log.state().facts().jobCompRefused());
+  }
+
+  @Test
+  void aFollowerSendsNothing() {
+    cancel("a");
+    log.lead(false);
+    newLeader().doWork();
+    assertEquals(0, requests.get());
+  }
+
+  @Test
+  void withoutAPluginRecordsAreDiscarded() {
+    cancel("a");
+    configure("jobcomp/none");
+    cancel("b");
+    newLeader().doWork();
+    assertDelivered();
+    assertEquals(1, log.state().facts().jobCompRefused());
+  }
+
+  @Test
+  void aFullQueueDropsRecordsAndStillEndsJobs() {
+    Fixture cluster = Fixture.withNodes(1);
+    cluster.configure(any -> log.state().config().toBuilder());
+    cluster.show(state -> state.with(state.facts().toBuilder().jobCompBytes(128L << 20).build()));
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    cluster.end(id, 0);
+    assertEquals(JobState.COMPLETE, cluster.job(id).state());
+    assertEquals(1, cluster.state().facts().jobCompDropped());
+    assertTrue(cluster.state().jobCompRecords().isEmpty());
+  }
+
+  @Test
+  void aSnapshotKeepsRecordsAndTheirScripts() throws IOException {
+    cancel("a");
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    StateCodec.write(log.state(), bytes);
+    ClusterState read = StateCodec.read(new ByteArrayInputStream(bytes.toByteArray()));
+    assertEquals(log.state().jobCompRecords(), read.jobCompRecords());
+    assertEquals(
+        List.of(BlobId.of("00")), new ReplicatedCluster().blobs(read.without(JobId.of(1))));
+  }
+
+  @Test
+  void urlsAreReadAsCurlDoes() throws IOException {
+    assertEquals(
+        "http://es:9200/slurm/job", ElasticsearchUrl.parse("es:9200/slurm/job").of("7").toString());
+    ElasticsearchUrl full = ElasticsearchUrl.parse("https://u:secret@es/slurm/_doc/?pipeline=p");
+    assertEquals("https://es/slurm/_doc/7?pipeline=p&op_type=create", full.of("7").toString());
+    assertFalse(full.toString().contains("secret"));
+    for (String wrong :
+        List.of("", "ftp://u:secret@es/x", "http://u:secret%@es/x", "http://u:secret/@es")) {
+      IOException refused = assertThrows(IOException.class, () -> ElasticsearchUrl.parse(wrong));
+      assertFalse(refused.getMessage().contains("secret"));
+    }
+  }
+}
