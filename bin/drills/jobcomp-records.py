@@ -56,6 +56,8 @@ def mask(kind, cluster):
             if kind == "elasticsearch":
                 fields = json.loads(line).items()
                 line = "\t".join(f"{key}={'N' if key in DURATIONS else json.dumps(value)}" for key, value in fields)
+            if 'job_name="het"' in line:  # slurmctld 22.05 rewrites the scripts of components
+                line = re.sub(r"\tscript=[^\t]*", "", line)
             line = line.replace(cluster, "DIR")
             line = re.sub(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d|(?<==)[12]\d{9}\b", "TIME", line)
             line = re.sub(r"\bs[0-9A-Z]{13}\b", "SLUID", line)

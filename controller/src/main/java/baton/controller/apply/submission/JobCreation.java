@@ -163,7 +163,9 @@ final class JobCreation {
     JobRequest kept = request.toBuilder().dependency(dependency.remaining()).build();
     return job.id(id)
         .request(kept)
-        .givenDependency(JobCompRecords.keptDependency(change.state(), request.dependency()))
+        .givenDependency(
+            JobCompRecords.keptDependency(
+                change.state(), request.dependency(), dependency.remaining()))
         .associationId(standing.association())
         .qosId(standing.qos())
         .state(JobState.PENDING)

@@ -231,7 +231,8 @@ final class JobPlacement {
       return parsed.refusal();
     }
     request.dependency(parsed.remaining());
-    next.givenDependency(JobCompRecords.keptDependency(change.state(), wanted.dependency()));
+    next.givenDependency(
+        JobCompRecords.keptDependency(change.state(), wanted.dependency(), parsed.remaining()));
     next.expands(parsed.expands());
     if (parsed.expandsNow()) {
       JobRequest like = Expansion.like(request.build(), change.job(parsed.expands()), change.now());

@@ -40,6 +40,8 @@ public final class JobCompAgent implements Worker {
   private static final Duration PROOF_WITHIN = Duration.ofSeconds(2);
   private static final Duration LOG_DROPS_EVERY = Duration.ofMinutes(1);
 
+  private static final int MOST_THROWS = 5;
+
   /** A batch ends with the record that brings its scripts to this many characters. */
   private static final long BATCH_SCRIPT_LENGTH = 8 << 20;
 
@@ -64,6 +66,7 @@ public final class JobCompAgent implements Worker {
   private Duration pause = Duration.ZERO;
   private long againNanos;
   private String lastFailure;
+  private int throwsInARow;
 
   /**
    * @param sinks makes the sink of a configuration
@@ -173,7 +176,7 @@ public final class JobCompAgent implements Worker {
       CompletedJob completed = completion.apply(record);
       batch.add(completed);
       scripts += completed.script() == null ? 0 : completed.script().length();
-      if (batch.size() >= sink.batchSize() || scripts >= BATCH_SCRIPT_LENGTH) {
+      if (batch.size() >= sink.batchSize() || throwsInARow > 0 || scripts >= BATCH_SCRIPT_LENGTH) {
         break;
       }
     }
@@ -181,7 +184,7 @@ public final class JobCompAgent implements Worker {
       LOG.warn("{} job completion records are discarded because JobCompType changed", refused);
     }
     if (!batch.isEmpty()) {
-      refused += sink.deliver(batch, this::provesLead);
+      refused += deliver(batch);
     }
     uncommitted = JobCompDelivered.builder().last(last).refused(refused).build();
     if (lastFailure != null) {
@@ -190,6 +193,31 @@ public final class JobCompAgent implements Worker {
     lastFailure = null;
     pause = Duration.ZERO;
     return true;
+  }
+
+  /**
+   * After an exception records go one by one, so that a bug costs only the one that it is about.
+   */
+  private int deliver(List<CompletedJob> batch) throws IOException, InterruptedException {
+    JobCompRecord first = batch.get(0).record();
+    try {
+      // another leader may have come and gone while the sink waited
+      int refused =
+          sink.deliver(
+              batch, () -> provesLead() && log.state().jobCompRecords().contains(first.id()));
+      throwsInARow = 0;
+      return refused;
+    } catch (RuntimeException bug) {
+      if (++throwsInARow < MOST_THROWS) {
+        throw bug;
+      }
+      throwsInARow = 0;
+      LOG.error(
+          "giving up the completion record of job {}",
+          first.job() == null ? "?" : first.job().id(),
+          bug);
+      return 1;
+    }
   }
 
   private void openSink(ClusterConfig config) throws IOException {

@@ -70,7 +70,7 @@ public final class JobCompDocument {
       json.put("sluid", record.sluid().text());
       optional("original_sluid", job.sluid().isNone() ? null : job.sluid().text());
     }
-    json.put("container", request.container())
+    json.put("container", orMissing(request.container()))
         .put("username", completed.userName())
         .put("user_id", request.userId().value())
         .put("groupname", completed.groupName())
@@ -85,8 +85,8 @@ public final class JobCompDocument {
       json.put("elapsed", elapsedSeconds());
     }
     json.put("partition", record.partition())
-        .put("alloc_node", request.submitHost())
-        .put("nodes", record.nodes())
+        .put("alloc_node", orMissing(request.submitHost()))
+        .put("nodes", orMissing(record.nodes()))
         .put("total_cpus", record.totalCpus())
         .put("total_nodes", record.totalNodes());
     if (!ended) {
@@ -175,6 +175,10 @@ public final class JobCompDocument {
     }
     optional("script", completed.script());
     optional("parent_accounts", record.parentAccounts());
+  }
+
+  private String orMissing(String text) {
+    return text == null && Behaviour.JOB_COMP_HAS_NO_NULLS.in(release) ? "" : text;
   }
 
   private static int orElse(int value, int otherwise) {

@@ -58,12 +58,17 @@ public final class JobCompRecords {
     return of(state, job).started(true).startTime(job.startTime());
   }
 
-  /** What a job keeps of its dependency for its record: the request forgets fulfilled parts. */
-  public static String keptDependency(ClusterState state, String given) {
-    boolean isKept =
-        state.facts().format().atLeast(Format.V5)
-            && JobCompSettings.TYPE.in(state.config()).isPresent();
-    return isKept && given != null && !given.isEmpty() ? given : null;
+  /**
+   * What a job keeps of its dependency for its record, because the request forgets fulfilled parts.
+   *
+   * @param shown as squeue shows it at first; null if it was fulfilled at once
+   */
+  public static String keptDependency(ClusterState state, String given, String shown) {
+    if (!state.facts().format().atLeast(Format.V5)
+        || JobCompSettings.TYPE.in(state.config()).isEmpty()) {
+      return null;
+    }
+    return shown == null && given != null && !given.isEmpty() ? given : shown;
   }
 
   private static JobCompRecord.Builder of(ClusterState state, Job job) {
@@ -76,6 +81,7 @@ public final class JobCompRecords {
     Optional<JobTres> held = JobTres.allocated(state, job);
     Association association =
         state.accounting().associations().get(job.associationId()).orElse(null);
+    boolean showsLastRun = !Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(release(state));
     return JobCompRecord.builder()
         .job(job)
         .state(job.state())
@@ -83,7 +89,7 @@ public final class JobCompRecords {
         .timeLimitMinutes(timeLimit(state, job))
         .nodes(nodes.isEmpty() ? null : NodeLists.ofJob(state, job, nodes))
         .nodeCount(nodes.size())
-        .totalNodes(nodes.isEmpty() ? job.lastRunNodes() : nodes.size())
+        .totalNodes(nodes.isEmpty() && showsLastRun ? job.lastRunNodes() : nodes.size())
         .totalCpus(nodes.isEmpty() ? 0 : JobTres.held(state, job).tres().cpus())
         .cluster(association == null ? null : state.config().clusterName())
         .qos(JobQos.name(state, job))

@@ -205,6 +205,8 @@ public enum Behaviour {
   JOB_COMP_RESIZES_TAKE_NO_TIME(V24_11),
   /** A completion document has the job's script only with JobCompParams=send_script. */
   JOB_COMP_SCRIPTS_ARE_OPTIONAL(V25_05),
+  /** A completion document has an empty text where later ones have null (data.c). */
+  JOB_COMP_HAS_NO_NULLS(V22_05, V22_05),
   /** A completion document has failed_node. */
   JOB_COMP_HAS_FAILED_NODES(V23_02),
   /** A completion document has the job's constraints. */
