@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Reads and validates the cluster-wide values that Baton uses. It rejects those that slurmctld
@@ -33,6 +34,9 @@ import java.util.function.Function;
  */
 final class ConfChecks {
   private static final long MAX_JOB_ID = 0x03ffffff;
+  private static final Pattern JOB_SUBMIT_PLUGIN =
+      Pattern.compile(
+          "|(job_submit/)?(all_partitions|defaults|logging|lua|partition|pbs|require_timelimit|throttle)");
 
   private final ConfProblems problems;
   private final Path file;
@@ -64,6 +68,20 @@ final class ConfChecks {
           "Licenses="
               + text
               + " must be a list of NAME or NAME:COUNT, with counts of up to 9 digits");
+    }
+  }
+
+  /** The site's rules would otherwise lapse without a word. */
+  void jobSubmitPlugins() {
+    String names = values.set("JobSubmitPlugins");
+    for (String name : names == null ? new String[0] : names.split(",", -1)) {
+      if (!JOB_SUBMIT_PLUGIN.matcher(name.trim()).matches()) {
+        problems.warning(
+            table.setting("JobSubmitPlugins").line(),
+            "Baton cannot load the job_submit plugin "
+                + name.trim()
+                + ", so its rules do not apply; rewrite them in job_submit.lua");
+      }
     }
   }
 

@@ -90,6 +90,7 @@ public final class SlurmConf {
     this.enforcePartLimits = checks.enforcePartLimits();
     this.preemptMode = checks.preemptMode();
     checks.licenses();
+    checks.jobSubmitPlugins();
     TopologyFiles topology = new TopologyFiles(file, release, values, problems);
     this.topologies = topology.definitions();
     this.digest = topology.digest(reader.digest());
