@@ -65,12 +65,13 @@ await_start() {
   die "$1 does not start ($3)"
 }
 
+# slurmdbd_socket names another munged than the cluster's.
 start_slurmdbd() {
   local dir conf
   dir=$("$cluster" dir "$name")
   conf=$dir/conf/$release/slurmdbd.conf
   cat >"$conf" <<CONF
-$(grep -E '^Auth(Type|Info)=' "$dir/conf/slurm.conf")
+$(grep -E '^Auth(Type|Info)=' "$dir/conf/slurm.conf" | sed "s|$dir/munge/socket|${slurmdbd_socket:-&}|")
 DbdHost=login
 SlurmUser=slurm
 StorageType=accounting_storage/mysql

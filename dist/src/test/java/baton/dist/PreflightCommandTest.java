@@ -92,7 +92,7 @@ final class PreflightCommandTest {
   @Test
   void oneObjectForPrograms() throws IOException {
     run(
-        conf("c", "AccountingStoragePass=/run/other\n"),
+        conf("c", "SchedulerParameters=no_backup_scheduling\n"),
         "--json",
         "--data",
         directory.resolve("data").toString());

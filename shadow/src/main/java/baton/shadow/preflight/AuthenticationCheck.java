@@ -4,6 +4,7 @@ import baton.controller.auth.plugin.Authentication;
 import baton.controller.auth.slurm.KeyRing;
 import baton.controller.conf.AuthPlugins;
 import baton.controller.conf.SlurmConf;
+import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.AuthPlugin;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,16 @@ public final class AuthenticationCheck implements Check {
       findings.addAll(new MungeCheck(authentication.mungeInfo()).look());
     }
     authentication.tokens().ifPresent(tokens -> findings.add(key(tokens.ring())));
+    authentication.globalMungeInfo().ifPresent(info -> findings.addAll(globalMunge(info)));
+    findings.addAll(warnings());
+    return findings;
+  }
+
+  /** What follows from slurm.conf alone, on any host. */
+  List<Finding> warnings() {
+    Authentication authentication = Authentication.of(conf);
+    AuthPlugins plugins = authentication.plugins();
+    List<Finding> findings = new ArrayList<>();
     if (plugins.uses(AuthPlugin.NONE)) {
       findings.add(
           Finding.warn(
@@ -49,6 +60,20 @@ public final class AuthenticationCheck implements Check {
               "Let those hosts resolve all users (getent passwd USER)."));
     }
     return findings;
+  }
+
+  private static List<Finding> globalMunge(AuthInfo info) {
+    return new MungeCheck(info)
+        .look().stream()
+            .filter(finding -> finding.verdict() != Verdict.GO)
+            .map(
+                broken ->
+                    Finding.warn(
+                        broken.check(),
+                        broken.found(),
+                        "Baton cannot talk to slurmdbd without the munged of AccountingStoragePass.",
+                        "Start that munged on each controller's host, or remove the setting."))
+            .toList();
   }
 
   private Finding key(KeyRing ring) {

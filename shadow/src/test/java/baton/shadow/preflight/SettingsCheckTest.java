@@ -138,8 +138,9 @@ final class SettingsCheckTest {
 
   @Test
   void secretsAreNotRepeated() throws IOException {
-    List<Finding> findings =
-        of("AccountingStorageType=accounting_storage/slurmdbd", "AccountingStoragePass=secret");
-    assertFalse(findings.toString().contains("secret"), findings::toString);
+    Path conf = Files.writeString(directory.resolve("slurm.conf"), "AccountingStoragePass=secret");
+    assertEquals(
+        conf + ":1 AccountingStoragePass=(hidden)",
+        SettingsCheck.place(PlacedSetting.of(conf, Release.V26_05).get(0)));
   }
 }

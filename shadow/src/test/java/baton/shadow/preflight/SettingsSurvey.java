@@ -50,9 +50,12 @@ public final class SettingsSurvey {
     }
     List<PlacedSetting> keys = new ArrayList<>(loaded.conf().placedSettings());
     List<Finding> findings = new ArrayList<>(new SettingsCheck(keys).differences());
+    findings.addAll(new AuthenticationCheck(loaded.conf()).warnings());
+    findings.forEach(
+        one -> System.out.println(file + "\t" + one.verdict().label() + "\t" + one.brief()));
     keys.addAll(loaded.conf().unknownSettings());
-    findings.addAll(new KeysCheck(keys, EnumSet.allOf(Release.class)).look());
-    findings.forEach(one -> System.out.println(one.verdict().label() + "\t" + one.brief()));
-    return Verdict.of(findings).label();
+    boolean refused = !new KeysCheck(keys, EnumSet.allOf(Release.class)).look().isEmpty();
+    return (refused ? "refused by Slurm too; without those keys " : "")
+        + Verdict.of(findings).label();
   }
 }

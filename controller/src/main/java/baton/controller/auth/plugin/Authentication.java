@@ -23,6 +23,7 @@ import baton.protocol.auth.LocalAuthenticator;
 import baton.protocol.auth.MungeAuthenticator;
 import baton.protocol.auth.MungePool;
 import baton.protocol.auth.NoneScheme;
+import baton.protocol.auth.TwoKeyAuthenticator;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
@@ -30,6 +31,7 @@ import baton.protocol.type.Uid;
 import com.sun.security.auth.module.UnixSystem;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -149,10 +151,20 @@ public final class Authentication {
     if (plugins.auth() == AuthPlugin.MUNGE) {
       MungePool pool = munge.orElseThrow();
       Authenticator owner = new MungeAuthenticator(pool, DigestPolicy.STRICT);
-      return new Serving(owner, pool::execute, signer, Optional.empty());
+      return new Serving(withGlobalKey(owner), pool::execute, signer, Optional.empty());
     }
     LocalAuthenticator local = local(size, usesClientIds() ? described : ignored -> {});
     return new Serving(local, local, signer, munge);
+  }
+
+  private Authenticator withGlobalKey(Authenticator cluster) {
+    return globalMungeInfo()
+        .map(
+            info ->
+                new MungeAuthenticator(
+                    new MungePool(MungePool.Settings.of(info)), DigestPolicy.STRICT))
+        .<Authenticator>map(global -> new TwoKeyAuthenticator(cluster, global))
+        .orElse(cluster);
   }
 
   private LocalAuthenticator local(MungePool.Settings size, Consumer<Identity> described) {
@@ -175,6 +187,19 @@ public final class Authentication {
   /** What AuthInfo says to munge. */
   public AuthInfo mungeInfo() {
     return AuthInfo.parse(authInfo(conf), System.getenv());
+  }
+
+  /**
+   * The munged for slurmdbd, if AccountingStoragePass names a second one. Anything but a path is a
+   * leftover database password, which munge's errors would put in the log.
+   */
+  public Optional<AuthInfo> globalMungeInfo() {
+    return Optional.ofNullable(conf.values().set("AccountingStoragePass"))
+        .filter(any -> plugins.auth() == AuthPlugin.MUNGE)
+        .flatMap(text -> AuthInfo.parse(text, Map.of()).socket())
+        .filter(
+            socket -> socket.startsWith("/") && !mungeInfo().socket().equals(Optional.of(socket)))
+        .map(socket -> new AuthInfo(Optional.of(socket), mungeInfo().ttlSeconds()));
   }
 
   /** Whether tokens describe their users, so that only login hosts need a name service. */

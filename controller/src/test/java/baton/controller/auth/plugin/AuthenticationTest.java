@@ -7,6 +7,7 @@ import baton.controller.auth.slurm.TestTokens;
 import baton.controller.host.StartRefused;
 import baton.controller.startup.LoadedConfiguration;
 import baton.protocol.auth.Audience;
+import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.AuthRefusal;
 import baton.protocol.auth.AuthSection;
 import baton.protocol.auth.Authenticator;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +55,22 @@ final class AuthenticationTest {
     String claimed = of("auth/none").trust().seal(new byte[] {1}, 0);
     assertEquals(1, of("auth/none").trust().open(claimed).payload()[0]);
     assertThrows(IOException.class, () -> of("auth/slurm").trust().open(claimed));
+  }
+
+  @Test
+  void onlyAnotherSocketInAccountingStoragePassIsASecondKey() throws Exception {
+    String other = directory + "/other";
+    assertEquals(Optional.of(other), globalSocket("auth/munge", other));
+    assertEquals(Optional.of(other), globalSocket("auth/munge", "socket=" + other));
+    assertEquals(Optional.empty(), globalSocket("auth/munge", directory + "/absent"));
+    assertEquals(Optional.empty(), globalSocket("auth/munge", "secret"));
+    assertEquals(Optional.empty(), globalSocket("auth/slurm", other));
+  }
+
+  private Optional<String> globalSocket(String authType, String pass) throws Exception {
+    return of(authType + "\nAccountingStoragePass=" + pass)
+        .globalMungeInfo()
+        .flatMap(AuthInfo::socket);
   }
 
   /** As it comes off the wire. */

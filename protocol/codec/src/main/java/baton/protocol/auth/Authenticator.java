@@ -49,6 +49,14 @@ public interface Authenticator extends AutoCloseable {
   CompletionStage<VerifyOutcome> verify(
       AuthSection section, int messageType, List<ByteBuffer> body);
 
+  /**
+   * The one for messages that leave the cluster or enter it: those of slurmdbd, and of other
+   * clusters' clients. It is closed with this one.
+   */
+  default Authenticator withGlobalKey() {
+    return this;
+  }
+
   /** Answers what was begun, then stops; at most some seconds. */
   @Override
   void close();

@@ -37,6 +37,11 @@ public final class AuthenticatorChoice implements Authenticator {
     return of(section.plugin()).verify(section, messageType, body);
   }
 
+  @Override
+  public Authenticator withGlobalKey() {
+    return new AuthenticatorChoice(primary.withGlobalKey(), alternatives);
+  }
+
   private Authenticator of(AuthPlugin plugin) {
     return alternatives.getOrDefault(plugin, primary);
   }

@@ -61,7 +61,7 @@ public final class DbdConnection implements Closeable {
    * Opens one, as the controller of a cluster.
    *
    * @param release that the controller speaks; slurmdbd must know it
-   * @param authenticator must share a key with slurmdbd
+   * @param authenticator its global key must be slurmdbd's
    * @param within time for this alone
    * @throws IOException if slurmdbd is not there or does not want to talk, with its words
    */
@@ -97,7 +97,8 @@ public final class DbdConnection implements Closeable {
     MessageType type = MessageType.REQUEST_PERSIST_INIT;
     ByteBuf body = OutgoingMessage.body(ByteBufAllocator.DEFAULT, new Message(type, who), release);
     try {
-      AuthSection credential = credential(type.number(release), body, authenticator, within);
+      AuthSection credential =
+          credential(type.number(release), body, authenticator.withGlobalKey(), within);
       MessageHeader.Builder header =
           MessageHeader.builder().messageType(type.number(release)).flags(TO_SLURMDBD);
       ByteBuf head =

@@ -5,6 +5,9 @@ import baton.protocol.type.Release;
 
 /** The flags of a message header that matter here (src/common/slurm_protocol_common.h). */
 public final class HeaderFlags {
+  /** The credential is made with the key that all clusters share with slurmdbd. */
+  public static final int GLOBAL_AUTH_KEY = 0x1;
+
   /** There is no auth section; known from 23.02 on. */
   public static final int NO_AUTH_CRED = 0x40;
 

@@ -161,7 +161,7 @@ final class ReplyWriter {
     Supplier<Bytes> payload =
         () -> kept != null ? kept : BodyDigest.payload(digest, type, OutgoingMessage.pieces(body));
     return context
-        .authenticator()
+        .authenticator(flags)
         .sealReply(payload, peer)
         .handle(
             (outcome, fault) -> {

@@ -85,7 +85,7 @@ final class ServerRequest {
       return;
     }
     context
-        .authenticator()
+        .authenticator(message.header().flags())
         .verify(message.auth().get(), message.header().messageType(), message.bodyBuffers())
         .whenComplete((verdict, fault) -> guarded(() -> judged(message, verdict, fault)));
   }
