@@ -51,12 +51,13 @@ public final class AuthenticationCheck implements Check {
               "As with slurmctld, anybody can run programs on the nodes as any user.",
               "Use munge or auth/slurm, unless the cluster is only for tests."));
     }
-    if (authentication.usesClientIds() && conf.values().isSet("AccountingStorageHost")) {
+    if (authentication.usesClientIds()) {
       findings.add(
           Finding.warn(
               NAME,
-              "AuthInfo has use_client_ids, and the cluster has accounting",
-              "Users whom the controllers' hosts do not know have no associations.",
+              "AuthInfo has use_client_ids",
+              "Users whom the controllers' hosts do not know have no associations, and their"
+                  + " pending jobs do not start after a takeover.",
               "Let those hosts resolve all users (getent passwd USER)."));
     }
     return findings;
