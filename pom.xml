@@ -42,6 +42,7 @@
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
     <luajava.version>4.0.2</luajava.version>
+    <mariadb.version>3.5.11</mariadb.version>
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.2.20.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
@@ -109,6 +110,11 @@
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-server</artifactId>
         <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>${mariadb.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>

@@ -26,6 +26,7 @@ import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.Words;
 import baton.controller.rules.setting.ConfTime;
+import baton.controller.rules.setting.MysqlSettings;
 import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
@@ -208,6 +209,8 @@ public final class ClusterConfigs {
               List<String> all = each ? conf.values().list(name) : List.of(inDecimal(name, value));
               all.forEach(one -> parameters.add(Parameter.builder().name(name).value(one).build()));
             });
+    // a secret stays out of the Raft log
+    parameters.removeIf(parameter -> parameter.name().equals(MysqlSettings.PASSWORD_KEY));
     return parameters;
   }
 

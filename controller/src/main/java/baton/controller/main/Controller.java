@@ -270,7 +270,8 @@ public final class Controller implements AutoCloseable {
             configuration,
             workerContext(),
             new NodeAccess(channel, targets, owners),
-            clientChannel);
+            clientChannel,
+            options.data());
     toClose.push(workers);
     workers.run(formats);
     workers.run(memory);

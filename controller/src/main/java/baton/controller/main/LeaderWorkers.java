@@ -13,6 +13,7 @@ import baton.controller.dispatch.credential.NameService;
 import baton.controller.dispatch.jobcomp.CompletedJobs;
 import baton.controller.dispatch.jobcomp.JobCompAgent;
 import baton.controller.dispatch.jobcomp.JobCompSinks;
+import baton.controller.dispatch.jobcomp.SinkHost;
 import baton.controller.dispatch.node.EnergyPoll;
 import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeWatch;
@@ -26,9 +27,11 @@ import baton.controller.journal.WorkerContext;
 import baton.controller.leader.GroupWatch;
 import baton.controller.leader.SchedulerWorker;
 import baton.controller.leader.TimerWorker;
+import baton.controller.lua.LuaHost;
 import baton.controller.scheduler.Scheduler;
 import baton.controller.startup.LoadedConfiguration;
 import java.io.File;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
@@ -59,7 +62,8 @@ final class LeaderWorkers implements AutoCloseable {
       LoadedConfiguration configuration,
       WorkerContext context,
       NodeAccess nodes,
-      ClientChannel clients) {
+      ClientChannel clients,
+      Path data) {
     this.quarantine = context.quarantine();
     ClusterLog log = context.log();
     TimeSource time = context.time();
@@ -98,19 +102,25 @@ final class LeaderWorkers implements AutoCloseable {
     run(groups, new WakeSignal());
     run(new EnergyPoll(context, nodes.channel(), nodes.targets()));
     run(new PrimaryPrograms(log::state, log::isLeader, programs, time));
-    JobCompSinks sinks =
-        new JobCompSinks(
-            new ProcessScripts(
-                scripts,
-                configuration.conf().file(),
-                program -> PrivateFiles.start(program.directory(new File("/tmp")))));
     jobComp =
         new JobCompAgent(
             context,
-            sinks::of,
+            sinks(configuration, context, data)::of,
             new CompletedJobs(log, new NameService(time))::of,
             Background.threads("jobcomp-sink"));
     run(jobComp);
+  }
+
+  private JobCompSinks sinks(LoadedConfiguration configuration, WorkerContext context, Path data) {
+    Path slurmConf = configuration.conf().file();
+    return new JobCompSinks(
+        new ProcessScripts(
+            scripts, slurmConf, program -> PrivateFiles.start(program.directory(new File("/tmp")))),
+        context,
+        new SinkHost(
+            configuration::jobCompPass,
+            PrivateFiles::start,
+            LuaHost.of(slurmConf, data, PrivateFiles::start)));
   }
 
   private void run(Worker worker, WakeSignal bell) {

@@ -19,6 +19,7 @@ import baton.controller.query.Requester;
 import baton.controller.rpc.handler.MemberGate;
 import baton.controller.rpc.handler.SharedConfiguration;
 import baton.controller.rpc.handler.TunedSetting;
+import baton.controller.rules.setting.MysqlSettings;
 import baton.controller.snapshot.Digests;
 import baton.protocol.auth.AuthPlugin;
 import baton.protocol.message.ClusterConfiguration;
@@ -201,6 +202,17 @@ public final class LoadedConfiguration implements SharedConfiguration {
   /** What slurm.conf says. */
   public SlurmConf conf() {
     return loaded.conf();
+  }
+
+  /**
+   * JobCompPass as this host's file has it now; null for none. It is not replicated, so a
+   * reconfigure that changes nothing else makes no other controller reload.
+   */
+  public String jobCompPass() {
+    SlurmConf last = conf();
+    SlurmConf current =
+        load(slurmConf, last.release()) instanceof ConfOutcome.Loaded good ? good.conf() : last;
+    return current.values().text(MysqlSettings.PASSWORD_KEY, current.release());
   }
 
   /** The text of slurm.conf as it was loaded. */

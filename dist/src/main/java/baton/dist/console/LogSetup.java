@@ -48,6 +48,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     loggers.getLogger(BATON).setLevel(atStart());
     // A trace for each attempt to reach a member that is down: who cannot be reached is said once.
     loggers.getLogger("org.apache.ratis.server.leader.LogAppender").setLevel(Level.ERROR);
+    // It repeats each error of the server at each retry; jobcomp/mysql reports the cause once.
+    loggers.getLogger("org.mariadb.jdbc").setLevel(Level.ERROR);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 

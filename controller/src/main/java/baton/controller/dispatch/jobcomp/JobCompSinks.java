@@ -1,20 +1,29 @@
 package baton.controller.dispatch.jobcomp;
 
 import baton.controller.dispatch.script.ScriptRunner;
+import baton.controller.journal.WorkerContext;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.accounting.JobCompId;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.rules.setting.JobCompType;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /** Makes the sink of each JobCompType. */
 public final class JobCompSinks {
   private static final String DEFAULT_FILE = "/var/log/slurm_jobcomp.log";
 
   private final ScriptRunner programs;
+  private final WorkerContext context;
+  private final SinkHost host;
+
+  /** For the sinks of jobcomp/kafka, one after the other. */
+  private final Set<JobCompId> acknowledged = new HashSet<>();
 
   /** Made on first use and kept, because a client's threads cannot be stopped. */
   private HttpClient http;
@@ -22,8 +31,10 @@ public final class JobCompSinks {
   /**
    * @param programs runs the program of jobcomp/script
    */
-  public JobCompSinks(ScriptRunner programs) {
+  public JobCompSinks(ScriptRunner programs, WorkerContext context, SinkHost host) {
     this.programs = programs;
+    this.context = context;
+    this.host = host;
   }
 
   /** The sink of a configuration, not yet opened; empty if it has none. */
@@ -39,6 +50,9 @@ public final class JobCompSinks {
               Path.of(location.isEmpty() ? DEFAULT_FILE : location), ZoneId.systemDefault());
       case SCRIPT -> new ScriptSink(Path.of(location), programs, EmulatedRelease.of(config));
       case ELASTICSEARCH -> new ElasticsearchSink(http(), config);
+      case MYSQL -> new MysqlSink(config, host.password(), host.starter(), MysqlSink.TIMEOUT);
+      case LUA -> new LuaSink(host.lua(), context.log()::state, context.time(), LuaSink.CALL_LIMIT);
+      case KAFKA -> new KafkaSink(config, acknowledged, context.time(), KafkaSink.TIMEOUT);
     };
   }
 

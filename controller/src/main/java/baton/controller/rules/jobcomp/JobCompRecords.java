@@ -132,8 +132,10 @@ public final class JobCompRecords {
   }
 
   private static boolean sendsScripts(ClusterState state) {
-    return JobCompSettings.TYPE.in(state.config()).filter(JobCompType::sendsScripts).isPresent()
-        && (JobCompSettings.SEND_SCRIPT.in(state.config())
+    Optional<JobCompType> type = JobCompSettings.TYPE.in(state.config());
+    return type.filter(JobCompType::sendsScripts).isPresent()
+        && (type.get() == JobCompType.LUA
+            || JobCompSettings.SEND_SCRIPT.in(state.config())
             || !Behaviour.JOB_COMP_SCRIPTS_ARE_OPTIONAL.in(release(state)));
   }
 

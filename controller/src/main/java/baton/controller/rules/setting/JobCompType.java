@@ -7,7 +7,10 @@ import java.util.Optional;
 public enum JobCompType {
   FILETXT(false, false),
   SCRIPT(false, false),
-  ELASTICSEARCH(true, false);
+  ELASTICSEARCH(true, false),
+  KAFKA(true, true),
+  MYSQL(false, false),
+  LUA(true, false);
 
   private final boolean sendsScripts;
   private final boolean recordsStarts;

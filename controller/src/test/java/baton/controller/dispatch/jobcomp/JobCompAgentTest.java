@@ -52,7 +52,7 @@ class JobCompAgentTest {
   private final LocalLog log = new LocalLog(time);
   private final Map<String, String> documents = Collections.synchronizedMap(new LinkedHashMap<>());
   private final AtomicInteger requests = new AtomicInteger();
-  private final JobCompSinks sinks = new JobCompSinks(null);
+  private final JobCompSinks sinks = new JobCompSinks(null, null, null);
   private volatile int failure;
   private volatile String authorization;
   private HttpServer server;

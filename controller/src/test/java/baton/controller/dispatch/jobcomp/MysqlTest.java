@@ -1,0 +1,147 @@
+package baton.controller.dispatch.jobcomp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.dispatch.jobcomp.mysql.PasswordScript;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.Parameter;
+import baton.controller.rules.jobcomp.CompletedJob;
+import baton.controller.rules.jobcomp.MysqlColumn;
+import baton.controller.rules.setting.MysqlSettings;
+import baton.controller.startup.LoadedConfiguration;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** jobcomp/mysql without a database; bin/e2e/jobcomp-plugins runs it with one. */
+class MysqlTest {
+  private static final String PASSWORD = "hunter2";
+
+  @TempDir Path directory;
+  private final Fixture cluster = Fixture.withNodes(1);
+
+  private ClusterConfig configure(String... lines) {
+    List<Parameter> parameters =
+        Stream.concat(Stream.of("JobCompType=jobcomp/mysql"), Stream.of(lines))
+            .map(line -> line.split("=", 2))
+            .map(parts -> Parameter.builder().name(parts[0]).value(parts[1]).build())
+            .toList();
+    cluster.configure(config -> config.parameters(parameters));
+    return cluster.state().config();
+  }
+
+  private String failureWith(String... lines) {
+    try (MysqlSink sink =
+        new MysqlSink(
+            configure(lines), () -> PASSWORD, ProcessBuilder::start, Duration.ofMillis(100))) {
+      String message = assertThrows(IOException.class, sink::open).getMessage();
+      assertFalse(message.contains(PASSWORD), message);
+      return message;
+    }
+  }
+
+  @Test
+  void theRowIsSlurmctlds() {
+    configure();
+    JobId id = cluster.accepted(Fixture.batch().name(""));
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    cluster.pass(5);
+    cluster.end(id, 3 << 8);
+    CompletedJob ended =
+        new CompletedJob(
+            cluster.state().jobCompRecords().values().iterator().next(), "alice", null, null);
+    assertEquals(
+        "1 2001 alice 2001 nobody allocation 5 main UNLIMITED 1700000000 1700000005 n1 1 1"
+            + " null null null 0 null null null",
+        MysqlColumn.of(Release.V25_11).stream()
+            .map(column -> String.valueOf(column.valueOf(ended)))
+            .collect(Collectors.joining(" ")));
+    assertEquals(List.of(MysqlColumn.values()), MysqlColumn.of(Release.V26_05));
+  }
+
+  @Test
+  void theNameOfAFileGivesTheDefaultDatabase() {
+    assertEquals("slurm_jobcomp_db", MysqlSettings.DATABASE.in(configure()));
+    assertEquals("slurm_jobcomp_db", MysqlSettings.DATABASE.in(configure("JobCompLoc=jobs.log")));
+    assertEquals("jobs", MysqlSettings.DATABASE.in(configure("JobCompLoc=jobs")));
+  }
+
+  @Test
+  void aSilentServerIsGivenUp() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      String failure = failureWith("JobCompHost=127.0.0.1", "JobCompPort=" + silent.getLocalPort());
+      assertTrue(failure.startsWith("database slurm_jobcomp_db on 127.0.0.1: "), failure);
+    }
+  }
+
+  @Test
+  void aSilentUnixSocketIsGivenUp() throws IOException {
+    Path socket = directory.resolve("socket");
+    try (ServerSocketChannel silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      silent.bind(UnixDomainSocketAddress.of(socket));
+      String failure = failureWith("JobCompHost=unix:" + socket);
+      assertTrue(failure.contains("timeout"), failure);
+    }
+  }
+
+  @Test
+  void aClientCertificateIsNotSilentlyLeftOut() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      String failure =
+          failureWith(
+              "JobCompHost=127.0.0.1",
+              "JobCompPort=" + silent.getLocalPort(),
+              "AccountingStorageParameters=SSL_CA=/ca.pem,ssl_cert=/me.pem");
+      assertTrue(failure.endsWith("Baton does not support [SSL_CERT]"), failure);
+    }
+  }
+
+  @Test
+  void thePasswordIsReadFromTheFileAndNeverReplicated() throws Exception {
+    String conf =
+        "ClusterName=c\nSlurmctldHost=localhost\nNodeName=n1\nPartitionName=p\nJobCompPass=";
+    Path file = Files.writeString(directory.resolve("slurm.conf"), conf + PASSWORD + "\n");
+    LoadedConfiguration loaded = LoadedConfiguration.read(file, "22.05.8");
+    assertTrue(
+        loaded.config().parameters().stream().noneMatch(one -> PASSWORD.equals(one.value())));
+    Files.writeString(file, conf + "changed\n");
+    assertEquals("changed", loaded.jobCompPass());
+    Files.writeString(file, "half written");
+    assertEquals(PASSWORD, loaded.jobCompPass());
+  }
+
+  private String passwordFrom(String mode, String commands) throws Exception {
+    Path script = Files.writeString(directory.resolve("token"), "#!/bin/sh\n" + commands + "\n");
+    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString(mode));
+    return PasswordScript.run(script, Map.of("SLURM_STORAGE_USER", "me"), ProcessBuilder::start);
+  }
+
+  @Test
+  void aScriptGivesThePassword() throws Exception {
+    assertEquals(
+        "for me", passwordFrom("rwx------", "echo hi; echo TOKEN=for $SLURM_STORAGE_USER"));
+    assertThrows(IOException.class, () -> passwordFrom("rwx------", "echo TOKEN=x; exit 1"));
+    assertThrows(IOException.class, () -> passwordFrom("rwx------", "echo x"));
+    assertThrows(IOException.class, () -> passwordFrom("rwxrwxrwx", "echo TOKEN=x"));
+  }
+}
