@@ -429,6 +429,10 @@ public final class Controller implements AutoCloseable {
     }
     replicator.follow(ports);
     watchMunge();
+    publishStatus(table);
+  }
+
+  private void publishStatus(HandlerTable.Builder table) {
     ControllerMetrics metrics =
         new ControllerMetrics(
             replicator,
