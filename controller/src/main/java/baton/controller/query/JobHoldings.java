@@ -24,7 +24,10 @@ import baton.controller.rules.partition.SharingAtStart;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.step.StepResources;
 import baton.controller.rules.topology.TaskRanks;
+import baton.protocol.message.GresResourceLayout;
 import baton.protocol.message.JobResources;
+import baton.protocol.message.NodeResourceLayout;
+import baton.protocol.message.ResourceLayoutResponse;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Ints;
@@ -36,6 +39,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What a job holds, node by node, as {@code scontrol -d show job} shows it.
@@ -99,6 +103,27 @@ public final class JobHoldings {
     return SelectPlugin.isLinear(state.config())
         ? underLinear(resources, held, release)
         : resources;
+  }
+
+  /** A running job's resources, as {@code scontrol show resources} shows them. */
+  public static ResourceLayoutResponse layout(ClusterState state, Allocation allocation) {
+    Map<NodeName, List<GresResourceLayout>> gres = WireGres.layouts(allocation);
+    List<NodeResourceLayout> nodes = new ArrayList<>();
+    for (NodeAllocation share : shares(state, allocation)) {
+      NodeDefinition node = state.nodes().require(share.node()).definition();
+      Resources held = NodeResources.heldBy(share);
+      nodes.add(
+          NodeResourceLayout.builder()
+              .nodeName(share.node().value())
+              .memoryAllocated(held.memoryMiB())
+              .socketsPerNode(node.sockets())
+              .coresPerSocket(node.coresPerSocket())
+              .channel(NoVal.NO_VAL) // only a switch plugin has channels
+              .coreBitmap(cores(node, held).toHex())
+              .gres(gres.get(share.node()))
+              .build());
+    }
+    return ResourceLayoutResponse.builder().nodes(nodes).build();
   }
 
   /** select/linear counts all CPUs, and records sharing only in the job's details. */

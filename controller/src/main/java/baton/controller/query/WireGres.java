@@ -4,6 +4,7 @@ import baton.controller.model.Allocation;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeName;
 import baton.controller.model.Step;
 import baton.controller.model.StepShare;
 import baton.controller.model.resource.GresAmount;
@@ -13,6 +14,7 @@ import baton.protocol.message.GresJobState;
 import baton.protocol.message.GresNodeBits;
 import baton.protocol.message.GresPerDevice;
 import baton.protocol.message.GresPrep;
+import baton.protocol.message.GresResourceLayout;
 import baton.protocol.message.GresStepState;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -21,6 +23,7 @@ import baton.protocol.type.Release;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -144,6 +147,28 @@ public final class WireGres {
               .build());
     }
     return all;
+  }
+
+  /** For each node of a job, every kind that the job holds anywhere. */
+  static Map<NodeName, List<GresResourceLayout>> layouts(Allocation allocation) {
+    Map<NodeName, List<GresResourceLayout>> byNode = new HashMap<>();
+    for (Row row : rows(allocation)) {
+      for (int n = 0; n < row.byNode().size(); n++) {
+        HeldGres held = row.byNode().get(n);
+        BitString devices = held == null ? null : held.devices();
+        byNode
+            .computeIfAbsent(allocation.nodes().get(n).node(), node -> new ArrayList<>())
+            .add(
+                GresResourceLayout.builder()
+                    .gresName(row.kind().name())
+                    .gresType(row.kind().type())
+                    .count(held == null ? 0 : held.count())
+                    .hasIndexes(devices != null)
+                    .indexes(devices)
+                    .build());
+      }
+    }
+    return byNode;
   }
 
   private static List<GresPerDevice> nonePerDevice(int nodes) {

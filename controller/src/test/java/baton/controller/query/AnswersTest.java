@@ -34,6 +34,7 @@ import baton.protocol.message.JobInfo;
 import baton.protocol.message.JobResources;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.NodeInfoResponse;
+import baton.protocol.message.NodeResourceLayout;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
@@ -167,6 +168,23 @@ class AnswersTest {
             .endTime(START.plusSeconds(86_400))
             .batchHost(NodeName.of("n2"))
             .allocation(List.of(Allocation.builder().nodes(List.of(share)).build())));
+  }
+
+  @Test
+  void aLayoutHasEachNodesCoresAndMemory() {
+    Allocation held = running().allocation().get(0);
+    assertEquals(
+        List.of(
+            NodeResourceLayout.builder()
+                .nodeName("n2")
+                .memoryAllocated(1200)
+                .socketsPerNode(2)
+                .coresPerSocket(2)
+                .channel(NoVal.NO_VAL)
+                .coreBitmap("0x5")
+                .gres(null)
+                .build()),
+        JobHoldings.layout(state(), held).nodes());
   }
 
   private JobInfo view(Job job, Release release, int flags) {

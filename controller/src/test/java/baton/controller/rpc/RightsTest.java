@@ -96,6 +96,7 @@ class RightsTest {
     "     , REQUEST_JOB_NOTIFY,               OSR,    ESLURM_USER_ID_MISSING",
     "     , REQUEST_COMPLETE_JOB_ALLOCATION,  OSR,    ESLURM_USER_ID_MISSING",
     "     , REQUEST_BATCH_SCRIPT,             OPASR,  ESLURM_USER_ID_MISSING",
+    "25.11, REQUEST_RESOURCE_LAYOUT,          OPASR,  ESLURM_USER_ID_MISSING",
     "     , REQUEST_JOB_ALLOCATION_INFO,      OLPASR, ESLURM_ACCESS_DENIED",
     "     , REQUEST_HET_JOB_ALLOC_INFO,       OLPASR, ESLURM_ACCESS_DENIED",
     // steps
@@ -299,7 +300,8 @@ class RightsTest {
       case REQUEST_TOP_JOB -> TopJob.builder().jobIdString("1").build();
       case REQUEST_JOB_NOTIFY -> JobNotify.builder().stepId(whole).message("hello").build();
       case REQUEST_COMPLETE_JOB_ALLOCATION -> CompleteJobAllocation.builder().jobId(JOB).build();
-      case REQUEST_BATCH_SCRIPT -> JobIdMessage.builder().jobId(JOB).build();
+      case REQUEST_BATCH_SCRIPT, REQUEST_RESOURCE_LAYOUT ->
+          JobIdMessage.builder().jobId(JOB).build();
       case REQUEST_JOB_ALLOCATION_INFO, REQUEST_HET_JOB_ALLOC_INFO ->
           JobAllocationInfoRequest.builder().jobId(JOB).build();
       case REQUEST_UPDATE_JOB_STEP ->

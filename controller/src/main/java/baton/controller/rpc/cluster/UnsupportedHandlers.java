@@ -26,11 +26,7 @@ public final class UnsupportedHandlers {
   }
 
   private static void allocations(HandlerTable.Builder table) {
-    all(
-        table,
-        SlurmError.ESLURM_NOT_SUPPORTED,
-        MessageType.REQUEST_RESOURCE_LAYOUT,
-        MessageType.REQUEST_STEP_BY_CONTAINER_ID);
+    all(table, SlurmError.ESLURM_NOT_SUPPORTED, MessageType.REQUEST_STEP_BY_CONTAINER_ID);
   }
 
   private void administration(HandlerTable.Builder table) {

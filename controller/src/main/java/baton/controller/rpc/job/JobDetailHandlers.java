@@ -4,7 +4,9 @@ import baton.controller.fault.Failures;
 import baton.controller.journal.JobText;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.query.JobAnswers;
+import baton.controller.query.JobHoldings;
 import baton.controller.query.Requester;
 import baton.controller.query.StepAnswers;
 import baton.controller.rpc.handler.HandlerTable;
@@ -32,7 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Questions about one job: its steps, script, readiness and end. */
+/** Questions about one job: its steps, resources, script, readiness and end. */
 public final class JobDetailHandlers {
   private final RpcContext context;
 
@@ -45,6 +47,7 @@ public final class JobDetailHandlers {
     table.on(MessageType.REQUEST_JOB_STEP_INFO, context.afterGroups(this::steps));
     table.atOnce(MessageType.REQUEST_JOB_END_TIME, this::end);
     table.on(MessageType.REQUEST_BATCH_SCRIPT, this::script);
+    table.atOnce(MessageType.REQUEST_RESOURCE_LAYOUT, this::layout);
   }
 
   private Answer states(Request request) {
@@ -90,12 +93,33 @@ public final class JobDetailHandlers {
             .build());
   }
 
+  private Answer layout(Request request) {
+    ClusterState state = context.snapshots().current();
+    Job job = named(request, state);
+    if (job == null) {
+      return Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    if (!context.access(request).may(Permission.SEE_LAYOUT, job)) {
+      return Answer.returnCode(SlurmError.ESLURM_USER_ID_MISSING);
+    }
+    if (job.state() != JobState.RUNNING || job.allocation().isEmpty()) {
+      return Answer.returnCode(SlurmError.ESLURM_JOB_NOT_RUNNING);
+    }
+    return Answer.of(
+        MessageType.RESPONSE_RESOURCE_LAYOUT, JobHoldings.layout(state, job.allocation().get(0)));
+  }
+
+  /** The job of a request whose body is only an id; null if there is none. */
+  private static Job named(Request request, ClusterState state) {
+    JobIdMessage asked = (JobIdMessage) request.body();
+    return JobTarget.idOf(state, asked.jobId(), asked.sluid())
+        .flatMap(state.jobs()::get)
+        .orElse(null);
+  }
+
   /** The script is read from a file, so that no network thread may wait for it. */
   private CompletionStage<Answer> script(Request request) {
-    JobIdMessage asked = (JobIdMessage) request.body();
-    ClusterState state = context.snapshots().current();
-    Job job =
-        JobTarget.idOf(state, asked.jobId(), asked.sluid()).flatMap(state.jobs()::get).orElse(null);
+    Job job = named(request, context.snapshots().current());
     if (job == null) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }

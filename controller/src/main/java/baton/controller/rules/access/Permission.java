@@ -48,6 +48,8 @@ public enum Permission {
       PermissionHolders.from(ADMINISTRATOR).orOwner().inOldCommands()),
   /** To see, while PrivateData=jobs, what a job holds. */
   SEE_ALLOCATION(PermissionHolders.from(OPERATOR).orOwner().orCoordinator()),
+  /** To see a job's cores and devices with {@code scontrol show resources}. */
+  SEE_LAYOUT(PermissionHolders.from(OPERATOR).orOwner()),
   /** To read a job's script, and to send files to its nodes. */
   READ_SCRIPT(PermissionHolders.from(OPERATOR).orOwner()),
 
