@@ -28,6 +28,7 @@ final class SubmittedTextTest {
     return JobDescription.builder()
         .userId(Uid.of(owner))
         .groupId(Gid.of(owner))
+        .workDir("/tmp")
         .script("#!/bin/sh\n")
         .environment(List.of("PATH=/bin"));
   }

@@ -49,6 +49,7 @@ public final class HetJobs {
       return Reply.rejected(SlurmError.ESLURM_NOT_SUPPORTED);
     }
     List<JobId> ids = new ArrayList<>();
+    SlurmError note = null;
     for (SubmitJob component : command.components()) {
       if (component.request().arrayIndexes() != null) {
         return Reply.rejected(SlurmError.ESLURM_INVALID_ARRAY);
@@ -61,6 +62,7 @@ public final class HetJobs {
         return reply;
       }
       ids.add(accepted.jobId());
+      note = accepted.note(); // slurmctld tells that of the last component
     }
     List<Job> components = ids.stream().map(change::job).toList();
     if (exceedLimits(change, components)) {
@@ -80,7 +82,7 @@ public final class HetJobs {
               .hetOffset(i)
               .hetJobIds(set));
     }
-    return new Reply.JobAccepted(leader, null);
+    return new Reply.JobAccepted(leader, note);
   }
 
   private static boolean exceedLimits(Change change, List<Job> components) {

@@ -81,10 +81,14 @@ public final class AllocationHandlers {
 
   private CompletionStage<Answer> allocate(Request request, Screened screened) {
     JobDescription asked = screened.job();
-    Reply.Rejected refusal =
-        DescriptionCheck.refusal(asked, context.snapshots().current().config());
+    ClusterState state = context.snapshots().current();
+    Reply.Rejected refusal = DescriptionCheck.refusal(asked, state.config());
     if (refusal != null) {
       return Replies.refusedNow(refusal);
+    }
+    SlurmError error = DescriptionCheck.creationRefusal(asked, context.access(request), state);
+    if (error != null) {
+      return Replies.refusedNow(error);
     }
     return incoming.handle(
         request,

@@ -2,13 +2,20 @@ package baton.controller.rpc.job;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.rpc.handler.TextLimits;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.gres.GresRequest;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+import java.util.stream.Stream;
 
 /** Whose job a submission is, and what is refused of it before it becomes a command. */
 final class DescriptionCheck {
@@ -75,5 +82,64 @@ final class DescriptionCheck {
         ? new Reply.Rejected(
             SlurmError.ESLURM_INVALID_PARTITION_NAME, "invalid partition specified: (null)")
         : null;
+  }
+
+  /**
+   * The error for a new job that lacks what sbatch, salloc and srun always get right, and clients
+   * of slurmrestd and libslurm may not; null if there is none.
+   */
+  static SlurmError creationRefusal(JobDescription asked, Access caller, ClusterState state) {
+    Release release = EmulatedRelease.of(state.config());
+    // A star marks a default wckey in accounting.
+    if (asked.wckey() != null
+        && asked.wckey().startsWith("*")
+        && Behaviour.WCKEYS_HAVE_NO_STAR.in(release)) {
+      return SlurmError.ESLURM_INVALID_WCKEY;
+    }
+    if (asked.maxNodes() == 0 && (asked.arrayIndexes() != null || asked.script() == null)) {
+      return SlurmError.ESLURM_INVALID_NODE_COUNT;
+    }
+    boolean inContainer = asked.container() != null || asked.containerId() != null;
+    if ((asked.workDir() == null || asked.workDir().isEmpty())
+        && !inContainer
+        && Behaviour.JOBS_NEED_A_WORK_DIR.in(release)) {
+      return SlurmError.ESLURM_MISSING_WORK_DIR;
+    }
+    if (asked.jobId().value() != NoVal.NO_VAL) {
+      return chosenIdRefusal(asked.jobId(), caller, state);
+    }
+    return Stream.of(
+                asked.tresPerJob(),
+                asked.tresPerNode(),
+                asked.tresPerSocket(),
+                asked.tresPerTask(),
+                asked.cpusPerTres(),
+                asked.memoryPerTres())
+            .anyMatch(GresRequest::lacksPrefix)
+        ? SlurmError.ESLURM_INVALID_TRES
+        : null;
+  }
+
+  /** slurmctld lets root and SlurmUser choose a free id. Here nobody can. */
+  private static SlurmError chosenIdRefusal(JobId id, Access caller, ClusterState state) {
+    if (id.value() == 0 || !caller.may(Permission.SUBMIT_FOR_OTHERS)) {
+      return SlurmError.ESLURM_INVALID_JOB_ID;
+    }
+    return state.jobs().get(id).isPresent()
+        ? SlurmError.ESLURM_DUPLICATE_JOB_ID
+        : SlurmError.ESLURM_NOT_SUPPORTED;
+  }
+
+  /** The error for a batch job without a script or an environment; null if it has both. */
+  static SlurmError missingFile(JobDescription asked, ClusterConfig config) {
+    if (asked.script() == null || asked.script().isEmpty()) {
+      return SlurmError.ESLURM_JOB_SCRIPT_MISSING;
+    }
+    if (!asked.environment().isEmpty()) {
+      return null;
+    }
+    return Behaviour.MISSING_ENVIRONMENTS_ARE_NAMED.in(EmulatedRelease.of(config))
+        ? SlurmError.ESLURM_ENVIRONMENT_MISSING
+        : SlurmError.ESLURM_WRITING_TO_FILE;
   }
 }

@@ -24,12 +24,10 @@ import baton.protocol.message.JobDescriptionList;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.ResourceAllocationList;
 import baton.protocol.message.ResourceAllocationResponse;
-import baton.protocol.message.SubmitBatchJobResponse;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
-import baton.protocol.type.StepId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -71,7 +69,7 @@ public final class HetJobHandlers {
                             ? DescriptionCheck.owned(request, one)
                             : DescriptionCheck.allocated(request, one, config))
                 .toList();
-    SlurmError refusal = refusal(sent, batch);
+    SlurmError refusal = refusal(sent, config, batch);
     return refusal != null
         ? Replies.refusedNow(refusal)
         : screening.handleComponents(request, sent, verdicts -> submit(request, verdicts, batch));
@@ -85,7 +83,7 @@ public final class HetJobHandlers {
             .map(one -> JobDescriptions.withNodeNames(one.job(), state))
             .toList();
     // again, because plugins and functions may have named more nodes
-    SlurmError refusal = refusal(asked, batch);
+    SlurmError refusal = refusal(asked, config, batch);
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }
@@ -103,6 +101,11 @@ public final class HetJobHandlers {
       if (rejected != null) {
         return Replies.refusedNow(rejected);
       }
+      SlurmError error =
+          DescriptionCheck.creationRefusal(asked.get(i), context.access(request), state);
+      if (error != null) {
+        return Replies.refusedNow(error);
+      }
     }
     JobDescription first = asked.get(0);
     return context
@@ -119,7 +122,8 @@ public final class HetJobHandlers {
         && Behaviour.LICENSES_ARE_THE_LEADERS.in(EmulatedRelease.of(config));
   }
 
-  private static SlurmError refusal(List<JobDescription> asked, boolean batch) {
+  private static SlurmError refusal(
+      List<JobDescription> asked, ClusterConfig config, boolean batch) {
     if (asked.isEmpty()) {
       return SlurmError.SLURM_ERROR;
     }
@@ -143,11 +147,7 @@ public final class HetJobHandlers {
         || named * asked.size() > HostList.MAX_CHARACTERS) {
       return SlurmError.ESLURM_PATHNAME_TOO_LONG;
     }
-    JobDescription first = asked.get(0);
-    if (batch && (first.script() == null || first.script().isEmpty())) {
-      return SlurmError.ESLURM_JOB_SCRIPT_MISSING;
-    }
-    return batch && first.environment().isEmpty() ? SlurmError.ESLURM_ENVIRONMENT_MISSING : null;
+    return batch ? DescriptionCheck.missingFile(asked.get(0), config) : null;
   }
 
   private CompletionStage<Answer> submit(
@@ -229,16 +229,8 @@ public final class HetJobHandlers {
 
   private Answer answer(Request request, SubmitHetJob command, Reply reply, boolean batch) {
     ClusterState state = context.snapshots().current();
-    if (!(reply instanceof Reply.JobAccepted accepted)) {
+    if (batch || !(reply instanceof Reply.JobAccepted accepted)) {
       return Replies.submitted(reply, command.components().get(0).request(), state);
-    }
-    if (batch) {
-      return Answer.of(
-          MessageType.RESPONSE_SUBMIT_BATCH_JOB,
-          SubmitBatchJobResponse.builder()
-              .jobId(accepted.jobId())
-              .stepId(StepId.BATCH.value())
-              .build());
     }
     Job leader = state.jobs().get(accepted.jobId()).orElse(null);
     if (leader == null) {

@@ -10,6 +10,7 @@ import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.Nice;
+import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.node.HostListFunctions;
@@ -163,7 +164,8 @@ final class JobDescriptions {
         .warnFlags(orZero16(asked.warnFlags()))
         .warnSignal(orZero16(asked.warnSignal()))
         .warnTimeSeconds(orZero16(asked.warnTime()))
-        .priorityAsked(asked.priority())
+        // INFINITE is slurmrestd's "hold": false
+        .priorityAsked(asked.priority() == NoVal.INFINITE ? NoVal.NO_VAL : asked.priority())
         .nice(asked.nice() == NoVal.NO_VAL ? Nice.OFFSET : asked.nice())
         .siteFactor(
             Nice.OFFSET); // the site's to set, by a plugin or an update, and never the submitter's
@@ -187,10 +189,10 @@ final class JobDescriptions {
         .minNodes(least)
         .maxNodes(orDefault(asked.maxNodes(), 0))
         .nodeCounts(asked.jobSizeString())
-        .minCpus(orDefault(asked.minCpus(), least))
+        .minCpus(orDefault(asked.minCpus(), impliedCpus(asked, config, least)))
         .maxCpus(asked.maxCpus())
         .taskCount(asked.numTasks())
-        .cpusPerTask(asked.cpusPerTask())
+        .cpusPerTask(Math.max(1, asked.cpusPerTask()))
         .tasksPerNode(orZero16(asked.ntasksPerNode()))
         .tasksPerSocket(orUnlimited16(asked.ntasksPerSocket()))
         .tasksPerCore(tasksPerCore(asked, config))
@@ -209,6 +211,17 @@ final class JobDescriptions {
             hasReservedCores(asked, config) && !SelectPlugin.isLinear(config)
                 ? asked.coreSpec()
                 : NoVal.NO_VAL16);
+  }
+
+  /** sbatch multiplies tasks by their CPUs itself. slurmrestd leaves that to the controller. */
+  private static long impliedCpus(JobDescription asked, ClusterConfig config, long nodes) {
+    if (asked.overcommit() != NoVal.NO_VAL8
+        || asked.cpusPerTask() == NoVal.NO_VAL16
+        || !Behaviour.UNSET_CPUS_FOLLOW_TASKS.in(EmulatedRelease.of(config))) {
+      return nodes;
+    }
+    long tasks = orDefault(asked.numTasks(), nodes * Math.max(1, orZero16(asked.ntasksPerNode())));
+    return Math.max(nodes, Counts.kept(Counts.kept(tasks) * asked.cpusPerTask()));
   }
 
   /** CR_ONE_TASK_PER_CORE stands for {@code --ntasks-per-core=1} where a job does not say. */

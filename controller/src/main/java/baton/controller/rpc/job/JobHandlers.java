@@ -79,16 +79,15 @@ public final class JobHandlers {
 
   private CompletionStage<Answer> submit(Request request, Screened screened) {
     JobDescription asked = screened.job();
-    Reply.Rejected refusal =
-        DescriptionCheck.batchRefusal(request, asked, context.snapshots().current().config());
+    ClusterState state = context.snapshots().current();
+    Reply.Rejected refusal = DescriptionCheck.batchRefusal(request, asked, state.config());
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }
-    if (asked.script() == null || asked.script().isEmpty()) {
-      return Replies.refusedNow(SlurmError.ESLURM_JOB_SCRIPT_MISSING);
-    }
-    if (asked.environment().isEmpty()) {
-      return Replies.refusedNow(SlurmError.ESLURM_ENVIRONMENT_MISSING);
+    SlurmError error = DescriptionCheck.creationRefusal(asked, context.access(request), state);
+    error = error == null ? DescriptionCheck.missingFile(asked, state.config()) : error;
+    if (error != null) {
+      return Replies.refusedNow(error);
     }
     return incoming.handle(
         request, asked, job -> submission(request, screened, job), this::propose);

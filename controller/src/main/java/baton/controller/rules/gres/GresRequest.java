@@ -8,6 +8,7 @@ import baton.controller.model.StepRequest;
 import baton.controller.model.resource.GresKind;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,15 @@ public record GresRequest(List<GresNeed> needs) {
         && request.cpusPerTres() == null
         && request.memoryPerTres() == null
         && request.tasksPerGpu() == NoVal.NO_VAL16;
+  }
+
+  /** True if a text has an item such as {@code gpu:2}, without the prefix that clients add. */
+  public static boolean lacksPrefix(String text) {
+    return text != null
+        && Arrays.stream(text.split(","))
+            .filter(item -> !item.startsWith("gres"))
+            .flatMap(item -> GresItem.parse(item).orElse(List.of()).stream())
+            .anyMatch(item -> item.count() > 0);
   }
 
   /** What counts of it by the rules of a format. */

@@ -771,6 +771,16 @@ public enum Behaviour {
   TASKS_LIMIT_GRES_OFFERS(V25_11),
   /** A prolog is told of the devices by the types that a job got, not that it asked for. */
   PROLOGS_KNOW_GRES_TYPES(V24_05),
+  /** A new job without a working directory is refused, unless it runs in a container. */
+  JOBS_NEED_A_WORK_DIR(V23_11),
+  /** A batch job without an environment is told so, not that its files could not be written. */
+  MISSING_ENVIRONMENTS_ARE_NAMED(V26_05),
+  /** A new job whose wckey starts with a star is refused. */
+  WCKEYS_HAVE_NO_STAR(V25_05),
+  /** A job that names no number of CPUs asks for those of all its tasks. */
+  UNSET_CPUS_FOLLOW_TASKS(V23_02),
+  /** Licenses are listed in the order of slurm.conf, not in its reverse. */
+  LICENSES_KEEP_THEIR_ORDER(V25_05),
   /** CPUs that come with GPUs raise the number asked for at once. */
   GPUS_RAISE_CPUS(V24_05),
   /** DefMemPerGPU counts in what a job asks for. */
