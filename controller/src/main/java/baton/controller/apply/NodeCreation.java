@@ -158,6 +158,7 @@ final class NodeCreation {
       Node node =
           Configuration.created(config, definition, change.now()).toBuilder()
               .createdAtRuntime(true)
+              .lastBusy(NodeFlag.CLOUD.isIn(definition.state()) ? change.now() : null)
               .reasonUid(Uid.ROOT)
               .build();
       change.put(NodeDevices.counted(change, config, node));

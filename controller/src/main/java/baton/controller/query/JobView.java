@@ -10,12 +10,14 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.job.ExternalStep;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -246,7 +248,11 @@ public final class JobView {
     if (JobLifecycle.isActive(job)) {
       return flags | RequestFlag.WAS_RUNNING.bit();
     }
-    boolean hadSteps = request.batch() || job.nextStepId() > 0;
+    // The flag needs a step that outlives its job. With slurmdbd, only the extern step does.
+    boolean hadSteps =
+        AccountingSettings.isOn(state.config())
+            ? ExternalStep.isMade(state.config())
+            : request.batch() || job.nextStepId() > 0;
     boolean ran = JobLifecycle.isFinished(job) && !job.allocation().isEmpty();
     return ran && hadSteps ? flags | RequestFlag.USAGE_ADDED_UP.bit() : flags;
   }

@@ -3,12 +3,15 @@ package baton.controller.query;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
 import baton.controller.model.RemoteLicense;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.license.ClusterLicenses;
 import baton.controller.rules.license.FreeLicenses;
 import baton.protocol.message.LicenseInfo;
 import baton.protocol.message.LicenseInfoResponse;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.WireTimes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +21,7 @@ public final class LicenseAnswers {
 
   private LicenseAnswers() {}
 
-  /** All licences, in the order of slurm.conf, and then those that slurmdbd keeps. */
+  /** All licences: those of slurm.conf and then slurmdbd's, or the reverse in older releases. */
   public static LicenseInfoResponse all(
       ClusterState state, Requester requester, Failures failures) {
     List<LicenseInfo> licenses = new ArrayList<>();
@@ -39,6 +42,9 @@ public final class LicenseAnswers {
                     .lastDeficit(one.deficit())
                     .lastUpdate(WireTimes.seconds(one.lastUpdate()))
                     .build()));
+    if (!Behaviour.LICENSES_KEEP_THEIR_ORDER.in(EmulatedRelease.of(state.config()))) {
+      Collections.reverse(licenses);
+    }
     return LicenseInfoResponse.builder()
         .recordCount(licenses.size())
         .lastUpdate(requester.asOf().getEpochSecond())

@@ -3,6 +3,7 @@ package baton.controller.query;
 import baton.controller.fault.Failures;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.flag.PriorityFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.LimitUse;
 import baton.controller.rules.share.ShareNode;
@@ -67,7 +68,7 @@ public final class ShareAnswers {
                 ? association.account()
                 : isRoot ? null : one.parent().association().account())
         .partition(association.partition() == null ? null : association.partition().value())
-        .sharesNormalized(one.shares())
+        .sharesNormalized(isRoot ? rootShares(one) : one.shares())
         .sharesRaw(isRoot ? NoVal.NO_VAL : association.shares())
         .tresRunSeconds(
             columns.amounts(kind -> use == null ? 0 : use.of(association).seconds(kind)))
@@ -80,5 +81,12 @@ public final class ShareAnswers {
         .levelFairShare(one.level())
         .user(one.isUser() ? 1 : 0)
         .build();
+  }
+
+  /** With Fair Tree, slurmctld divides by the unset sum of root's level. Only JSON shows that. */
+  private double rootShares(ShareNode root) {
+    return PriorityFlag.FAIR_TREE.isIn(state.config().priority().flags())
+        ? (double) root.association().shares() / NoVal.NO_VAL
+        : root.shares();
   }
 }
