@@ -76,11 +76,20 @@ play_topic() {
   done < <(lines_for_release "$2")
 }
 
-lines_for_release() { sed -E "/^not [0-9. ]*${release}[0-9. ]*: /d; s/^not [0-9. ]+: //" "$1"; }
+# session_lines SESSION: with the lines of the topics that it includes.
+session_lines() {
+  local line
+  while IFS= read -r line; do
+    if [[ $line = 'include '* ]]; then session_lines "${1%/*}/${line#include }.session"; else printf '%s\n' "$line"; fi
+  done <"$1"
+}
+
+lines_for_release() { session_lines "$1" | sed -E "/^not [0-9. ]*${release}[0-9. ]*: /d; s/^not [0-9. ]+: //"; }
 
 # uses_slurmdbd SESSION...: whether the cluster of one of them has accounting.
 uses_slurmdbd() {
-  grep -qs '^conf AccountingStorageType=accounting_storage/slurmdbd' "${@/%/.session}"
+  local session
+  grep -q '^conf AccountingStorageType=accounting_storage/slurmdbd' < <(for session in "$@"; do session_lines "$session.session"; done)
 }
 
 keep_logs() {
@@ -115,7 +124,7 @@ run_line() {
   [[ $said =~ [0-9]+ ]] && job=${BASH_REMATCH[0]} || job=
   [[ ! $said =~ Granted\ job\ allocation\ ([0-9]+) ]] || job=${BASH_REMATCH[1]}
   [[ -z $label || $status != 0 || -z $job ]] || accepted_jobs+=,$job
-  [[ ! $command =~ sbatch|salloc\ --no-shell || $status != 0 || -z $job ]] || echo "$job" >>"$out/jobs"
+  [[ ! $command =~ sbatch|salloc\ --no-shell|rest-submit|job/(submit|allocate) || $status != 0 || -z $job ]] || echo "$job" >>"$out/jobs"
   [ -z "$label" ] || jobs[$label]=${job:-0}
 }
 

@@ -8,13 +8,14 @@ recording_of() { echo "$sessions/recorded/$release/$1"; }
 # session_key TOPIC: all that decides what slurmctld's clients print: its version, and a sum of the session and of the
 # configuration of its cluster.
 session_key() {
-  local program settings dir=/cluster nodes=3 cpus=2 memory=2000 controllers=1
-  session_settings <"$sessions/$1.session"
+  local lines program settings dir=/cluster nodes=3 cpus=2 memory=2000 controllers=1
+  lines=$(session_lines "$sessions/$1.session")
+  session_settings <<<"$lines"
   printf 'slurmctld %s, session ' "$(chroot "$(root_of "$release")" slurmctld -V | cut -d' ' -f2)"
   {
-    grep -v '^\(#\|$\)' "$sessions/$1.session"
+    grep -v '^\(#\|$\)' <<<"$lines"
     for program in "$here"/comparison/programs/*; do
-      ! grep -qw "programs/${program##*/}" "$sessions/$1.session" || cat "$program"
+      ! grep -qw "programs/${program##*/}" <<<"$lines" || cat "$program"
     done
     print_slurm_conf differ "${settings[@]}"
   } | sha256sum | cut -c1-16

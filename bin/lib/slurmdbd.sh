@@ -83,6 +83,8 @@ LogFile=$dir/log/slurmdbd.log
 PidFile=/run/slurmdbd.pid
 TrackWCKey=yes
 CONF
+  # slurmrestd passes a caller's token to slurmdbd too.
+  sed -n '/^AuthAlt/p' "$dir/conf/slurm.conf" >>"$conf"
   chmod 600 "$conf"
   chown slurm: "$conf"
   # what it said before it was started again

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Replaces what differs between two runs of the same session by nature: times, loads, process ids,
@@ -68,6 +69,34 @@ public final class Mask {
           rule("(?<=sbatch: Job )\\d+(?= to start at)", "TRIED"),
           rule("(?<=NEXT_JOB_ID)( +=) \\d+", "$1 ID"));
 
+  /** For slurmrestd's answers, which programs/rest prints as one {@code .path = value} a line. */
+  private static final List<Rule> REST_RULES =
+      List.of(
+          // The machine's load and free memory. Nodes that have not reported any keep their value.
+          rule("(\\.(cpu_load|free_memory|free_mem\\.number) = )\\d{1,7}\\b", "$1LOAD"),
+          // The duration of a ping.
+          rule("(?<=\\.latency = )\\d+", "N"),
+          // The connection's port or file descriptor.
+          rule("(?<=fd:)\\d+|(?<=(localhost|127\\.0\\.0\\.1)\\]?:)\\d{5}", "N"),
+          // Random.
+          rule("(\\.sluid = \")s\\w+", "$1SLUID"),
+          // Set when a scheduler first looks at the job, or first runs, sooner or later.
+          rule("(\\.(accrue_time|last_backfill)(\\.number)? = )\\w+", "$1EPOCH"),
+          rule("(?m)^.*\\.flags\\[\\] = \"(BACKFILL|SCHEDULING)_ATTEMPTED\"\\n", ""),
+          // Of a held job it is gone when a scheduler first looks at it.
+          rule("(?m)^.*\\.flags\\[\\] = \"DEPENDENT\"\\n", ""),
+          // What backfill plans for a node comes and goes.
+          rule("(?m)^.*\\.state\\[\\] = \"PLANNED\"\\n", ""),
+          // A checksum of slurm.conf, which has the cluster's own name.
+          rule("(?<=\\.HashValue = )\\w+", "HASH"),
+          // These count the player's own polls.
+          rule("(?m)^\\.statistics\\.(rpcs_by_|pending_rpcs).*\\n", ""),
+          // Threads, queues, cycles and their durations, and counts sampled every 30 seconds. The
+          // totals of submitted, started and ended jobs stay.
+          rule(
+              "(?m)^(\\.statistics\\.(?!jobs_(submitted|started|completed|canceled|failed))\\S+ = ).*",
+              "$1N"));
+
   /**
    * Alone or with the index of a task: 7001, 7001_3, 7001_[4-6]. Random sessions start at 700001.
    */
@@ -127,10 +156,14 @@ public final class Mask {
   /** Masks all that a command printed to one stream. */
   String apply(String text) {
     String masked = kernel.isEmpty() ? text : text.replace(kernel, "KERNEL");
-    for (Rule rule : rules) {
+    for (Rule rule : text.startsWith(".") ? withRestRules() : rules) {
       masked = rule.pattern().matcher(masked).replaceAll(rule.replacement());
     }
     return jobId.matcher(masked).replaceAll(match -> Matcher.quoteReplacement(name(match.group())));
+  }
+
+  private List<Rule> withRestRules() {
+    return Stream.concat(rules.stream(), REST_RULES.stream()).toList();
   }
 
   /** Tasks of an array have ids that nobody was told. */
