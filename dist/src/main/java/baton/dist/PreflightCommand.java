@@ -1,5 +1,6 @@
 package baton.dist;
 
+import baton.controller.auth.JwtSettings;
 import baton.controller.auth.plugin.Authentication;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.text.PlacedSetting;
@@ -23,6 +24,7 @@ import baton.shadow.preflight.LuaCheck;
 import baton.shadow.preflight.NodesCheck;
 import baton.shadow.preflight.SettingsCheck;
 import baton.shadow.preflight.StateCheck;
+import baton.shadow.preflight.TokenKeysCheck;
 import baton.shadow.preflight.Verdict;
 import baton.shadow.running.RunningController;
 import java.io.IOException;
@@ -123,6 +125,7 @@ final class PreflightCommand implements Callable<Integer> {
             List.of(
                 new HostCheck(conf),
                 new AuthenticationCheck(conf),
+                new TokenKeysCheck(JwtSettings.of(conf)),
                 new ControllersCheck(conf, running),
                 new NodesCheck(conf, running.nodes()),
                 new SettingsCheck(conf.placedSettings()),

@@ -1,5 +1,7 @@
 package baton.shadow;
 
+import baton.controller.auth.JwtAuthenticator;
+import baton.controller.auth.JwtSettings;
 import baton.controller.auth.plugin.Authentication;
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.ControllerHost;
@@ -161,7 +163,11 @@ public final class Shadow implements AutoCloseable {
     if (address.getPort() >= first && address.getPort() < end) {
       throw new IOException("--relay: port " + address.getPort() + " is slurmctld's own");
     }
-    SlurmServer redirector = Redirector.start(loops, authenticator, this::redirection);
+    JwtAuthenticator tokens =
+        new JwtAuthenticator(() -> JwtSettings.of(configuration.conf()), TimeSource.system());
+    toClose.push(tokens);
+    SlurmServer redirector =
+        Redirector.start(loops, tokens.beside(authenticator), this::redirection);
     toClose.push(redirector);
     relay =
         Relay.start(

@@ -1,6 +1,9 @@
 package baton.shadow.takeover;
 
+import baton.controller.auth.JwtAuthenticator;
+import baton.controller.auth.JwtSettings;
 import baton.controller.auth.plugin.Authentication;
+import baton.controller.clock.TimeSource;
 import baton.controller.conf.SlurmConf;
 import baton.protocol.auth.Authenticator;
 import baton.protocol.error.SlurmError;
@@ -66,7 +69,9 @@ final class BackupResponder implements AutoCloseable {
             conf.messageTimeout(), conf.slurmctldTimeout(), conf.controllers().size());
     this.patience =
         Duration.ofMillis((long) (conf.messageTimeout().toMillis() * SHARE_OF_PATIENCE));
-    this.authenticator = Authentication.of(conf).authenticator();
+    this.authenticator =
+        new JwtAuthenticator(() -> JwtSettings.of(conf), TimeSource.system())
+            .beside(Authentication.of(conf).authenticator());
   }
 
   /**
