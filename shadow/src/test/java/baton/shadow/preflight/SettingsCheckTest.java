@@ -84,8 +84,9 @@ final class SettingsCheckTest {
   void aSettingIsNamedWithItsPlace() throws IOException {
     one(
         Verdict.WARN,
-        "slurm.conf:2 JobSubmitPlugins=lua",
-        of("ClusterName=c", "JobSubmitPlugins=lua"));
+        "slurm.conf:2 JobSubmitPlugins=lua,site",
+        of("ClusterName=c", "JobSubmitPlugins=lua,site"));
+    assertEquals(Verdict.GO, of("JobSubmitPlugins=lua,job_submit/pbs").get(0).verdict());
     one(Verdict.NO_GO, "slurm.conf:1 AuthType=auth/jwt", of("AuthType=auth/jwt"));
     assertEquals(Verdict.GO, of("AuthType=auth/slurm", "CredType=cred/slurm").get(0).verdict());
     one(Verdict.NO_GO, "slurm.conf:1 FrontendName=f1", of("FrontendName=f1"));
