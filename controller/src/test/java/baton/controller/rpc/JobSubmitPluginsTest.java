@@ -27,6 +27,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -178,6 +179,42 @@ final class JobSubmitPluginsTest {
     assertEquals(List.of("1_1,3-4 0 yes", "1_2 4711 no"), outcomes);
     assertEquals("new", stored(1).request().name());
     assertNotEquals("new", stored(2).request().name());
+  }
+
+  @Test
+  void aPluginThatCannotJudgeIsNotAskedAboutEachRecordOfAnArray() {
+    List<JobId> asked = new ArrayList<>();
+    start(
+        "site",
+        onUpdate(
+            (call, record) -> {
+              boolean hangs = call.job().jobName() != null && asked.add(record.id());
+              return (hangs ? Verdict.outage(SlurmError.EAGAIN) : Verdict.accepted(call.job()))
+                  .now();
+            }));
+    submit(job().arrayIndexes("1-4"));
+    update(changes("1_2-3").comment("split"));
+    JobArrayErrors told = (JobArrayErrors) update(changes("1").jobName("new"));
+    assertEquals("1_1-4", told.results().get(0).jobIdString());
+    assertEquals(SlurmError.EAGAIN.wireNumber(), told.results().get(0).errorCode());
+    assertEquals(1, asked.size());
+    assertNotEquals("new", stored(3).request().name());
+  }
+
+  @Test
+  void theComponentsOfAJobShareItsTime() {
+    List<Duration> spent = new ArrayList<>();
+    start(
+        "site",
+        call -> {
+          spent.add(call.spent());
+          return Verdict.accepted(call.job()).now();
+        });
+    JobDescription one = job().build();
+    ask(
+        MessageType.REQUEST_SUBMIT_BATCH_HET_JOB,
+        JobDescriptionList.builder().jobs(List.of(one, one)).build());
+    assertTrue(spent.get(1).compareTo(spent.get(0)) > 0);
   }
 
   @Test

@@ -21,11 +21,13 @@ import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Takes new jobs through JobSubmitPlugins. What the caller may ask for is checked first, because a
@@ -114,37 +116,40 @@ public final class SubmissionScreening {
     }
     // An SELinux context is only a wish, which job_submit/lua replaces with the script's choice.
     boolean runsLua = Settings.JOB_SUBMIT_PLUGINS.in(state.config()).contains(JobSubmitLua.NAME);
+    long beganNanos = context.time().monotonicNanos();
     return hosts
         .of(request)
         .thenCompose(
-            host -> {
-              List<PluginCall> calls = new ArrayList<>();
-              for (JobDescription job : jobs) {
-                long offset = areComponents ? calls.size() : PluginCall.NO_COMPONENT;
-                calls.add(
-                    new PluginCall(
-                        job.toBuilder()
-                            .allocNode(host)
-                            .selinuxContext(runsLua ? job.selinuxContext() : null)
-                            .build(),
-                        caller,
-                        state,
-                        offset));
-              }
-              return untilRefused(request, calls);
-            })
+            host ->
+                untilRefused(
+                    jobs.size(),
+                    index -> {
+                      JobDescription job = jobs.get(index);
+                      JobDescription shown =
+                          job.toBuilder()
+                              .allocNode(host)
+                              .selinuxContext(runsLua ? job.selinuxContext() : null)
+                              .build();
+                      long offset = areComponents ? index : PluginCall.NO_COMPONENT;
+                      Duration spent =
+                          Duration.ofNanos(context.time().monotonicNanos() - beganNanos);
+                      return judge(request, new PluginCall(shown, caller, state, offset, spent));
+                    }))
         .thenApply(all -> new Verdicts(all, true));
   }
 
-  private CompletionStage<List<Verdict>> untilRefused(Request request, List<PluginCall> calls) {
+  private static CompletionStage<List<Verdict>> untilRefused(
+      int count, IntFunction<CompletionStage<Verdict>> judge) {
     List<Verdict> all = new ArrayList<>();
     CompletionStage<Boolean> goesOn = CompletableFuture.completedStage(true);
-    for (PluginCall call : calls) {
+    for (int i = 0; i < count; i++) {
       goesOn =
           goesOn.thenCompose(
               accepted ->
                   accepted
-                      ? judge(request, call).thenApply(next -> all.add(next) && !next.isRefusal())
+                      ? judge
+                          .apply(all.size())
+                          .thenApply(next -> all.add(next) && !next.isRefusal())
                       : CompletableFuture.completedStage(false));
     }
     return goesOn.thenApply(done -> all);

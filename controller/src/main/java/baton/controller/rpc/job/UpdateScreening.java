@@ -86,6 +86,9 @@ public final class UpdateScreening {
     private final UpdateJob command;
     private final Map<JobId, Judged> records = new LinkedHashMap<>();
 
+    /** Once set, the verdict on all further records: a hanging script would hang for each. */
+    private Verdict outage;
+
     Update(JobDescription asked, boolean namesUser, UpdateJob command) {
       this.asked = asked;
       this.namesUser = namesUser;
@@ -128,9 +131,19 @@ public final class UpdateScreening {
       if (refusal != null) {
         return Verdict.refused(refusal).now();
       }
+      if (outage != null) {
+        return outage.now();
+      }
       JobDescription owned =
           namesUser ? asked : asked.toBuilder().userId(job.request().userId()).build();
-      return chain.modify(new PluginCall(owned, caller.uid(), state), job);
+      return chain.modify(new PluginCall(owned, caller.uid(), state), job).thenApply(this::noted);
+    }
+
+    private Verdict noted(Verdict verdict) {
+      if (verdict.isOutage()) {
+        outage = verdict;
+      }
+      return verdict;
     }
 
     private Judged judged(ClusterState state, Job job, Verdict verdict) {

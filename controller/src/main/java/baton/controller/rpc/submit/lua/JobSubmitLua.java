@@ -49,10 +49,10 @@ public final class JobSubmitLua implements JobSubmitPlugin, MeterBinder, AutoClo
   private static final int MOST_WAITING = 4096;
 
   /** sbatch, salloc and srun retry after this error. */
-  private static final Verdict BUSY = Verdict.refused(SlurmError.EAGAIN);
+  private static final Verdict BUSY = Verdict.outage(SlurmError.EAGAIN);
 
   private static final Verdict UNCHECKED =
-      Verdict.refused(SlurmError.SLURM_ERROR)
+      Verdict.outage(SlurmError.SLURM_ERROR)
           .withMessage("job_submit.lua could not check this request; see the controller's log");
 
   private final LuaScript script;
@@ -129,16 +129,21 @@ public final class JobSubmitLua implements JobSubmitPlugin, MeterBinder, AutoClo
     return ask(call, record);
   }
 
-  /** The client gets an answer before its MessageTimeout, so it never leaves a job behind. */
+  /**
+   * The verdict comes before the client's MessageTimeout: a user who is told of a timeout submits
+   * the job again. A call that has waited for half of its time is not begun. Otherwise, under
+   * overload, each call would begin just before its deadline and none would end in time.
+   */
   private CompletionStage<Verdict> ask(PluginCall call, Job record) {
     Duration tenth = messageTimeout.get().dividedBy(10);
+    long leftNanos = tenth.multipliedBy(9).minus(call.spent()).toNanos();
+    long askedNanos = time.monotonicNanos();
     CompletableFuture<Verdict> verdict = new CompletableFuture<>();
     Runnable judging =
         () -> {
           try {
-            if (!verdict.isDone()) {
-              verdict.complete(judge(call, record, tenth.multipliedBy(8)));
-            }
+            boolean isLate = time.monotonicNanos() - askedNanos >= leftNanos / 2;
+            verdict.complete(isLate ? null : judge(call, record, tenth.multipliedBy(8)));
           } catch (RuntimeException bug) {
             verdict.completeExceptionally(bug);
           }
@@ -147,7 +152,7 @@ public final class JobSubmitLua implements JobSubmitPlugin, MeterBinder, AutoClo
       verdict.complete(null);
     }
     return verdict
-        .completeOnTimeout(null, tenth.multipliedBy(9).toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, leftNanos, TimeUnit.NANOSECONDS)
         .thenApply(given -> given == null ? tooBusy() : given);
   }
 
@@ -165,7 +170,9 @@ public final class JobSubmitLua implements JobSubmitPlugin, MeterBinder, AutoClo
     }
   }
 
-  private Verdict judge(PluginCall call, Job record, Duration limit) {
+  private Verdict judge(PluginCall queued, Job record, Duration limit) {
+    // A script that counts a user's jobs must see those that were ahead in the queue.
+    PluginCall call = queued.in(lookups.latest().apply(queued.state()));
     ScriptCall current = new ScriptCall(call, record, lookups, time.now());
     long start = System.nanoTime();
     LuaOutcome outcome =

@@ -11,6 +11,7 @@ import baton.controller.lua.LuaHost;
 import baton.controller.model.Job;
 import baton.controller.rpc.submit.PluginCall;
 import baton.controller.rpc.submit.Verdict;
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -19,9 +20,13 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +49,9 @@ class JobSubmitLuaTest {
         return slurm_job_submit(job_desc, part_list, uid)
       end
       """;
+  private static final Duration MESSAGE_TIMEOUT = Duration.ofMinutes(2);
+  private static final String COUNT_JOBS =
+      "local n = 0 for _ in pairs(slurm.jobs) do n = n + 1 end return n";
   private static final int OBJECT = 0;
   private static final int NAME = 1;
   private static final int READ = 2;
@@ -52,13 +60,29 @@ class JobSubmitLuaTest {
 
   @TempDir Path directory;
   private final Fixture cluster = Fixture.withNodes(2);
+  private final AtomicLong nanos = new AtomicLong();
+  private final CompletableFuture<String> userName = new CompletableFuture<>();
   private JobSubmitLua plugin;
 
   @BeforeEach
   void create() throws IOException {
     Files.writeString(directory.resolve("job_submit.lua"), SCRIPT);
     LuaHost host = LuaHost.of(directory.resolve("slurm.conf"), directory, ProcessBuilder::start);
-    plugin = new JobSubmitLua(host, Lookups.NONE, TimeSource.system(), () -> Duration.ofMinutes(2));
+    TimeSource time =
+        new TimeSource() {
+          @Override
+          public Instant now() {
+            return Instant.EPOCH.plusNanos(nanos.get());
+          }
+
+          @Override
+          public long monotonicNanos() {
+            return nanos.get();
+          }
+        };
+    Lookups lookups =
+        new Lookups((user, group) -> userName.join(), job -> null, earlier -> cluster.state());
+    plugin = new JobSubmitLua(host, lookups, time, () -> MESSAGE_TIMEOUT);
   }
 
   @AfterEach
@@ -186,14 +210,44 @@ class JobSubmitLuaTest {
     assertEquals(-1, submit("os.exit(0)").code());
   }
 
+  /** Asks about a job while the script is busy with another, and waits for the verdict. */
+  private Verdict queued(String code, Runnable meanwhile) {
+    var unused = plugin.submit(call("_ = job.user_name"));
+    CompletionStage<Verdict> waiting = plugin.submit(call(code));
+    meanwhile.run();
+    userName.complete("alice");
+    return waiting.toCompletableFuture().join();
+  }
+
+  @Test
+  void aWaitingRequestSeesTheJobsAcceptedMeanwhile() {
+    assertEquals(1, queued(COUNT_JOBS, () -> cluster.accepted(Fixture.batch())).code());
+  }
+
+  @Test
+  void aRequestThatHasWaitedLongIsNotBegun() {
+    assertEquals(
+        Verdict.outage(SlurmError.EAGAIN),
+        queued("return 0", () -> nanos.addAndGet(MESSAGE_TIMEOUT.dividedBy(2).toNanos())));
+    assertEquals(0, submit("return 0").code());
+  }
+
+  @Test
+  void aComponentIsNotAcceptedOnceItsClientHasGivenUp() {
+    PluginCall first = call("return 0");
+    PluginCall late =
+        new PluginCall(first.job(), first.caller(), first.state(), 1, MESSAGE_TIMEOUT);
+    assertEquals(
+        Verdict.outage(SlurmError.EAGAIN), plugin.submit(late).toCompletableFuture().join());
+  }
+
   @Test
   void readsEveryFieldOfAJobAndListsTheCurrentJobs() {
     emulate(Release.NEWEST);
-    String count = "local n = 0 for _ in pairs(slurm.jobs) do n = n + 1 end return n";
-    assertEquals(0, submit(count).code());
+    assertEquals(0, submit(COUNT_JOBS).code());
     Job job =
         cluster.job(cluster.accepted(Fixture.batch().comment("{\"a\":[1,\"\u00c3\u00a4\"]}")));
-    assertEquals(1, submit(count).code());
+    assertEquals(1, submit(COUNT_JOBS).code());
     String reads =
         JobRec.FIELDS.names(Release.NEWEST).stream()
             .map(name -> "_ = rec." + name + " ")
