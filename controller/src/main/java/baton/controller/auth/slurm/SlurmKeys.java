@@ -6,6 +6,7 @@ import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -28,6 +29,17 @@ record SlurmKeys(Key signing, Map<String, Key> byId) {
     boolean isExpired(Instant now) {
       return expires != 0 && expires < now.getEpochSecond();
     }
+
+    /** Whether a host that has this key verifies what {@code other} signs. */
+    boolean verifies(Key other) {
+      return (id == null || id.equals(other.id))
+          && Arrays.equals(fingerprint(), other.fingerprint());
+    }
+
+    /** An algorithm does not tell its secret. */
+    private byte[] fingerprint() {
+      return algorithm.sign(new byte[0]);
+    }
   }
 
   /** The key for a token's {@code kid}, which may be null. */
@@ -40,11 +52,12 @@ record SlurmKeys(Key signing, Map<String, Key> byId) {
    * while it is usable, and then gives way only to a key that was there before.
    */
   SlurmKeys following(SlurmKeys file, Instant now) {
-    Key listed = file.byId.get(signing.id());
-    if (listed != null && !listed.isExpired(now)) {
-      return new SlurmKeys(signing, file.byId);
+    for (Key listed : file.byId.values()) {
+      if (signing.verifies(listed) && !listed.isExpired(now)) {
+        return new SlurmKeys(listed, file.byId);
+      }
     }
-    return byId.keySet().stream().anyMatch(file.signing.id()::equals) ? file : this;
+    return byId.values().stream().anyMatch(known -> known.verifies(file.signing)) ? file : this;
   }
 
   static SlurmKeys ofKeyFile(Path file) throws UnusableKey {

@@ -50,6 +50,24 @@ final class KeyRingTest {
   }
 
   @Test
+  void aKeyFileGivesWayToAKeySetThatHasItsKey() throws IOException {
+    SlurmTokens tokens = TestTokens.withKey(directory, "a".repeat(32), time);
+    String ofNewKey = sign(read(key("b", "")));
+    write(key("a", ""), key("b", DEFAULT));
+    tokens.ring().refresh(time.now());
+    assertTrue(tokens.isValidFor(TestTokens.SLURM, ofNewKey));
+    assertEquals("a", signer(tokens));
+  }
+
+  @Test
+  void anotherSecretUnderTheSameIdWaitsForARestart() throws IOException {
+    SlurmTokens tokens = read(key("a", ""));
+    write(key("b", "").replace("\"kid\":\"b\"", "\"kid\":\"a\""));
+    tokens.ring().refresh(time.now());
+    assertTrue(tokens.isValidFor(TestTokens.SLURM, sign(tokens)));
+  }
+
+  @Test
   void aBadFileIsNamedAndTheOldKeysStay() throws IOException {
     SlurmTokens tokens = read(key("a", ""));
     Map<String, String> faults =
