@@ -112,9 +112,9 @@ public final class Authentication {
     };
   }
 
-  /** For many messages at a time. The caller closes it. */
+  /** For many messages at a time, slurmdbd's too. The caller closes it. */
   public Authenticator authenticator() {
-    return authenticator(MungePool.Settings.of(mungeInfo()));
+    return withGlobalKey(authenticator(MungePool.Settings.of(mungeInfo())));
   }
 
   /**

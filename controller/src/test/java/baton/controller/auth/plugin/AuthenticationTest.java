@@ -1,6 +1,7 @@
 package baton.controller.auth.plugin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.controller.auth.slurm.TestTokens;
@@ -65,6 +66,14 @@ final class AuthenticationTest {
     assertEquals(Optional.empty(), globalSocket("auth/munge", directory + "/absent"));
     assertEquals(Optional.empty(), globalSocket("auth/munge", "secret"));
     assertEquals(Optional.empty(), globalSocket("auth/slurm", other));
+  }
+
+  @Test
+  void aTakeoverHasTheSecondKeyToo() throws Exception {
+    Authentication site = of("auth/munge\nAccountingStoragePass=" + directory + "/other");
+    try (Authenticator authenticator = site.authenticator()) {
+      assertNotSame(authenticator, authenticator.withGlobalKey());
+    }
   }
 
   private Optional<String> globalSocket(String authType, String pass) throws Exception {
