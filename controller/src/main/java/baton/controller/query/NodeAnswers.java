@@ -40,6 +40,7 @@ import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import baton.protocol.type.WireTimes;
 import java.util.ArrayList;
@@ -243,7 +244,7 @@ public final class NodeAnswers {
     NodeInfo.Builder info = NodeInfo.builder();
     defined(SystemCores.of(state.config()), node.definition(), info);
     restricted(node, info);
-    registered(node, info);
+    registered(node, EmulatedRelease.of(state.config()), info);
     standing(node, info);
     info.tres(configured(state, node.definition(), marks.billing()));
     used(state, node, marks.exclusivity(), info);
@@ -308,8 +309,9 @@ public final class NodeAnswers {
         billing.of(node));
   }
 
-  private static void registered(Node node, NodeInfo.Builder info) {
-    info.cpuLoad(node.cpuLoad()).freeMemory(node.freeMemoryMiB());
+  private static void registered(Node node, Release release, NodeInfo.Builder info) {
+    boolean isZero = node.cpuLoad() == NoVal.NO_VAL && Behaviour.UNKNOWN_LOADS_ARE_ZERO.in(release);
+    info.cpuLoad(isZero ? 0 : node.cpuLoad()).freeMemory(node.freeMemoryMiB());
     EnergyReadings.shown(node).ifPresent(info::energy);
     if (!node.registration().isEmpty()) {
       NodeRegistration told = node.registration().get(0);

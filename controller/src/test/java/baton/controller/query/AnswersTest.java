@@ -51,6 +51,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Expected values are what slurmctld 22.05.8 said of the same nodes and jobs. */
@@ -334,6 +335,15 @@ class AnswersTest {
         NodeAnswers.single(state(), asker(Release.V22_05, 0), "n2", new Failures()).nodes().get(0);
     assertEquals(0x402, node.nodeState());
     assertEquals(0, node.allocatedCpus());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.02, 4294967294", "23.11, 0"})
+  void theLoadOfANodeThatNeverReportedFollowsTheRelease(String release, long load) {
+    ClusterState state = state();
+    state = state.toBuilder().config(state.config().toBuilder().release(release).build()).build();
+    NodeInfoResponse all = NodeAnswers.all(state, asker(Release.V23_02, 0), new Failures());
+    assertEquals(load, all.nodes().get(0).cpuLoad());
   }
 
   @Test

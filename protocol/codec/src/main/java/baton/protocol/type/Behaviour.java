@@ -781,6 +781,8 @@ public enum Behaviour {
   UNSET_CPUS_FOLLOW_TASKS(V23_02),
   /** Licenses are listed in the order of slurm.conf, not in its reverse. */
   LICENSES_KEEP_THEIR_ORDER(V25_05),
+  /** A node that has reported no load shows 0, not N/A. */
+  UNKNOWN_LOADS_ARE_ZERO(V23_11),
   /** CPUs that come with GPUs raise the number asked for at once. */
   GPUS_RAISE_CPUS(V24_05),
   /** DefMemPerGPU counts in what a job asks for. */
