@@ -99,12 +99,12 @@ final class LuaProcess implements AutoCloseable {
     CompletableFuture<Void> done = new CompletableFuture<>();
     var unused =
         done.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionallyAsync(
+            .exceptionally(
                 late -> {
-                  close();
+                  // All timeouts of the JVM share this thread, and the kill reads all of /proc.
+                  new Thread(this::close, "lua-timeout").start();
                   return null;
-                },
-                task -> new Thread(task, "lua-timeout").start());
+                });
     try {
       channel.send(command);
       return serve(callbacks);

@@ -9,6 +9,8 @@ import baton.controller.apply.Fixture;
 import baton.controller.clock.TimeSource;
 import baton.controller.model.ClusterState;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,6 +125,20 @@ class LuaScriptTest implements LuaCallbacks {
     assertEquals(new LuaOutcome.Returned(10.0), run("return count"));
     save("count = 200 " + EVALUATOR);
     assertEquals(new LuaOutcome.Returned(200.0), run("return tostring(count)"));
+  }
+
+  /** An update of an array makes a call for each of its records. */
+  @Test
+  void aCallStartsNoThread() throws IOException {
+    save(EVALUATOR);
+    int calls = 2000;
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long before = threads.getTotalStartedThreadCount();
+    for (int i = 0; i < calls; i++) {
+      assertEquals(new LuaOutcome.Returned(0.0), run("return 0"));
+    }
+    long started = threads.getTotalStartedThreadCount() - before;
+    assertTrue(started < calls, started + " threads were started");
   }
 
   @Test
