@@ -26,6 +26,7 @@ import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.Words;
 import baton.controller.rules.setting.ConfTime;
+import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.rules.setting.MysqlSettings;
 import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
@@ -209,9 +210,16 @@ public final class ClusterConfigs {
               List<String> all = each ? conf.values().list(name) : List.of(inDecimal(name, value));
               all.forEach(one -> parameters.add(Parameter.builder().name(name).value(one).build()));
             });
-    // a secret stays out of the Raft log
+    // secrets stay out of the Raft log
     parameters.removeIf(parameter -> parameter.name().equals(MysqlSettings.PASSWORD_KEY));
+    parameters.replaceAll(ClusterConfigs::withoutCredentials);
     return parameters;
+  }
+
+  private static Parameter withoutCredentials(Parameter given) {
+    return given.name().equals(JobCompSettings.LOCATION_KEY)
+        ? given.toBuilder().value(JobCompSettings.withoutCredentials(given.value())).build()
+        : given;
   }
 
   /** Numeric keys may be typed as UNLIMITED or 4k, and a Setting reads digits alone. */

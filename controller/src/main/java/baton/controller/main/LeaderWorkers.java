@@ -118,7 +118,7 @@ final class LeaderWorkers implements AutoCloseable {
             scripts, slurmConf, program -> PrivateFiles.start(program.directory(new File("/tmp")))),
         context,
         new SinkHost(
-            configuration::jobCompPass,
+            configuration::secret,
             PrivateFiles::start,
             LuaHost.of(slurmConf, data, PrivateFiles::start)));
   }

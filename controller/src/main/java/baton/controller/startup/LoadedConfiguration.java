@@ -19,7 +19,6 @@ import baton.controller.query.Requester;
 import baton.controller.rpc.handler.MemberGate;
 import baton.controller.rpc.handler.SharedConfiguration;
 import baton.controller.rpc.handler.TunedSetting;
-import baton.controller.rules.setting.MysqlSettings;
 import baton.controller.snapshot.Digests;
 import baton.protocol.auth.AuthPlugin;
 import baton.protocol.message.ClusterConfiguration;
@@ -205,14 +204,14 @@ public final class LoadedConfiguration implements SharedConfiguration {
   }
 
   /**
-   * JobCompPass as this host's file has it now; null for none. It is not replicated, so a
-   * reconfigure that changes nothing else makes no other controller reload.
+   * A key with a secret, as this host's file has it now; null for none. Secrets are not replicated,
+   * so a reconfigure that changes nothing else makes no other controller reload.
    */
-  public String jobCompPass() {
+  public String secret(String key) {
     SlurmConf last = conf();
     SlurmConf current =
         load(slurmConf, last.release()) instanceof ConfOutcome.Loaded good ? good.conf() : last;
-    return current.values().text(MysqlSettings.PASSWORD_KEY, current.release());
+    return current.values().text(key, current.release());
   }
 
   /** The text of slurm.conf as it was loaded. */

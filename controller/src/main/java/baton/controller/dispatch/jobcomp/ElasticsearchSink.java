@@ -4,7 +4,6 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobCompRecord;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.JobCompDocument;
-import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.snapshot.BlobStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,11 +44,13 @@ final class ElasticsearchSink implements JobCompSink {
       Pattern.compile("(mapper|document)_parsing_exception|strict_dynamic_mapping|immense term");
 
   private final HttpClient client;
+  private final String location;
   private final ClusterConfig config;
   private ElasticsearchUrl url;
 
-  ElasticsearchSink(HttpClient client, ClusterConfig config) {
+  ElasticsearchSink(HttpClient client, String location, ClusterConfig config) {
     this.client = client;
+    this.location = location;
     this.config = config;
   }
 
@@ -62,7 +63,7 @@ final class ElasticsearchSink implements JobCompSink {
 
   @Override
   public void open() throws IOException {
-    url = ElasticsearchUrl.parse(JobCompSettings.LOCATION.in(config));
+    url = ElasticsearchUrl.parse(location);
   }
 
   /** Without ids a failover repeats the whole batch. */

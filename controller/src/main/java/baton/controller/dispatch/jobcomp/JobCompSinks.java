@@ -7,6 +7,7 @@ import baton.controller.model.accounting.JobCompId;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.rules.setting.JobCompType;
+import baton.controller.rules.setting.MysqlSettings;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -49,11 +50,23 @@ public final class JobCompSinks {
           new FiletxtSink(
               Path.of(location.isEmpty() ? DEFAULT_FILE : location), ZoneId.systemDefault());
       case SCRIPT -> new ScriptSink(Path.of(location), programs, EmulatedRelease.of(config));
-      case ELASTICSEARCH -> new ElasticsearchSink(http(), config);
-      case MYSQL -> new MysqlSink(config, host.password(), host.starter(), MysqlSink.TIMEOUT);
+      case ELASTICSEARCH -> new ElasticsearchSink(http(), withCredentials(location), config);
+      case MYSQL -> new MysqlSink(config, this::password, host.starter(), MysqlSink.TIMEOUT);
       case LUA -> new LuaSink(host.lua(), context.log()::state, context.time(), LuaSink.CALL_LIMIT);
       case KAFKA -> new KafkaSink(config, acknowledged, context.time(), KafkaSink.TIMEOUT);
     };
+  }
+
+  private String password() {
+    return host.secrets().apply(MysqlSettings.PASSWORD_KEY);
+  }
+
+  /** This host's credentials go only to the place for which its own file gives them. */
+  private String withCredentials(String url) {
+    return Optional.ofNullable(host.secrets().apply(JobCompSettings.LOCATION_KEY))
+        .map(String::trim)
+        .filter(own -> JobCompSettings.withoutCredentials(own).equals(url))
+        .orElse(url);
   }
 
   private synchronized HttpClient http() {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 
 /**
  * jobcomp/script: runs the site's program once for each record. As with slurmctld, a run that fails
@@ -22,6 +23,9 @@ import java.util.function.BooleanSupplier;
 final class ScriptSink implements JobCompSink {
   /** slurmctld has no limit, and one program that hangs stops its records for good. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  /** How JDKs word E2BIG, the only failure to start that is the record's own fault. */
+  private static final Pattern TOO_LARGE = Pattern.compile("error(=|: )7\\b");
 
   private final Path program;
   private final ScriptRunner runner;
@@ -57,7 +61,16 @@ final class ScriptSink implements JobCompSink {
       throw new IOException("this controller may not lead any more");
     }
     BlockingQueue<Boolean> ended = new ArrayBlockingQueue<>(1);
-    runner.run(List.of(program.toAbsolutePath().toString()), environment, LIMIT, ended::add);
-    return ended.take() ? 0 : 1;
+    ScriptRunner.Script run =
+        runner.run(List.of(program.toAbsolutePath().toString()), environment, LIMIT, ended::add);
+    if (ended.take()) {
+      return 0;
+    }
+    // a host that cannot fork, or lacks the interpreter, must not use up the records either
+    IOException unstarted = run.startFailure().orElse(null);
+    if (unstarted != null && !TOO_LARGE.matcher(String.valueOf(unstarted.getMessage())).find()) {
+      throw unstarted;
+    }
+    return 1;
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +64,7 @@ public final class ProcessScripts implements ScriptRunner {
     private final List<String> environment;
     private final Duration limit;
     private final Consumer<Boolean> told;
+    private volatile IOException startFailure;
 
     // guarded by this
     private Process process;
@@ -84,6 +86,7 @@ public final class ProcessScripts implements ScriptRunner {
         Process started = start();
         well = started != null && endsWell(started);
       } catch (IOException cannotStart) {
+        startFailure = cannotStart;
         LOG.error("{}: {}", command.get(0), cannotStart.getMessage());
       } catch (RuntimeException unexpected) {
         LOG.error("cannot start or wait for {}", command.get(0), unexpected);
@@ -143,6 +146,11 @@ public final class ProcessScripts implements ScriptRunner {
         LOG.error("{} exited with code {}", command.get(0), started.exitValue());
       }
       return started.exitValue() == 0;
+    }
+
+    @Override
+    public Optional<IOException> startFailure() {
+      return Optional.ofNullable(startFailure);
     }
 
     @Override

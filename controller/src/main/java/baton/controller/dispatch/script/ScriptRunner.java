@@ -1,7 +1,9 @@
 package baton.controller.dispatch.script;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Runs programs on the controller's host. Any thread. */
@@ -10,6 +12,11 @@ public interface ScriptRunner {
   interface Script {
     /** Ends it, if it still runs; {@code told} is called all the same. */
     void kill();
+
+    /** Why the system would not start it, once {@code told} has been called. */
+    default Optional<IOException> startFailure() {
+      return Optional.empty();
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package baton.controller.rules.setting;
 
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Keys for job completion records. */
 public final class JobCompSettings {
@@ -8,8 +9,10 @@ public final class JobCompSettings {
   public static final Setting<Optional<JobCompType>> TYPE =
       Setting.text("JobCompType").map(JobCompType::named);
 
+  public static final String LOCATION_KEY = "JobCompLoc";
+
   /** Empty if it is not set: the default depends on the plugin. */
-  public static final Setting<String> LOCATION = Setting.text("JobCompLoc").map(String::trim);
+  public static final Setting<String> LOCATION = Setting.text(LOCATION_KEY).map(String::trim);
 
   public static final Setting<Boolean> SEND_SCRIPT =
       Setting.optionSubstring("JobCompParams", "send_script");
@@ -18,5 +21,14 @@ public final class JobCompSettings {
   public static final Setting<Boolean> ENABLE_JOB_START =
       Setting.optionSubstring("JobCompParams", "enable_job_start");
 
+  /** A URL may lack its scheme. Then only a colon tells credentials from a name with an @. */
+  private static final Pattern CREDENTIALS =
+      Pattern.compile("^((?i:https?)://|(?=[^/?#@]*:))[^/?#]*@");
+
   private JobCompSettings() {}
+
+  /** A value of JobCompLoc as it is replicated: a URL loses its user and password. */
+  public static String withoutCredentials(String location) {
+    return CREDENTIALS.matcher(location.trim()).replaceFirst("$1");
+  }
 }

@@ -2,6 +2,7 @@ package baton.controller.dispatch.jobcomp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
+import baton.controller.dispatch.script.ProcessScripts;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.ReplicatedCluster;
@@ -24,6 +26,8 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Parameter;
 import baton.controller.rules.jobcomp.CompletedJob;
+import baton.controller.rules.setting.JobCompSettings;
+import baton.controller.startup.LoadedConfiguration;
 import baton.protocol.type.JobId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -35,6 +39,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -45,6 +52,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Records reach an Elasticsearch server of the test's own, in order and once, whatever fails. */
 class JobCompAgentTest {
@@ -52,18 +60,24 @@ class JobCompAgentTest {
   private final LocalLog log = new LocalLog(time);
   private final Map<String, String> documents = Collections.synchronizedMap(new LinkedHashMap<>());
   private final AtomicInteger requests = new AtomicInteger();
-  private final JobCompSinks sinks = new JobCompSinks(null, null, null);
+  private final JobCompSinks sinks =
+      new JobCompSinks(
+          new ProcessScripts(Runnable::run, null, ProcessBuilder::start),
+          null,
+          new SinkHost(key -> this.ownUrl, null, null));
   private volatile int failure;
   private volatile String authorization;
   private HttpServer server;
   private String url;
+  private String ownUrl;
 
   @BeforeEach
   void start() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::index);
     server.start();
-    url = "http://slurm:p%40ss+@127.0.0.1:" + server.getAddress().getPort() + "/slurm/_doc";
+    url = "http://127.0.0.1:" + server.getAddress().getPort() + "/slurm/_doc";
+    ownUrl = url.replace("//", "//slurm:p%40ss+@");
     configure("jobcomp/elasticsearch");
   }
 
@@ -204,6 +218,52 @@ class JobCompAgentTest {
     assertEquals(log.state().jobCompRecords(), read.jobCompRecords());
     assertEquals(
         List.of(BlobId.of("00")), new ReplicatedCluster().blobs(read.without(JobId.of(1))));
+  }
+
+  @Test
+  void credentialsForAnotherPlaceAreNotSent() {
+    ownUrl = ownUrl.replace("/slurm/", "/other/");
+    cancel("a");
+    newLeader().doWork();
+    assertDelivered("a");
+    assertNull(authorization);
+  }
+
+  @Test
+  void credentialsAreNotReplicated(@TempDir Path directory) throws Exception {
+    String conf =
+        "ClusterName=c\nSlurmctldHost=localhost\nNodeName=n1\nPartitionName=p\nJobCompLoc=";
+    Map<String, String> replicated =
+        Map.of(
+            "https://u:secret@es/slurm/_doc", "https://es/slurm/_doc",
+            "HTTP://token@es", "HTTP://es",
+            "u:se@cret@es:9200/a@b", "es:9200/a@b",
+            "http://es:9200/a@b", "http://es:9200/a@b",
+            "/var/log/a:b@c", "/var/log/a:b@c",
+            "data@base", "data@base");
+    for (Map.Entry<String, String> one : replicated.entrySet()) {
+      Path file = Files.writeString(directory.resolve("slurm.conf"), conf + one.getKey() + "\n");
+      ClusterConfig config = LoadedConfiguration.read(file, "22.05.8").config();
+      assertEquals(one.getValue(), JobCompSettings.LOCATION.in(config));
+    }
+  }
+
+  @Test
+  void aProgramThatCannotBeStartedCostsNoRecord(@TempDir Path directory) throws IOException {
+    Path program = Files.writeString(directory.resolve("record"), "#!/no/such/shell\n");
+    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    url = program.toString();
+    configure("jobcomp/script");
+    cancel(Fixture.batch().name("a"));
+    cancel(Fixture.batch().standardInput("/w".repeat(100_000)));
+    JobCompAgent agent = newLeader();
+    agent.doWork();
+    assertEquals(2, log.state().jobCompRecords().size());
+    Files.writeString(program, "#!/bin/sh\n");
+    time.pass(Duration.ofSeconds(30));
+    agent.doWork();
+    assertDelivered();
+    assertEquals(1, log.state().facts().jobCompRefused(), "one environment is too large");
   }
 
   @Test

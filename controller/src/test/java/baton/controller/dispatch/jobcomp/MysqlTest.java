@@ -125,9 +125,9 @@ class MysqlTest {
     assertTrue(
         loaded.config().parameters().stream().noneMatch(one -> PASSWORD.equals(one.value())));
     Files.writeString(file, conf + "changed\n");
-    assertEquals("changed", loaded.jobCompPass());
+    assertEquals("changed", loaded.secret("JobCompPass"));
     Files.writeString(file, "half written");
-    assertEquals(PASSWORD, loaded.jobCompPass());
+    assertEquals(PASSWORD, loaded.secret("JobCompPass"));
   }
 
   private String passwordFrom(String mode, String commands) throws Exception {
