@@ -35,8 +35,8 @@ final class HandbackCommand implements Callable<Integer> {
   @Option(
       names = "--force",
       description =
-          "Proceed even if preempted jobs lose the rest of their grace time, or suspended jobs on"
-              + " unresponsive nodes may stay stopped.")
+          "Proceed even if preempted jobs lose the rest of their grace time, suspended jobs on"
+              + " unresponsive nodes may stay stopped, or job completion records are lost.")
   private boolean force;
 
   @Option(names = "--in-rehearsal", hidden = true, description = "Do not wait for nodes.")

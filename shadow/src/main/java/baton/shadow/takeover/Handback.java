@@ -16,6 +16,7 @@ import baton.shadow.takeover.Interruption.Runner;
 import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DisplacedScripts;
 import baton.shadow.takeover.danger.NewerAccounts;
+import baton.shadow.takeover.danger.PendingJobComp;
 import baton.shadow.takeover.danger.RebootingAllocations;
 import baton.shadow.takeover.danger.VictimsInGraceTime;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class Handback {
   private final Migration move;
   private final boolean withoutSlurmdbd;
   private final WrittenScripts written = new WrittenScripts();
+  private PendingJobComp jobComp;
   private boolean hasNodes = true;
   private boolean isForced;
 
@@ -55,6 +57,13 @@ public final class Handback {
   public Handback(Migration move, boolean withoutSlurmdbd) {
     this.withoutSlurmdbd = withoutSlurmdbd;
     this.move = move;
+    this.jobComp = new PendingJobComp(move.controllers(), PendingJobComp.PATIENCE);
+  }
+
+  /** Sets how long to wait for the next job completion record. */
+  Handback awaitingRecordsFor(Duration patience) {
+    jobComp = new PendingJobComp(move.controllers(), patience);
+    return this;
   }
 
   /** For a rehearsal: no node can be reached there, so no launch is waited for or doubted. */
@@ -63,7 +72,10 @@ public final class Handback {
     return this;
   }
 
-  /** Whether to go on if that ends grace times early, or may leave suspended jobs stopped. */
+  /**
+   * Whether to go on if that ends grace times early, may leave suspended jobs stopped, or loses job
+   * completion records.
+   */
   public Handback forced(boolean force) {
     isForced = force;
     return this;
@@ -134,7 +146,7 @@ public final class Handback {
         ClusterState settled = hasNodes ? settled(before) : before;
         Set<Fault> told = tellAhead(export(settled, blobs, ahead));
         move.say("the jobs can be handed back to slurmctld");
-        last = Optional.of(give(blobs, told, owner.runs()));
+        last = Optional.of(give(blobs, told, before));
       } finally {
         abandon(ahead);
       }
@@ -152,14 +164,31 @@ public final class Handback {
     }
   }
 
-  /** Waits for messages to nodes that slurmctld would not send again. */
+  /** Waits for records and for messages to nodes that slurmctld would not send again. */
   private ClusterState settled(ClusterState state)
       throws IOException, MigrationRefused, InterruptedException {
-    PendingSuspensions.Settled orders = new PendingSuspensions(move).settled(state);
-    if (state.facts().ownership() == Ownership.ACTIVE) {
+    boolean serves = state.facts().ownership() == Ownership.ACTIVE;
+    ClusterState delivered = serves ? delivered(state) : state;
+    PendingSuspensions.Settled orders = new PendingSuspensions(move).settled(delivered);
+    if (serves) {
       requireResumable(orders.stopped());
     }
     return new UncertainLaunches(move).settled(orders.state());
+  }
+
+  private ClusterState delivered(ClusterState state)
+      throws IOException, MigrationRefused, InterruptedException {
+    if (PendingJobComp.in(state) > 0) {
+      move.say("waiting for the delivery of %d job completion records", PendingJobComp.in(state));
+    }
+    ClusterState latest = jobComp.settled(state, isForced);
+    if (PendingJobComp.in(latest) > 0 && !isForced) {
+      throw new MigrationRefused(
+          PendingJobComp.in(latest)
+              + " job completion records cannot be delivered, and slurmctld cannot take them over;"
+              + " the leader's log tells why (--force discards them)");
+    }
+    return latest;
   }
 
   private void requireResumable(Optional<Danger> stopped) throws MigrationRefused {
@@ -341,15 +370,20 @@ public final class Handback {
   /**
    * Returns the state that slurmctld was given.
    *
-   * @param wasServing false if an interrupted handback may have started slurmctld already
+   * @param before the state that this command found
    */
-  private ClusterState give(FetchedBlobs blobs, Set<Fault> told, boolean wasServing)
+  private ClusterState give(FetchedBlobs blobs, Set<Fault> told, ClusterState before)
       throws IOException, InterruptedException {
+    // if not, an interrupted handback may have started slurmctld already
+    boolean wasServing = before.facts().ownership().runs();
     StateSwap swap = move.site().swap();
     long began = System.nanoTime();
     move.interruption().leaves("the controllers");
     try {
       close();
+      if (wasServing) {
+        jobComp.awaitLast(before);
+      }
       move.own(Ownership.HANDED_BACK);
     } catch (IOException silent) {
       throw new IOException(

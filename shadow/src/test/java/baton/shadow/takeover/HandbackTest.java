@@ -17,6 +17,7 @@ import baton.controller.model.FeatureHelpers;
 import baton.controller.model.GangRole;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
+import baton.controller.model.JobCompRecord;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
@@ -27,6 +28,8 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Usage;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.JobCompId;
+import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.preemption.PreemptMode;
@@ -41,12 +44,16 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -413,6 +420,53 @@ final class HandbackTest {
             job -> JobLifecycle.isRunning(job) && job.request().batch() && job.request().requeue())
         .findFirst()
         .orElseThrow();
+  }
+
+  @Test
+  void completionRecordsAreDeliveredFirst() throws Exception {
+    new Takeover(site.move()).run(false);
+    AtomicInteger waiting = new AtomicInteger(4);
+    AtomicInteger late = new AtomicInteger(3);
+    site.view =
+        state ->
+            withRecords(
+                state,
+                switch (state.facts().ownership()) {
+                  case ACTIVE -> waiting.decrementAndGet();
+                  case CLOSING -> late.decrementAndGet();
+                  default -> Math.max(waiting.get(), late.get());
+                });
+    handBack();
+    assertTrue(site.isRunning());
+    assertFalse(site.said().contains("have not been delivered"), site::said);
+  }
+
+  @Test
+  void completionRecordsThatCannotBeDeliveredNeedForce() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view = state -> withRecords(state, 2);
+    Handback unforced = new Handback(site.move()).awaitingRecordsFor(Duration.ZERO);
+    String refusal = assertThrows(MigrationRefused.class, () -> unforced.run(false)).getMessage();
+    assertTrue(refusal.startsWith("2 job completion records cannot be delivered"), refusal);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    new Handback(site.move()).awaitingRecordsFor(Duration.ZERO).forced(true).run(false);
+    assertTrue(site.isRunning());
+    assertTrue(site.said().contains("2 job completion records have not been"), site::said);
+  }
+
+  /** The last ones of ten records for jobcomp/filetxt. */
+  private static ClusterState withRecords(ClusterState state, int count) {
+    Parameter type = Parameter.builder().name("JobCompType").value("jobcomp/filetxt").build();
+    Map<JobCompId, JobCompRecord> records = new TreeMap<>();
+    for (int i = 0; i < count; i++) {
+      JobCompId id = JobCompId.of(10L - i);
+      records.put(id, JobCompRecord.builder().id(id).state(JobState.COMPLETE).build());
+    }
+    return state.toBuilder()
+        .config(state.config().toBuilder().parameters(List.of(type)).build())
+        .facts(state.facts().toBuilder().lastJobCompRecord(JobCompId.of(10)).build())
+        .jobCompRecords(SortedTable.copyOf(records))
+        .build();
   }
 
   private void assertNeedsForce(String danger) throws Exception {
