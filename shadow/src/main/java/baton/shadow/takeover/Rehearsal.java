@@ -84,6 +84,13 @@ public final class Rehearsal {
           "(?im)(?<=^|\\s)((?:Prolog|Epilog)Slurmctld|MailProg|SlurmctldPrimaryO(?:n|ff)Prog"
               + "|(?:Resume|ResumeFail|Suspend|Reboot)Program)\\s*=\\s*(?:\"[^\"]*\"|\\S+)");
 
+  /**
+   * A rehearsal submits nothing, and slurmctld exits if job_submit.lua cannot write its log or
+   * reach a server as it loads.
+   */
+  private static final Pattern JOB_SUBMIT_PLUGINS =
+      Pattern.compile("(?im)(?<=^|\\s)JobSubmitPlugins\\h*=\\h*(?:\"[^\"]*\"|\\S*)");
+
   private final Site site;
   private final Path conf;
   private final Class<?> baton;
@@ -283,9 +290,9 @@ public final class Rehearsal {
 
   /** As one file: an absolute Include would lead from the copy back to the site's own files. */
   static String withoutPrograms(Path conf, String clusterName, Release release) {
-    return PROGRAMS
-        .matcher(ConfReader.flatten(conf, clusterName, release))
-        .replaceAll("$1=/bin/true");
+    String whole = ConfReader.flatten(conf, clusterName, release);
+    String withoutPlugins = JOB_SUBMIT_PLUGINS.matcher(whole).replaceAll("");
+    return PROGRAMS.matcher(withoutPlugins).replaceAll("$1=/bin/true");
   }
 
   /** They name programs of users, too, which run when a node does not answer. */

@@ -45,4 +45,13 @@ final class RehearsalTest {
             "Prolog=/opt/site/node\\#1 ResumeProgram=/bin/true"),
         Rehearsal.withoutPrograms(conf, "one", Release.V24_11).lines().map(String::strip).toList());
   }
+
+  /** slurmctld exits if job_submit.lua cannot open its log or reach its database as it loads. */
+  @Test
+  void itLoadsNoJobSubmitPlugin(@TempDir Path etc) throws IOException {
+    Path conf = etc.resolve("slurm.conf");
+    Files.write(
+        conf, List.of("JobSubmitPlugins=lua", "jobsubmitplugins = \"lua,pbs\" MinJobAge=60"));
+    assertEquals("MinJobAge=60", Rehearsal.withoutPrograms(conf, "one", Release.V24_11).strip());
+  }
 }
