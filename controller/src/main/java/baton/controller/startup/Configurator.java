@@ -148,7 +148,8 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
 
   @Override
   public void changed(StateAt<ClusterState> current, List<Delta> deltas) {
-    if (!log.leads() && deltas.stream().anyMatch(Delta::config)) {
+    // The leader too: whoever answers scontrol reconfigure applies it, and that may be a follower.
+    if (deltas.stream().anyMatch(Delta::config)) {
       background.execute(() -> reloadAsOthersDid(RELOADS));
     }
   }

@@ -17,6 +17,7 @@ import baton.controller.dispatch.RecordedChannel;
 import baton.controller.dispatch.names.LookupCache;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.ProcessFaultHandler;
+import baton.controller.host.StartRefused;
 import baton.controller.journal.ReplicatedCluster;
 import baton.controller.journal.ReplicatorLog;
 import baton.controller.model.ClusterConfig;
@@ -80,29 +81,33 @@ final class ConfiguratorTest {
   }
 
   private void start(boolean alone, Session session) throws Exception {
-    TimeSource time = TimeSource.system();
     try (Replicator<ClusterState, Reply, Delta> replicator =
         Replicator.start(
             ReplicationSettings.alone(directory.resolve("data"), "c"),
             new ReplicatedCluster(),
             new ProcessFaultHandler())) {
       assertTrue(replicator.awaitLeading(LEAD_WITHIN));
-      ReplicatorLog log = new ReplicatorLog(replicator, time);
-      Configurator configurator =
-          new Configurator(
-              LoadedConfiguration.read(directory.resolve("slurm.conf"), "25.11.0"),
-              new Configurator.StartMode(false, alone),
-              new ForeignControllers(List::of, log::state, false),
-              log,
-              new FormatAdoption(log, Format::newest, time),
-              new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
-              background);
+      ReplicatorLog log = new ReplicatorLog(replicator, TimeSource.system());
+      Configurator configurator = configurator(log, alone);
+      replicator.follow(configurator);
       while (!configurator.isInForce()) {
         configurator.look();
         Thread.sleep(1);
       }
       session.with(configurator, log);
     }
+  }
+
+  private Configurator configurator(ReplicatorLog log, boolean alone) throws StartRefused {
+    TimeSource time = TimeSource.system();
+    return new Configurator(
+        LoadedConfiguration.read(directory.resolve("slurm.conf"), "25.11.0"),
+        new Configurator.StartMode(false, alone),
+        new ForeignControllers(List::of, log::state, false),
+        log,
+        new FormatAdoption(log, Format::newest, time),
+        new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
+        background);
   }
 
   private static void reconfigure(Configurator configurator) {
@@ -138,6 +143,24 @@ final class ConfiguratorTest {
     start(false, (configurator, log) -> assertEquals(2, nodes(log), "it is a new one"));
     write(3);
     start(true, (configurator, log) -> assertEquals(3, nodes(log), "there is no other"));
+  }
+
+  /** Clients ask the first SlurmctldHost, which need not lead. */
+  @Test
+  void theLeaderRereadsItsFilesWhenAnotherControllerReconfigures() throws Exception {
+    write(1);
+    start(
+        false,
+        (leader, log) -> {
+          Configurator other = configurator(log, false);
+          write(3);
+          reconfigure(other);
+          long deadline = System.nanoTime() + LEAD_WITHIN.toNanos();
+          while (!leader.isInForceHere() && System.nanoTime() - deadline < 0) {
+            Thread.sleep(1);
+          }
+          assertEquals("", leader.difference());
+        });
   }
 
   @ParameterizedTest
