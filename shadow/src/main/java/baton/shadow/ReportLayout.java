@@ -48,6 +48,7 @@ final class ReportLayout {
     layout.say("from " + second(report.since()) + " to " + second(report.at()));
     layout.say("unexplained differences: " + report.unexplained());
     layout.say("never compared: requests for job steps, sbcast, sattach and scrun");
+    layout.say("never applied here: the rules of job_submit.lua");
     layout.settings(report.ignoredSettings());
     if (!report.problems().isEmpty()) {
       layout.blocks.add(new Heading("Problems with what slurmctld saved"));

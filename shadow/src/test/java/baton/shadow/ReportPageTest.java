@@ -149,6 +149,11 @@ final class ReportPageTest {
   }
 
   @Test
+  void itSaysThatItDoesNotRunTheSitesLuaScript() {
+    assertTrue(ReportPage.details(report()).contains("the rules of job_submit.lua"));
+  }
+
+  @Test
   void anIgnoredSettingIsAReasonToStayUntilItIsAccepted() throws IOException {
     AcceptedDifferences accepted = new AcceptedDifferences(data);
     settings = List.of(PREEMPTION);
