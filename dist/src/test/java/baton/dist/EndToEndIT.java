@@ -54,6 +54,7 @@ class EndToEndIT {
           "het",
           "idle",
           "inherited",
+          "job-submit",
           "licenses",
           "limits",
           "linear",
@@ -133,6 +134,17 @@ class EndToEndIT {
   @Order(12)
   void theWindowProgram() throws Exception {
     run(20, "bin/e2e/sview", "--seconds", "20");
+  }
+
+  @Test
+  void tokensGetSlurmctldsAnswers() throws Exception {
+    run(20, "bin/e2e/tokens");
+  }
+
+  @Test
+  @Order(12)
+  void aClusterWithoutMungeMovesAndRunsJobs() throws Exception {
+    run(20, "bin/e2e/authentication", "24.11", "slurm", "--controllers", "1");
   }
 
   @Test
