@@ -202,6 +202,20 @@ final class JobSubmitPluginsTest {
   }
 
   @Test
+  void theWaitForALeaderCountsAgainstASubmissionsTime() {
+    List<Duration> spent = new ArrayList<>();
+    start(
+        "site",
+        call -> {
+          spent.add(call.spent());
+          return Verdict.accepted(call.job()).now();
+        });
+    controller.delayRequests(Duration.ofHours(1));
+    submit(job());
+    assertEquals(1, spent.get(0).toHours());
+  }
+
+  @Test
   void theComponentsOfAJobShareItsTime() {
     List<Duration> spent = new ArrayList<>();
     start(

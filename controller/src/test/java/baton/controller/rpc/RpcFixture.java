@@ -88,6 +88,7 @@ final class RpcFixture implements ClusterLog {
   private long index;
   private boolean planted;
   private boolean plans;
+  private Duration age = Duration.ZERO;
 
   /** An answer that a bug spoils is no answer here. */
   private final class NoFaults implements FaultHandler {
@@ -206,6 +207,11 @@ final class RpcFixture implements ClusterLog {
     state = state.with(job);
   }
 
+  /** Further requests have waited so long when they are handled. */
+  void delayRequests(Duration waited) {
+    age = waited;
+  }
+
   HandlerTable table() {
     return table;
   }
@@ -224,7 +230,8 @@ final class RpcFixture implements ClusterLog {
             new Caller(Uid.of(uid), Gid.of(uid), Optional.empty()),
             new InetSocketAddress(from, 4711),
             Optional.empty(),
-            0);
+            0,
+            () -> age);
     try {
       return table.handle(request).toCompletableFuture().get(WITHIN_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {

@@ -116,7 +116,8 @@ public final class SubmissionScreening {
     }
     // An SELinux context is only a wish, which job_submit/lua replaces with the script's choice.
     boolean runsLua = Settings.JOB_SUBMIT_PLUGINS.in(state.config()).contains(JobSubmitLua.NAME);
-    long beganNanos = context.time().monotonicNanos();
+    // The request may have waited for a leader, and its client gives up no later for that.
+    long beganNanos = context.time().monotonicNanos() - request.age().get().toNanos();
     return hosts
         .of(request)
         .thenCompose(

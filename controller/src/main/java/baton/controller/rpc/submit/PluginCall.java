@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param job the description, as earlier plugins left it
  * @param caller who submits or updates; root may do so for another user
  * @param hetOffset the component of a new heterogeneous job; else {@link #NO_COMPONENT}
- * @param spent how long the submission has taken so far, with its earlier components or entries
+ * @param spent how long ago the submission arrived; zero for an update
  */
 public record PluginCall(
     JobDescription job, Uid caller, ClusterState state, long hetOffset, Duration spent) {

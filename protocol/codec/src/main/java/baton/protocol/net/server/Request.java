@@ -4,7 +4,9 @@ import baton.protocol.auth.Caller;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Release;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A message that came in, its credential verified and its body decoded.
@@ -16,6 +18,7 @@ import java.util.Optional;
  * @param peer where the connection comes from
  * @param origin where the message started, when it was forwarded; a claim of the header
  * @param flags the flags of the header
+ * @param age how long ago it arrived, which its sender counts against MessageTimeout
  */
 public record Request(
     Release release,
@@ -24,4 +27,18 @@ public record Request(
     Caller caller,
     InetSocketAddress peer,
     Optional<InetSocketAddress> origin,
-    int flags) {}
+    int flags,
+    Supplier<Duration> age) {
+
+  /** One that no connection waits for, so that it does not age. */
+  public Request(
+      Release release,
+      MessageType type,
+      Object body,
+      Caller caller,
+      InetSocketAddress peer,
+      Optional<InetSocketAddress> origin,
+      int flags) {
+    this(release, type, body, caller, peer, origin, flags, () -> Duration.ZERO);
+  }
+}

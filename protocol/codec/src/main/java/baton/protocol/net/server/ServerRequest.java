@@ -16,6 +16,7 @@ import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,7 @@ final class ServerRequest {
   private final RequestPermit admission;
   private final HeldFrame frame;
   private final Runnable onWrite;
+  private final long arrivedNanos = System.nanoTime();
 
   /**
    * @param frame released here once the request needs it no more
@@ -220,6 +222,7 @@ final class ServerRequest {
   }
 
   private Request request(IncomingMessage message, MessageType type, Object body, Caller caller) {
+    long arrived = arrivedNanos; // so that the request does not keep its connection
     return new Request(
         message.release(),
         type,
@@ -227,7 +230,8 @@ final class ServerRequest {
         caller,
         (InetSocketAddress) ctx.channel().remoteAddress(),
         message.origin(),
-        message.header().flags());
+        message.header().flags(),
+        () -> Duration.ofNanos(System.nanoTime() - arrived));
   }
 
   private ReplyWriter replies(Release release, int flags) {
