@@ -15,7 +15,8 @@ while read -r _ place kind _; do
   mount -o remount,bind,ro "$place" || { echo "cannot remount read-only: $place" >&2; exit 1; }
 done </proc/self/mounts
 # With auth/slurm, slurmctld needs a place for its sack socket, and the real one's must stay.
-[ ! -d /run/slurmctld ] || mount -t tmpfs -o mode=1777 rehearsal /run/slurmctld
+# Not sticky: slurmctld binds as root, and Baton replaces that socket as SlurmUser.
+[ ! -d /run/slurmctld ] || mount -t tmpfs -o mode=0777 rehearsal /run/slurmctld
 
 first=${HOSTS%%=*}
 hostname "$first"
@@ -84,6 +85,11 @@ move() {
 }
 echo "-- takeover"
 move takeover "$WITHOUT"
+# With auth/slurm, Baton may need half a second to notice that the sack socket is free.
+for _ in 1 2 3 4 5; do
+  if squeue -h -n none >/dev/null 2>&1; then break; fi
+  sleep 0.2
+done
 missing=$(gone "$before" "$(queue all)")
 runs=$(running)
 # Time goes on meanwhile: a job that has reached its limit has ended rightly.
