@@ -1,5 +1,6 @@
 package baton.controller.auth.slurm;
 
+import baton.controller.dispatch.credential.AddressCredentials;
 import baton.controller.dispatch.credential.CredentialSigner;
 import baton.controller.model.job.Sluid;
 import baton.protocol.buffer.WireWriter;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -57,13 +59,34 @@ public final class TokenSigner implements CredentialSigner {
   public CompletionStage<Optional<String>> signAddresses(List<NodeTarget> nodes, Bytes encoded) {
     List<Map<String, Object>> addresses = nodes.stream().map(TokenSigner::address).toList();
     Claims claims =
-        tokens.own(TokenContext.NET, slurmdUser.get()).with("netcred", Map.of("addrs", addresses));
+        tokens
+            .own(TokenContext.NET, slurmdUser.get())
+            .with("net", byAddress(nodes))
+            .with("netcred", Map.of("addrs", addresses));
     return CompletableFuture.completedStage(tokens.sign(claims));
   }
 
   private static Map<String, Object> address(NodeTarget node) {
-    String ip = NetUtil.toAddressString(node.address().getAddress());
-    return Map.of("name", node.name(), "ip", ip, "port", node.address().getPort());
+    return Map.of("name", node.name(), "ip", ip(node), "port", node.address().getPort());
+  }
+
+  /**
+   * The only form that 23.11.0 to 23.11.7 and 24.05.0 read. They pair the names with the addresses
+   * sorted as text, so it can hold only one node for each address.
+   */
+  private static Map<String, Object> byAddress(List<NodeTarget> nodes) {
+    Map<String, String> names = new TreeMap<>();
+    Map<String, Object> ports = new TreeMap<>();
+    for (NodeTarget node : nodes) {
+      String ip = ip(node);
+      names.put(ip, node.name());
+      ports.put(ip, AddressCredentials.address(node.address()).port());
+    }
+    return Map.of("nodes", String.join(",", names.values()), "addrs", ports);
+  }
+
+  private static String ip(NodeTarget node) {
+    return NetUtil.toAddressString(node.address().getAddress());
   }
 
   @Override

@@ -21,9 +21,11 @@ import baton.protocol.message.MessageType;
 import baton.protocol.message.SbcastCredential;
 import baton.protocol.message.SbcastCredentialResponse;
 import baton.protocol.message.StepId;
+import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.frame.IncomingMessage;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.OutgoingMessage;
+import baton.protocol.type.Bytes;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -34,6 +36,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +44,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,6 +158,33 @@ final class RecordedTokensTest {
     assertEquals(nodes, new WireReader(packed).string("nodes"));
     assertEquals(claims.values(), nextToken(packed).values());
     assertFalse(packed.isReadable());
+  }
+
+  /** 23.11.0 to 23.11.7 and 24.05.0 read only "net", whose keys libjwt hands over sorted. */
+  @Test
+  void addressesAreSignedInBothForms() {
+    List<NodeTarget> nodes = List.of(node("n9", "127.0.0.9"), node("n10", "127.0.0.10"));
+    String token =
+        new TokenSigner(tokens, () -> Uid.ROOT)
+            .signAddresses(nodes, Bytes.EMPTY)
+            .toCompletableFuture()
+            .join()
+            .orElseThrow();
+    Map<String, Object> claims = SignedToken.parse(token).orElseThrow().claims();
+    assertEquals(
+        Map.of("nodes", "n10,n9", "addrs", Map.of("127.0.0.10", 0xa21a, "127.0.0.9", 0xa21a)),
+        claims.get("net"));
+    assertEquals(
+        Map.of(
+            "addrs",
+            List.of(
+                Map.of("name", "n9", "ip", "127.0.0.9", "port", 0x1aa2),
+                Map.of("name", "n10", "ip", "127.0.0.10", "port", 0x1aa2))),
+        claims.get("netcred"));
+  }
+
+  private static NodeTarget node(String name, String ip) {
+    return new NodeTarget(name, new InetSocketAddress(ip, 0x1aa2), Release.V23_11, false);
   }
 
   /** The recorded kill, decoded in the layout that it has with munge. */
