@@ -42,15 +42,17 @@ final class LuaProcess implements AutoCloseable {
   private final Process process;
   private final LuaChannel channel;
   private final Path unpacked;
+  private final LuaLog log;
   private volatile boolean closed;
 
-  private LuaProcess(Process process, Path unpacked) {
+  private LuaProcess(Process process, Path unpacked, LuaLog log) {
     this.process = process;
+    this.log = log;
     this.unpacked = unpacked;
     this.channel = new LuaChannel(process.getInputStream(), process.getOutputStream());
   }
 
-  static LuaProcess start(LuaHost host, LuaVersion version) throws IOException {
+  static LuaProcess start(LuaHost host, LuaVersion version, LuaLog log) throws IOException {
     // The binding would otherwise load its library from a predictable path in /tmp.
     Path unpacked = Files.createTempDirectory(host.scratch(), "lua-");
     ProcessBuilder program = new ProcessBuilder(commandLine(host, version, unpacked));
@@ -59,7 +61,7 @@ final class LuaProcess implements AutoCloseable {
     environment.put("SLURM_CONF", host.slurmConf().toString());
     LuaProcess started;
     try {
-      started = new LuaProcess(host.starter().start(program), unpacked);
+      started = new LuaProcess(host.starter().start(program), unpacked, log);
     } catch (IOException cannotStart) {
       Files.delete(unpacked);
       throw cannotStart;
@@ -139,8 +141,8 @@ final class LuaProcess implements AutoCloseable {
           }
           return new LuaOutcome.Raised((String) message.get(1));
         }
-        case "log" -> log(((Double) message.get(1)).intValue(), (String) message.get(2));
-        case "error" -> LOG.error("lua: {}", message.get(1));
+        case "log" -> log.logged(((Double) message.get(1)).intValue(), (String) message.get(2));
+        case "error" -> log.error((String) message.get(1));
         default -> reply(callbacks, message);
       }
     }
@@ -170,17 +172,6 @@ final class LuaProcess implements AutoCloseable {
     };
   }
 
-  /** Slurm's levels: 0 is info, 1 verbose, and from 2 on debug. */
-  private static void log(int level, String text) {
-    if (level == 0) {
-      LOG.info("lua: {}", text);
-    } else if (level == 1 || level == 2) {
-      LOG.debug("lua: {}", text);
-    } else if (level > 2) {
-      LOG.trace("lua: {}", text);
-    }
-  }
-
   /** Logs what the script and its programs print. */
   private void logOutput() {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -190,7 +181,7 @@ final class LuaProcess implements AutoCloseable {
           line.write(next);
         }
         if (next == '\n' || line.size() == MOST_OUTPUT_LINE_BYTES) {
-          LOG.info("lua output: {}", line.toString(UTF_8));
+          log.printed(line.toString(UTF_8));
           line.reset();
         }
       }

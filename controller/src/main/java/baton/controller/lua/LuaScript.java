@@ -39,6 +39,7 @@ public final class LuaScript implements AutoCloseable {
   private final LuaPlugin plugin;
   private final LuaHost host;
   private final TimeSource time;
+  private final LuaLog scriptLog;
   private final Path file;
 
   private volatile LuaProcess process;
@@ -57,6 +58,7 @@ public final class LuaScript implements AutoCloseable {
     this.plugin = plugin;
     this.host = host;
     this.time = time;
+    this.scriptLog = new LuaLog(LOG, time);
     this.file = host.slurmConf().resolveSibling(plugin.scriptName());
   }
 
@@ -144,7 +146,7 @@ public final class LuaScript implements AutoCloseable {
     LuaVersion chosen = LuaVersion.of(source, plugin, Settings.PLUGIN_DIR.in(state.config()));
     LuaProcess next;
     try {
-      next = LuaProcess.start(host, chosen);
+      next = LuaProcess.start(host, chosen, scriptLog);
     } catch (IOException cannotStart) {
       return Optional.of("cannot start Lua: " + FailureText.of(cannotStart));
     }

@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
  * How many lines somebody may write to the log: journald takes 10,000 in 30 seconds from one
  * service, and drops all others then, whatever they say. Thread-safe.
  */
-final class LineBudget {
+public final class LineBudget {
   private static final long PERIOD_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final int most;
@@ -20,7 +20,7 @@ final class LineBudget {
   /**
    * @param most lines in 30 seconds
    */
-  LineBudget(int most, TimeSource time) {
+  public LineBudget(int most, TimeSource time) {
     this.most = most;
     this.time = time;
     this.periodBegan = time.monotonicNanos();
@@ -31,7 +31,7 @@ final class LineBudget {
    *
    * @param missing told how many were not there in the last period, if there were such
    */
-  synchronized boolean take(LongConsumer missing) {
+  public synchronized boolean take(LongConsumer missing) {
     if (time.monotonicNanos() - periodBegan > PERIOD_NANOS) {
       periodBegan = time.monotonicNanos();
       taken = 0;
