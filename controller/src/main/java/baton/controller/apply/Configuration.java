@@ -42,6 +42,7 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -61,6 +62,10 @@ final class Configuration {
     }
     if (!asked.config().topologies().stream().allMatch(NodeLookup::canRead)) {
       return new Reply.Rejected(SlurmError.SLURM_ERROR, "a topology has an invalid host list");
+    }
+    if (change.follows(NodeRule.UNKNOWN_NODE_STATES_ARE_REFUSED)
+        && !asked.config().nodes().stream().allMatch(Configuration::hasKnownState)) {
+      return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_STATE);
     }
     ClusterConfig before = change.config();
     ClusterConfig config = before;
@@ -178,6 +183,11 @@ final class Configuration {
       }
     }
     NodeFailure.gone(change, gone);
+  }
+
+  static boolean hasKnownState(NodeDefinition definition) {
+    long base = definition.state() & NodeFlag.BASE_STATE;
+    return Arrays.stream(NodeState.values()).anyMatch(state -> state.value() == base);
   }
 
   static Node created(ClusterConfig config, NodeDefinition definition, Instant now) {

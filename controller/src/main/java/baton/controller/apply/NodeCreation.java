@@ -52,7 +52,8 @@ final class NodeCreation {
     Release release = EmulatedRelease.of(change.config());
     Map<NodeName, NodeDefinition> nodes = new LinkedHashMap<>();
     for (NodeDefinition node : command.nodes()) {
-      if (node.state() != NodeState.FUTURE.value() && !NodeFlag.CLOUD.isIn(node.state())) {
+      boolean isCloud = NodeFlag.CLOUD.isIn(node.state()) && Configuration.hasKnownState(node);
+      if (node.state() != NodeState.FUTURE.value() && !isCloud) {
         return wrongState(release);
       }
       SlurmError error = refusal(change, node.name(), nodes.size());
@@ -106,7 +107,9 @@ final class NodeCreation {
   /** The node is where it registers from. Of its line's states, only DOWN and DRAIN count. */
   private static NodeDefinition registering(Change change, NodeRegistered command) {
     NodeDefinition node = command.dynamicNode();
-    boolean isOut = node.state() == NodeState.DOWN.value() || NodeFlag.DRAIN.isIn(node.state());
+    boolean isOut =
+        node.state() == NodeState.DOWN.value()
+            || (NodeFlag.DRAIN.isIn(node.state()) && Configuration.hasKnownState(node));
     boolean hasReason =
         isOut && Behaviour.DYNAMIC_NODES_SET_REASONS.in(EmulatedRelease.of(change.config()));
     return node.toBuilder()

@@ -4,6 +4,9 @@ import baton.controller.model.Format;
 
 /** Rules of nodes: their health, power and addresses. */
 public enum NodeRule implements FormatRule {
+  /** A configuration with a node state that does not exist is refused; the command threw. */
+  UNKNOWN_NODE_STATES_ARE_REFUSED(Format.V5),
+
   /** From 23.11 on drained and maintained nodes may reboot without being taken down for it. */
   DRAINED_NODES_MAY_REBOOT(Format.V2),
 
