@@ -209,8 +209,10 @@ final class LuaProcess implements AutoCloseable {
     }
     closed = true;
     // Descendants may have left the process group, and its members may have lost their parents.
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    LibC.INSTANCE.kill((int) -process.pid(), LibC.SIGKILL);
+    List<ProcessHandle> descendants = process.descendants().toList();
+    // The script dies first. Otherwise it would go on without its program's result, and answer.
     process.toHandle().destroyForcibly();
+    LibC.INSTANCE.kill((int) -process.pid(), LibC.SIGKILL);
+    descendants.forEach(ProcessHandle::destroyForcibly);
   }
 }

@@ -158,4 +158,14 @@ class LuaScriptTest implements LuaCallbacks {
         new LuaOutcome.Unanswered("the Lua process ended: not enough memory"),
         run("local s = ('x'):rep(2^20) while true do s = s .. s .. s .. s end"));
   }
+
+  /** A script that outlived its program would take the missing output for an answer. */
+  @Test
+  void aScriptDoesNotGoOnWhenItsProgramsAreKilled() throws IOException {
+    save(EVALUATOR);
+    String code = "os.execute('for i in $(seq 100); do sleep 600 & done; wait') return 0";
+    assertEquals(
+        new LuaOutcome.Unanswered("the script ran for more than 2 s"),
+        script.call("run", List.of(code), this, Duration.ofSeconds(2)));
+  }
 }
