@@ -157,8 +157,10 @@ public final class ProcessScripts implements ScriptRunner {
     public synchronized void kill() {
       killed = true;
       if (process != null) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        // The script dies first. Otherwise it would go on with its next command.
+        List<ProcessHandle> descendants = process.descendants().toList();
         process.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
       }
     }
   }
