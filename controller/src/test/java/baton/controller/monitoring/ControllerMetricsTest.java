@@ -16,6 +16,7 @@ import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.CommandCodec;
 import baton.controller.journal.ReplicatedCluster;
 import baton.controller.leader.SchedulerWorker;
+import baton.controller.lua.LuaHost;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.replication.Replicator;
@@ -23,6 +24,8 @@ import baton.controller.replication.group.ReplicationSettings;
 import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
 import baton.controller.rpc.handler.RpcCounters;
+import baton.controller.rpc.submit.lua.JobSubmitLua;
+import baton.controller.rpc.submit.lua.Lookups;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.net.server.SlurmServer;
 import java.nio.file.Files;
@@ -30,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -106,6 +110,9 @@ final class ControllerMetricsTest extends DispatcherScene {
               new RpcCounters(time.now()),
               new MemoryWatch(TimeSource.system()),
               () -> false);
+      LuaHost host =
+          new LuaHost(data.resolve("slurm.conf"), data, Optional.empty(), 1, ProcessBuilder::start);
+      metrics.add(new JobSubmitLua(host, Lookups.NONE, time, () -> PATIENCE));
       String text = text(metrics, "delivering state changes to");
       assertHas(text, "baton_set_aside{task=\"ending job\"} 1.0");
       assertHas(text, "baton_connections_open NaN");
