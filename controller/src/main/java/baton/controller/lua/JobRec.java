@@ -166,7 +166,7 @@ public final class JobRec {
         .add("thread_spec", rec -> LuaFields.threads(rec.request.coreSpecialization()))
         .add("time_limit", rec -> rec.job.timeLimitMinutes())
         .add("total_cpus", rec -> rec.job.allocation().isEmpty() ? 0 : rec.shown().numCpus())
-        .add("total_nodes", rec -> rec.job.allocation().size())
+        .add("total_nodes", JobRec::heldNodes)
         .add("tres_alloc_str", rec -> JobRecords.start(rec.state, rec.job).allocatedTres())
         .add("tres_req_str", rec -> JobRecords.start(rec.state, rec.job).requestedTres())
         .add("user_id", rec -> rec.request.userId().value())
@@ -188,6 +188,10 @@ public final class JobRec {
 
   private long memory() {
     return request.memoryMiB() | (request.memoryPerCpu() ? MemoryFlag.PER_CPU : 0);
+  }
+
+  private int heldNodes() {
+    return job.allocation().stream().mapToInt(held -> held.nodes().size()).sum();
   }
 
   private Integer pendingTasks() {

@@ -13,6 +13,7 @@ import baton.controller.rpc.submit.PluginCall;
 import baton.controller.rpc.submit.Verdict;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
+import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.io.IOException;
@@ -257,5 +258,13 @@ class JobSubmitLuaTest {
     assertEquals("{\"a\":[1.0,\"\u00c3\u00a4\"]}", modify(job, reads + echo).message());
     emulate(Release.V22_05);
     assertNull(modify(job, "slurm.log_user('dropped')").message());
+  }
+
+  @Test
+  void countsTheNodesThatAJobHolds() {
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2));
+    assertEquals(0, modify(cluster.job(id), "return rec.total_nodes").code());
+    cluster.schedule();
+    assertEquals(2, modify(cluster.job(id), "return rec.total_nodes").code());
   }
 }
