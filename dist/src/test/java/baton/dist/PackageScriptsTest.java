@@ -108,6 +108,12 @@ final class PackageScriptsTest {
     assertTrue(Files.readString(SCRIPTS.resolve("baton.default")).contains("SLURM_CONF="));
   }
 
+  /** A prolog or jobcomp script that gets systemd's SIGTERM would count as failed. */
+  @Test
+  void aStopSignalsOnlyTheController() throws IOException {
+    assertTrue(Files.readAllLines(SCRIPTS.resolve("baton.service")).contains("KillMode=mixed"));
+  }
+
   /** An upgrade took the cluster over from a slurmctld that was stopped for maintenance. */
   @Test
   void onlyAnAdministratorsStartTakesTheClusterOver() throws Exception {
