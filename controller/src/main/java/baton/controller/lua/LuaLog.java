@@ -2,6 +2,7 @@ package baton.controller.lua;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.report.LineBudget;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -12,37 +13,52 @@ import org.slf4j.event.Level;
  */
 final class LuaLog {
   private static final int MOST_LINES = 3_000;
+  private static final int MOST_FAILURE_LINES = 300;
   private static final int MOST_CHARACTERS = 8_192;
 
   private final Logger log;
   private final LineBudget budget;
 
+  /** Apart, so that a script's flood does not hide why it was killed. */
+  private final LineBudget failureBudget;
+
   LuaLog(Logger log, TimeSource time) {
     this.log = log;
     this.budget = new LineBudget(MOST_LINES, time);
+    this.failureBudget = new LineBudget(MOST_FAILURE_LINES, time);
   }
 
   /** Slurm's levels: 0 is info, 1 verbose, and from 2 on debug. */
   void logged(int level, String text) {
     if (level >= 0) {
-      write(level == 0 ? Level.INFO : level <= 2 ? Level.DEBUG : Level.TRACE, "lua", text);
+      write(budget, level == 0 ? Level.INFO : level <= 2 ? Level.DEBUG : Level.TRACE, "lua", text);
     }
   }
 
   void error(String text) {
-    write(Level.ERROR, "lua", text);
+    write(budget, Level.ERROR, "lua", text);
   }
 
   void printed(String line) {
-    write(Level.INFO, "lua output", line);
+    write(budget, Level.INFO, "lua output", line);
   }
 
-  private void write(Level level, String source, String text) {
-    if (log.isEnabledForLevel(level)
-        && budget.take(missing -> log.warn("lua: {} lines were left out of the log", missing))) {
-      String shown =
-          text.length() > MOST_CHARACTERS ? text.substring(0, MOST_CHARACTERS) + "..." : text;
-      log.atLevel(level).log("{}: {}", source, shown);
+  /** Why a call has failed. The script chooses the text of its errors. */
+  void failed(String call, String reason) {
+    write(failureBudget, Level.ERROR, call, reason);
+  }
+
+  /** journald counts each line of a message. */
+  private void write(LineBudget from, Level level, String source, String text) {
+    if (!log.isEnabledForLevel(level)) {
+      return;
+    }
+    String shown =
+        text.length() > MOST_CHARACTERS ? text.substring(0, MOST_CHARACTERS) + "..." : text;
+    for (String line : shown.isEmpty() ? List.of("") : shown.lines().toList()) {
+      if (from.take(missing -> log.warn("lua: {} lines were left out of the log", missing))) {
+        log.atLevel(level).log("{}: {}", source, line);
+      }
     }
   }
 }

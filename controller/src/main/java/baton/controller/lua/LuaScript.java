@@ -108,9 +108,9 @@ public final class LuaScript implements AutoCloseable {
     command.addAll(arguments);
     LuaOutcome outcome = process.run(callbacks, limit, command.toArray());
     if (outcome instanceof LuaOutcome.Raised raised) {
-      LOG.error("{}: {}: {}", plugin, function, raised.message());
+      scriptLog.failed(plugin + ": " + function, raised.message());
     } else if (outcome instanceof LuaOutcome.Unanswered unanswered) {
-      LOG.error("{}: {}: {}", plugin, function, unanswered.reason());
+      scriptLog.failed(plugin + ": " + function, unanswered.reason());
     }
     return outcome;
   }

@@ -54,6 +54,27 @@ class LuaLogTest implements TimeSource {
   }
 
   @Test
+  void eachLineOfAMessageCounts() {
+    for (int i = 0; i < 10; i++) {
+      log.logged(0, "a\n".repeat(1_000));
+    }
+    assertEquals(3_000, lines().stream().flatMap(String::lines).count());
+  }
+
+  @Test
+  void failuresHaveTheirOwnLimit() {
+    for (int i = 0; i < 4_000; i++) {
+      log.printed("a");
+    }
+    events.clear();
+    for (int i = 0; i < 4_000; i++) {
+      log.failed("f", "x".repeat(10_000));
+    }
+    assertEquals(300, events.size());
+    assertEquals("f: " + "x".repeat(8_192) + "...", lines().get(0));
+  }
+
+  @Test
   void aLongMessageIsCut() {
     log.logged(0, "x".repeat(100_000));
     assertEquals(List.of("lua: " + "x".repeat(8_192) + "..."), lines());
