@@ -128,6 +128,10 @@ event_database() {
   [ "$1" = writable ] || [ "$release" != 22.05 ] || sleep 6
   if [ "$1" != away ]; then
     sql "SET GLOBAL read_only = ('$1' = 'read-only')"
+    # slurmctld sends a refused record again only every 19 seconds, which is longer than a query waits.
+    if [ "$1" = writable ] && [ -e "$dir/run/slurmdbd.pid" ] && [ -e "$dir/run/controller.pid" ]; then
+      within 90 has_sent_records || die "${controller##*/} does not send its refused records again"
+    fi
     return
   fi
   [ ! -e "$dir/run/slurmdbd.pid" ] || require_daemon slurmdbd
