@@ -7,12 +7,15 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import java.util.List;
@@ -61,7 +64,7 @@ final class TrialSelection implements FirstAttempt.Selection {
     if (result.isFatal(change.config())) {
       return Verdict.refused(result.error(), trial.text);
     }
-    if (trial.hasFoundNodes) {
+    if (trial.hasFoundNodes && !trial.hasSkippedLimit(job, result.partition())) {
       StoredCounts.tried(change, job);
       if (job.request().nodeSwitches() > 0) {
         job.switchWaitStart(change.now());
@@ -90,6 +93,14 @@ final class TrialSelection implements FirstAttempt.Selection {
     boolean isEligible =
         job.priority() != 0 && job.dependencySatisfied() && request.beginTime() == null;
     return attempt.of(job, mayStart && isEligible);
+  }
+
+  /** True if a limit that the shortcut left out prevents the trial, and clients could tell. */
+  private boolean hasSkippedLimit(Job.Builder job, PartitionName partition) {
+    return !checksLimits
+        && AccountingSettings.enforcesLimits(change.config())
+        && ShownSharing.revealsTrial(change.config(), change.partition(partition))
+        && SubmitLimits.holdBeforeSelection(change.state(), job.build(), partition, change.now());
   }
 
   @Override

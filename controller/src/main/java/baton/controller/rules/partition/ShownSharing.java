@@ -7,6 +7,7 @@ import static baton.controller.model.flag.ShareMode.FOR_TOPOLOGY;
 import static baton.controller.model.flag.ShareMode.FOR_USER;
 import static baton.controller.model.flag.ShareMode.SHARED;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -58,6 +59,16 @@ public record ShownSharing(JobRequest request, Partition partition) {
       }
     }
     return new ShownSharing(request, partition);
+  }
+
+  /**
+   * True if a waiting job of this partition may show whether slurmctld has looked for its nodes.
+   */
+  public static boolean revealsTrial(ClusterConfig config, Partition partition) {
+    return !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(EmulatedRelease.of(config))
+        && (SelectPlugin.isLinear(config)
+            || partition.maxShare() == 0
+            || isForced(partition.maxShare()));
   }
 
   private static boolean isForced(int most) {

@@ -41,6 +41,7 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.partition.ShownSharing;
 import baton.controller.scheduler.ImmediateStart;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -601,6 +602,18 @@ class StartLimitsTest {
     assertEquals(
         SlurmError.ESLURM_ACCOUNTING_POLICY,
         ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"select/linear, 1", "select/cons_tres, 0"})
+  void aJobThatALimitKeepsFromItsTrialShowsTheSharingOfItsRequest(String select, int maxShare) {
+    limited.partition(one -> one.maxShare(maxShare));
+    limited.configure(config -> config.selectType(select));
+    Job tried = cluster.job(cluster.accepted(Fixture.batch()));
+    limited.alice(one -> one.maxJobs(0));
+    Job untried = cluster.job(cluster.accepted(Fixture.batch()));
+    assertEquals(ShareMode.ALONE, ShownSharing.of(cluster.state(), tried).request().shareMode());
+    assertEquals(NoVal.NO_VAL16, ShownSharing.of(cluster.state(), untried).request().shareMode());
   }
 
   private void limitMemoryThatIsNotAllocated() {
