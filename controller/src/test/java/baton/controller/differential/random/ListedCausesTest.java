@@ -426,6 +426,31 @@ final class ListedCausesTest {
     assertFalse(new Results("22.05", record + "0", record + "1").passAfter(steps.formatted("")));
   }
 
+  @Test
+  void linearExcusesOnlyGpusThatSlurmctldLeavesOut() throws IOException {
+    String steps = "conf SelectType=select/%s;a = bob sbatch --gres=gpu:2 x;root sacct";
+    String none = "JobID|AllocTRES;{a}|cpu=4,mem=2000M,node=1";
+    String two = "JobID|AllocTRES;{a}|cpu=4,gres/gpu=2,mem=2000M,node=1";
+    assertTrue(new Results("22.05", none, two).passAfter(steps.formatted("linear")));
+    assertFalse(new Results("22.05", two, none).passAfter(steps.formatted("linear")));
+    assertFalse(new Results("22.05", none, two).passAfter(steps.formatted("cons_tres")));
+  }
+
+  @Test
+  void aSuspendedJobsMemoryExcusesOnlyAnotherNode() throws IOException {
+    String steps =
+        "conf SelectType=select/linear;conf SelectTypeParameters=CR_Memory"
+            + ";a = bob sbatch x;root scontrol suspend {a};b = bob sbatch x;root squeue";
+    String paused = STATES + "SUSPENDED|n3|None;{b}|";
+    String running = STATES + "RUNNING|n2|None;{b}|";
+    String there = "RUNNING|n3|None";
+    assertTrue(new Results("22.05", paused + there, paused + "RUNNING|n1|None").passAfter(steps));
+    assertFalse(
+        new Results("22.05", paused + there, paused + "PENDING||Resources").passAfter(steps));
+    assertFalse(
+        new Results("22.05", running + there, running + "RUNNING|n1|None").passAfter(steps));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
