@@ -12,6 +12,7 @@ import baton.controller.conf.value.PreemptModes;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Licenses;
+import baton.controller.rules.setting.JobSubmitType;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -24,7 +25,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * Reads and validates the cluster-wide values that Baton uses. It rejects those that slurmctld
@@ -34,9 +34,6 @@ import java.util.regex.Pattern;
  */
 final class ConfChecks {
   private static final long MAX_JOB_ID = 0x03ffffff;
-  private static final Pattern JOB_SUBMIT_PLUGIN =
-      Pattern.compile(
-          "|(job_submit/)?(all_partitions|defaults|logging|lua|partition|pbs|require_timelimit|throttle)");
 
   private final ConfProblems problems;
   private final Path file;
@@ -75,7 +72,7 @@ final class ConfChecks {
   void jobSubmitPlugins() {
     String names = values.set("JobSubmitPlugins");
     for (String name : names == null ? new String[0] : names.split(",", -1)) {
-      if (!JOB_SUBMIT_PLUGIN.matcher(name.trim()).matches()) {
+      if (!name.isBlank() && !JobSubmitType.isKnown(name.trim())) {
         problems.warning(
             table.setting("JobSubmitPlugins").line(),
             "Baton cannot load the job_submit plugin "

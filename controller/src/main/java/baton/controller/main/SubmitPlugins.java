@@ -10,7 +10,7 @@ import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.submit.JobSubmitChain;
 import baton.controller.rpc.submit.lua.JobSubmitLua;
 import baton.controller.rpc.submit.lua.Lookups;
-import baton.controller.rules.setting.Settings;
+import baton.controller.rules.setting.JobSubmitType;
 import baton.controller.startup.LoadedConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ final class SubmitPlugins implements StateFollower<ClusterState, Delta>, AutoClo
   }
 
   JobSubmitChain chain() {
-    return JobSubmitChain.builtIn(context.time()).with(JobSubmitLua.NAME, lua);
+    return JobSubmitChain.builtIn(context.time()).with(JobSubmitType.LUA, lua);
   }
 
   MeterBinder metrics() {
@@ -71,7 +71,7 @@ final class SubmitPlugins implements StateFollower<ClusterState, Delta>, AutoClo
   private synchronized void follow(ClusterState state) {
     boolean used = usesLua;
     boolean isNewConf = !Objects.equals(confDigest, state.facts().confDigest());
-    usesLua = Settings.JOB_SUBMIT_PLUGINS.in(state.config()).contains(JobSubmitLua.NAME);
+    usesLua = JobSubmitType.LUA.isIn(state.config());
     confDigest = state.facts().confDigest();
     if (usesLua && (isNewConf || !used)) {
       lua.loadSoon(state);

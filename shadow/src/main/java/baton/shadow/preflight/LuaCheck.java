@@ -9,7 +9,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.rpc.submit.lua.JobSubmitLua;
 import baton.controller.rpc.submit.lua.Lookups;
-import baton.controller.rules.setting.Settings;
+import baton.controller.rules.setting.JobSubmitType;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public final class LuaCheck implements Check {
       return List.of();
     }
     ClusterConfig config = ClusterConfigs.of(conf, new SystemGroups());
-    if (!Settings.JOB_SUBMIT_PLUGINS.in(config).contains(JobSubmitLua.NAME)) {
+    if (!JobSubmitType.LUA.isIn(config)) {
       return List.of();
     }
     LuaHost host =

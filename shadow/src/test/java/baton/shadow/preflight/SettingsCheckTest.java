@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.conf.text.ConfKey;
 import baton.controller.conf.text.ConfKeys;
 import baton.controller.conf.text.PlacedSetting;
+import baton.controller.rules.setting.JobSubmitType;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +88,9 @@ final class SettingsCheckTest {
         "slurm.conf:2 JobSubmitPlugins=lua,site",
         of("ClusterName=c", "JobSubmitPlugins=lua,site"));
     assertEquals(Verdict.GO, of("JobSubmitPlugins=lua,job_submit/pbs").get(0).verdict());
+    for (JobSubmitType type : JobSubmitType.values()) {
+      assertEquals(Verdict.GO, of("JobSubmitPlugins=" + type.pluginName()).get(0).verdict());
+    }
     one(Verdict.NO_GO, "slurm.conf:1 AuthType=auth/jwt", of("AuthType=auth/jwt"));
     assertEquals(Verdict.GO, of("AuthType=auth/slurm", "CredType=cred/slurm").get(0).verdict());
     one(Verdict.NO_GO, "slurm.conf:1 FrontendName=f1", of("FrontendName=f1"));

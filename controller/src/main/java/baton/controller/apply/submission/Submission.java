@@ -16,9 +16,9 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
-import baton.controller.model.job.Nice;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.access.SubmissionRights;
 import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.Expansion;
@@ -34,8 +34,6 @@ import java.util.function.Function;
 
 /** Accepts a job, or refuses it as slurmctld would: same checks, same order, same error numbers. */
 public final class Submission {
-  public static final String REBOOT_REFUSAL = "rebooting of nodes is only allowed for admins";
-
   private Submission() {}
 
   public static Reply submit(Change change, SubmitJob command) {
@@ -43,27 +41,24 @@ public final class Submission {
   }
 
   /** A component of a heterogeneous job never starts at its submission. */
-  static Reply component(Change change, SubmitJob command) {
+  public static Reply component(Change change, SubmitJob command) {
     return submit(change, command, false);
   }
 
   private static Reply submit(Change change, SubmitJob command, boolean mayStart) {
     Access caller = change.access(command.caller());
-    SlurmError refusal = callerMay(caller, command);
-    if (refusal == SlurmError.ESLURM_ACCESS_DENIED
-        && command.request().adminComment() == null
-        && change.follows(NodeRule.JOBS_MAY_ASK_FOR_REBOOTS)) {
-      return new Reply.Rejected(refusal, REBOOT_REFUSAL);
+    SubmissionRights.Refusal denied = denied(caller, command);
+    if (denied != null) {
+      return denied.text() != null && change.follows(NodeRule.JOBS_MAY_ASK_FOR_REBOOTS)
+          ? new Reply.Rejected(denied.error(), denied.text())
+          : Reply.rejected(denied.error());
     }
-    if (refusal == null
-        && ExpeditedRequeue.isAskedBy(command.request())
+    if (ExpeditedRequeue.isAskedBy(command.request())
         && !SlurmctldParameters.ENABLE_EXPEDITED_REQUEUE.in(change.config())
         && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED)) {
-      refusal = SlurmError.ESLURM_NOT_SUPPORTED;
+      return Reply.rejected(SlurmError.ESLURM_NOT_SUPPORTED);
     }
-    if (refusal == null) {
-      refusal = SubmissionCheck.before(change, command.request());
-    }
+    SlurmError refusal = SubmissionCheck.before(change, command.request());
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
@@ -269,25 +264,13 @@ public final class Submission {
         : request;
   }
 
-  private static SlurmError callerMay(Access caller, SubmitJob command) {
+  /** The options of a screened job were checked before the plugins, which may have set others. */
+  private static SubmissionRights.Refusal denied(Access caller, SubmitJob command) {
     JobRequest asked = command.request();
-    boolean forOthers = caller.may(Permission.SUBMIT_FOR_OTHERS);
-    if (!forOthers && !caller.uid().equals(asked.userId())) {
-      return SlurmError.ESLURM_USER_ID_MISSING;
-    }
-    if (!forOthers && !command.caller().gid().equals(asked.groupId())) {
-      return SlurmError.ESLURM_GROUP_ID_MISSING;
-    }
-    if (command.screened()) {
-      return null;
-    }
-    if (!caller.may(Permission.FAVOUR_JOBS) && asked.nice() < Nice.OFFSET) {
-      return SlurmError.ESLURM_INVALID_NICE;
-    }
-    if (!caller.may(Permission.ADMINISTER_JOBS)
-        && (asked.adminComment() != null || asked.reboot())) {
-      return SlurmError.ESLURM_ACCESS_DENIED;
-    }
-    return null;
+    SubmissionRights.Refusal refusal =
+        SubmissionRights.ofOwner(caller, command.caller().gid(), asked.userId(), asked.groupId());
+    return refusal != null || command.screened()
+        ? refusal
+        : SubmissionRights.ofOptions(caller, asked.nice(), asked.adminComment(), asked.reboot());
   }
 }

@@ -1,21 +1,18 @@
 package baton.controller.rpc.job;
 
-import baton.controller.apply.submission.Submission;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
-import baton.controller.model.job.Nice;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.submit.JobSubmitChain;
 import baton.controller.rpc.submit.PluginCall;
 import baton.controller.rpc.submit.UserMessages;
 import baton.controller.rpc.submit.Verdict;
-import baton.controller.rpc.submit.lua.JobSubmitLua;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
-import baton.controller.rules.setting.Settings;
-import baton.protocol.error.SlurmError;
+import baton.controller.rules.access.SubmissionRights;
+import baton.controller.rules.setting.JobSubmitType;
 import baton.protocol.message.JobDescription;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
@@ -115,7 +112,7 @@ public final class SubmissionScreening {
           new Verdicts(jobs.stream().map(Verdict::accepted).toList(), false));
     }
     // An SELinux context is only a wish, which job_submit/lua replaces with the script's choice.
-    boolean runsLua = Settings.JOB_SUBMIT_PLUGINS.in(state.config()).contains(JobSubmitLua.NAME);
+    boolean runsLua = JobSubmitType.LUA.isIn(state.config());
     // The request may have waited for a leader, and its client gives up no later for that.
     long beganNanos = context.time().monotonicNanos() - request.age().get().toNanos();
     return hosts
@@ -158,40 +155,24 @@ public final class SubmissionScreening {
 
   private CompletionStage<Verdict> judge(Request request, PluginCall call) {
     Access caller = Access.of(call.state(), call.caller());
-    Verdict refusal = ownerRefusal(request, call);
-    refusal = refusal == null ? privilegeRefusal(caller, call.job()) : refusal;
-    if (refusal != null) {
-      return refusal.now();
+    SubmissionRights.Refusal denied = denied(request, caller, call);
+    if (denied != null) {
+      return Verdict.refused(denied.error()).withMessage(denied.text()).now();
     }
     boolean keepsPriority = call.job().priority() == 0 || caller.may(Permission.FAVOUR_JOBS);
     return chain.submit(
         keepsPriority ? call : call.about(call.job().toBuilder().priority(NoVal.NO_VAL).build()));
   }
 
-  /** Plugins trust the owner's name, and some count by it. */
-  private static Verdict ownerRefusal(Request request, PluginCall call) {
-    if (Access.of(call.state(), request.caller().uid()).may(Permission.SUBMIT_FOR_OTHERS)) {
-      return null;
-    }
-    if (!call.job().userId().equals(request.caller().uid())) {
-      return Verdict.refused(SlurmError.ESLURM_USER_ID_MISSING);
-    }
-    return call.job().groupId().equals(request.caller().gid())
-        ? null
-        : Verdict.refused(SlurmError.ESLURM_GROUP_ID_MISSING);
-  }
-
-  private static Verdict privilegeRefusal(Access caller, JobDescription job) {
-    if (job.nice() < Nice.OFFSET && !caller.may(Permission.FAVOUR_JOBS)) {
-      return Verdict.refused(SlurmError.ESLURM_INVALID_NICE);
-    }
-    if (caller.may(Permission.ADMINISTER_JOBS)) {
-      return null;
-    }
-    Verdict denied = Verdict.refused(SlurmError.ESLURM_ACCESS_DENIED);
-    if (job.adminComment() != null) {
-      return denied;
-    }
-    return JobDescriptions.reboots(job) ? denied.withMessage(Submission.REBOOT_REFUSAL) : null;
+  /** The owner is checked here too, because plugins trust his name, and some count by it. */
+  private static SubmissionRights.Refusal denied(Request request, Access caller, PluginCall call) {
+    JobDescription job = call.job();
+    Access sender = Access.of(call.state(), request.caller().uid());
+    SubmissionRights.Refusal refusal =
+        SubmissionRights.ofOwner(sender, request.caller().gid(), job.userId(), job.groupId());
+    return refusal != null
+        ? refusal
+        : SubmissionRights.ofOptions(
+            caller, job.nice(), job.adminComment(), JobDescriptions.reboots(job));
   }
 }

@@ -2,13 +2,11 @@ package baton.controller.rpc.submit;
 
 import baton.controller.model.Partition;
 import baton.controller.model.flag.MemoryFlag;
-import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.query.PartitionAnswers;
 import baton.controller.rules.partition.PartitionLimits;
 import baton.protocol.message.JobDescription;
 import baton.protocol.type.NoVal;
-import baton.protocol.type.Uid;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -26,7 +24,7 @@ final class HighestPartition implements JobSubmitPlugin {
     for (Partition partition : PartitionAnswers.inOrder(call.state())) {
       if ((best == null || partition.priorityTier() > best.priorityTier())
           && PartitionStateFlag.SUBMIT.isIn(partition.stateUp())
-          && mayUse(call, partition)
+          && PartitionLimits.mayUse(partition, call.caller(), job.userId(), job.groupId())
           && meetsMemoryLimit(job, partition)) {
         best = partition;
       }
@@ -34,14 +32,6 @@ final class HighestPartition implements JobSubmitPlugin {
     return Verdict.accepted(
             best == null ? job : job.toBuilder().partition(best.name().value()).build())
         .now();
-  }
-
-  private static boolean mayUse(PluginCall call, Partition partition) {
-    if (call.job().userId().equals(Uid.ROOT)) {
-      return !PartitionFlag.NO_ROOT.isIn(partition.flags());
-    }
-    return (call.caller().equals(Uid.ROOT) || !PartitionFlag.ROOT_ONLY.isIn(partition.flags()))
-        && PartitionLimits.isFor(partition, call.job().userId(), call.job().groupId());
   }
 
   /** A request per node is not compared with a limit per CPU, nor the reverse. */

@@ -3,6 +3,7 @@ package baton.controller.rpc.submit;
 import baton.controller.clock.TimeSource;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
+import baton.controller.rules.setting.JobSubmitType;
 import baton.controller.rules.setting.Settings;
 import baton.protocol.type.NoVal;
 import java.util.HashMap;
@@ -23,26 +24,23 @@ public final class JobSubmitChain {
 
   /** The plugins that need nothing outside this process. As delivered, defaults does nothing. */
   public static JobSubmitChain builtIn(TimeSource time) {
-    return new JobSubmitChain(
-        Map.of(
-            "all_partitions",
-            new AllPartitions(),
-            "defaults",
-            call -> Verdict.accepted(call.job()).now(),
-            "logging",
-            new Logging(),
-            "partition",
-            new HighestPartition(),
-            "pbs",
-            new Pbs(),
-            "require_timelimit",
-            new RequireTimeLimit(),
-            "throttle",
-            new Throttle(time)));
+    return new JobSubmitChain(Map.of())
+        .with(JobSubmitType.ALL_PARTITIONS, new AllPartitions())
+        .with(JobSubmitType.DEFAULTS, call -> Verdict.accepted(call.job()).now())
+        .with(JobSubmitType.LOGGING, new Logging())
+        .with(JobSubmitType.PARTITION, new HighestPartition())
+        .with(JobSubmitType.PBS, new Pbs())
+        .with(JobSubmitType.REQUIRE_TIMELIMIT, new RequireTimeLimit())
+        .with(JobSubmitType.THROTTLE, new Throttle(time));
+  }
+
+  /** A chain that knows one more plugin. */
+  public JobSubmitChain with(JobSubmitType type, JobSubmitPlugin plugin) {
+    return with(type.pluginName(), plugin);
   }
 
   /**
-   * A chain that knows one more plugin.
+   * The same for any name.
    *
    * @param name as in JobSubmitPlugins, without {@code job_submit/}
    */

@@ -118,6 +118,15 @@ public final class PartitionLimits {
         || partition.allowGids().stream().anyMatch(gid -> gid == group.value());
   }
 
+  /** True if job_submit plugins take the partition as open to a job that {@code caller} sends. */
+  public static boolean mayUse(Partition partition, Uid caller, Uid owner, Gid group) {
+    if (owner.equals(Uid.ROOT)) {
+      return !PartitionFlag.NO_ROOT.isIn(partition.flags());
+    }
+    return (caller.equals(Uid.ROOT) || !PartitionFlag.ROOT_ONLY.isIn(partition.flags()))
+        && isFor(partition, owner, group);
+  }
+
   /** What slurmctld says from 23.02 of a job whose owner is in none of the groups; else null. */
   public static String allowGroupsText(JobRequest request, Partition partition) {
     return isOutsideAllowGroups(request, partition)

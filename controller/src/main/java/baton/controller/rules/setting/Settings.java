@@ -38,7 +38,7 @@ public final class Settings {
               names ->
                   names.stream()
                       .filter(name -> !name.isEmpty())
-                      .map(name -> name.replaceFirst("^job_submit/", ""))
+                      .map(JobSubmitType::withoutPrefix)
                       .toList());
   public static final Setting<List<String>> GRES_TYPES =
       Setting.items("GresTypes").map(Settings::distinct);

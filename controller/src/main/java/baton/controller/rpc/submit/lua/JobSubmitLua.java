@@ -2,6 +2,7 @@ package baton.controller.rpc.submit.lua;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import baton.controller.clock.Background;
 import baton.controller.clock.TimeSource;
 import baton.controller.lua.LuaHost;
 import baton.controller.lua.LuaOutcome;
@@ -27,11 +28,10 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -41,9 +41,6 @@ import java.util.function.Supplier;
  * happens when the script fails. Any thread.
  */
 public final class JobSubmitLua implements JobSubmitPlugin, MeterBinder, AutoCloseable {
-  /** As in JobSubmitPlugins. */
-  public static final String NAME = "lua";
-
   private static final String SUBMIT = "slurm_job_submit";
   private static final String MODIFY = "slurm_job_modify";
   private static final int MOST_WAITING = 4096;
@@ -59,7 +56,7 @@ public final class JobSubmitLua implements JobSubmitPlugin, MeterBinder, AutoClo
   private final Lookups lookups;
   private final TimeSource time;
   private final Supplier<Duration> messageTimeout;
-  private final ThreadPoolExecutor caller;
+  private final ExecutorService caller = Background.threads("job-submit-lua", 1, MOST_WAITING);
 
   private final LongAdder calls = new LongAdder();
   private final LongAdder callNanos = new LongAdder();
@@ -75,18 +72,6 @@ public final class JobSubmitLua implements JobSubmitPlugin, MeterBinder, AutoClo
     this.lookups = lookups;
     this.time = time;
     this.messageTimeout = messageTimeout;
-    this.caller =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MOST_WAITING),
-            work -> {
-              Thread thread = new Thread(work, "job-submit-lua");
-              thread.setDaemon(true);
-              return thread;
-            });
   }
 
   private static String prelude() {

@@ -8,9 +8,7 @@ import baton.controller.lua.LuaError;
 import baton.controller.lua.LuaRecord;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.Partition;
 import baton.controller.model.ReservationName;
-import baton.controller.model.flag.PartitionFlag;
 import baton.controller.query.PartitionAnswers;
 import baton.controller.query.Requester;
 import baton.controller.query.ReservationAnswers;
@@ -100,16 +98,8 @@ final class ScriptCall implements LuaCallbacks {
   private Map<String, LuaRecord> partitionsFor(Uid owner, Gid group) {
     return byKey(
         state().partitions().values().stream()
-            .filter(partition -> mayUse(partition, owner, group))
+            .filter(partition -> PartitionLimits.mayUse(partition, call.caller(), owner, group))
             .map(partition -> new LuaRecord(PARTITION, partition.name().value())));
-  }
-
-  private boolean mayUse(Partition partition, Uid owner, Gid group) {
-    if (owner.equals(Uid.ROOT)) {
-      return !PartitionFlag.NO_ROOT.isIn(partition.flags());
-    }
-    return (call.caller().equals(Uid.ROOT) || !PartitionFlag.ROOT_ONLY.isIn(partition.flags()))
-        && PartitionLimits.isFor(partition, owner, group);
   }
 
   private static LuaRecord recordOf(Job job) {
