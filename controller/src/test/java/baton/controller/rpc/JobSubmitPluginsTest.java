@@ -267,6 +267,20 @@ final class JobSubmitPluginsTest {
         "afterok:2(unfulfilled),afterany:3(unfulfilled)", stored(1).request().dependency());
   }
 
+  @Test
+  void pbsSeesEachComponent() {
+    start("pbs", call -> Verdict.refused(1).now());
+    submit(job().dependency("on:1"));
+    List<JobDescription> components =
+        List.of(job().dependency("beforeok:1").build(), job().build());
+    ask(
+        MessageType.REQUEST_SUBMIT_BATCH_HET_JOB,
+        JobDescriptionList.builder().jobs(components).build());
+    assertEquals("afterok:2(unfulfilled)", stored(1).request().dependency());
+    assertNotEquals(0, stored(1).priority());
+    assertEquals("stdout=/tmp/slurm-3.out", stored(3).request().comment());
+  }
+
   private static JobSubmitPlugin onUpdate(
       BiFunction<PluginCall, Job, CompletionStage<Verdict>> rule) {
     return new JobSubmitPlugin() {

@@ -33,7 +33,7 @@ public final class Crontabs {
 
   private Crontabs() {}
 
-  public static Reply update(Change change, UpdateCrontab command) {
+  public static Reply update(Change change, UpdateCrontab command, Submitter submitter) {
     List<JobId> made = new ArrayList<>();
     for (SubmitJob entry : command.entries()) {
       List<CronSchedule> schedule = entry.request().cron();
@@ -42,7 +42,7 @@ public final class Crontabs {
       }
       SlurmError refusal = null;
       String text = null;
-      Reply reply = Submission.submit(change, entry);
+      Reply reply = submitter.submit(change, entry);
       if (reply instanceof Reply.JobAccepted accepted) {
         made.add(accepted.jobId());
       } else if (reply instanceof Reply.JobFailed failed) {

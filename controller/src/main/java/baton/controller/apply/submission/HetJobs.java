@@ -41,7 +41,7 @@ public final class HetJobs {
     return config.schedulerType().endsWith("backfill");
   }
 
-  public static Reply submit(Change change, SubmitHetJob command) {
+  public static Reply submit(Change change, SubmitHetJob command, Submitter submitter) {
     if (command.components().isEmpty()) {
       return Reply.rejected(SlurmError.SLURM_ERROR);
     }
@@ -54,7 +54,7 @@ public final class HetJobs {
       if (component.request().arrayIndexes() != null) {
         return Reply.rejected(SlurmError.ESLURM_INVALID_ARRAY);
       }
-      Reply reply = Submission.component(change, component);
+      Reply reply = submitter.submit(change, component);
       if (reply instanceof Reply.JobFailed failed) {
         return new Reply.Rejected(failed.error(), failed.text());
       }

@@ -2,7 +2,7 @@ package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.submission.Submission;
+import baton.controller.apply.submission.Submitter;
 import baton.controller.command.Caller;
 import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
@@ -11,7 +11,7 @@ import baton.controller.model.Job;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.PbsDependencies;
-import baton.controller.rules.setting.Settings;
+import baton.controller.rules.setting.JobSubmitType;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.Locale;
@@ -32,14 +32,18 @@ public final class PbsJobs {
 
   private PbsJobs() {}
 
-  /** Any submission; without the plugin, {@link Submission#submit} alone. */
-  public static Reply submit(Change change, SubmitJob command) {
-    if (!command.screened() || !isConfigured(change)) {
-      return Submission.submit(change, command);
-    }
+  /** Adds the plugin's work to {@code plain}, for the jobs that the plugin has seen. */
+  public static Submitter around(Submitter plain) {
+    return (change, command) ->
+        command.screened() && JobSubmitType.PBS.isIn(change.config())
+            ? submit(change, command, plain)
+            : plain.submit(change, command);
+  }
+
+  private static Reply submit(Change change, SubmitJob command, Submitter plain) {
     PbsDependencies asked = PbsDependencies.of(command.request().dependency());
     Reply reply =
-        Submission.submit(
+        plain.submit(
             change,
             command.toBuilder()
                 .request(command.request().toBuilder().dependency(asked.own()).build())
@@ -54,7 +58,7 @@ public final class PbsJobs {
 
   /** The screened update of one record. */
   static Reply update(Change change, UpdateJob command, Function<UpdateJob, Reply> update) {
-    if (!isConfigured(change)) {
+    if (!JobSubmitType.PBS.isIn(change.config())) {
       return update.apply(command);
     }
     PbsDependencies asked = PbsDependencies.of(command.changes().dependency());
@@ -64,10 +68,6 @@ public final class PbsJobs {
       precede(change, command.caller(), command.jobId(), asked);
     }
     return reply;
-  }
-
-  private static boolean isConfigured(Change change) {
-    return Settings.JOB_SUBMIT_PLUGINS.in(change.config()).contains("pbs");
   }
 
   private static void finish(Change change, Caller caller, JobId id, PbsDependencies asked) {
