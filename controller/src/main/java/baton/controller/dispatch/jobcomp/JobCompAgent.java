@@ -14,6 +14,9 @@ import baton.controller.replication.group.FailureText;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.setting.JobCompSettings;
+import baton.controller.rules.setting.KafkaSettings;
+import baton.controller.rules.setting.MysqlSettings;
+import baton.controller.rules.setting.Setting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,12 +64,41 @@ public final class JobCompAgent implements Worker {
 
   // for the thread that has set busy
   private JobCompSink sink;
-  private ClusterConfig openedFor;
+  private SlurmConfVersion openedFor;
   private JobCompDelivered uncommitted;
   private Duration pause = Duration.ZERO;
   private long againNanos;
   private String lastFailure;
   private int throwsInARow;
+
+  /**
+   * What sinks read of a configuration, and the digest that tells of a reconfiguration. Nodes and
+   * partitions are left out: they change at other times too, and a new sink restarts jobcomp.lua.
+   */
+  private record SlurmConfVersion(
+      String digest, String clusterName, String release, List<?> settings) {
+    private static final List<Setting<?>> OF_SINKS =
+        List.of(
+            JobCompSettings.TYPE,
+            JobCompSettings.LOCATION,
+            JobCompSettings.SEND_COMMENT,
+            KafkaSettings.TOPIC,
+            KafkaSettings.TOPIC_JOB_START,
+            MysqlSettings.HOST,
+            MysqlSettings.PORT,
+            MysqlSettings.USER,
+            MysqlSettings.PASSWORD_SCRIPT,
+            MysqlSettings.TLS_OPTIONS);
+
+    static SlurmConfVersion of(ClusterState state) {
+      ClusterConfig config = state.config();
+      return new SlurmConfVersion(
+          state.facts().confDigest(),
+          config.clusterName(),
+          config.release(),
+          OF_SINKS.stream().map(setting -> setting.in(config)).toList());
+    }
+  }
 
   /**
    * @param sinks makes the sink of a configuration
@@ -129,7 +161,7 @@ public final class JobCompAgent implements Worker {
     if (sink == null && JobCompSettings.TYPE.in(state.config()).isEmpty()) {
       return !state.jobCompRecords().isEmpty();
     }
-    if (reopens.get() || !state.config().equals(openedFor)) {
+    if (reopens.get() || !SlurmConfVersion.of(state).equals(openedFor)) {
       return true;
     }
     return (sink == null || !state.jobCompRecords().isEmpty())
@@ -159,7 +191,7 @@ public final class JobCompAgent implements Worker {
   /** False if no record waits. */
   private boolean deliverBatch() throws IOException, InterruptedException {
     ClusterState state = log.state();
-    openSink(state.config());
+    openSink(state);
     if (state.jobCompRecords().isEmpty()) {
       return false;
     }
@@ -220,11 +252,12 @@ public final class JobCompAgent implements Worker {
     }
   }
 
-  private void openSink(ClusterConfig config) throws IOException {
-    if (reopens.getAndSet(false) || sink == null || !config.equals(openedFor)) {
+  private void openSink(ClusterState state) throws IOException {
+    SlurmConfVersion current = SlurmConfVersion.of(state);
+    if (reopens.getAndSet(false) || sink == null || !current.equals(openedFor)) {
       closeSink();
-      openedFor = config;
-      sink = sinks.apply(config).orElse(null);
+      openedFor = current;
+      sink = sinks.apply(state.config()).orElse(null);
       if (sink != null) {
         sink.open();
       }

@@ -70,6 +70,7 @@ class JobCompAgentTest {
   private HttpServer server;
   private String url;
   private String ownUrl;
+  private int sinksMade;
 
   @BeforeEach
   void start() throws IOException {
@@ -116,7 +117,10 @@ class JobCompAgentTest {
     Quarantine quarantine = new Quarantine(new RecordingFaultHandler(), time::monotonicNanos);
     return new JobCompAgent(
         new WorkerContext(log, time, quarantine),
-        sinks::of,
+        config -> {
+          sinksMade++;
+          return sinks.of(config);
+        },
         record -> CompletedJob.of(record, null),
         Runnable::run);
   }
@@ -176,6 +180,30 @@ class JobCompAgentTest {
     newLeader().doWork();
     assertDelivered("a", "b");
     assertEquals(1, log.state().facts().jobCompRefused());
+  }
+
+  @Test
+  void aNewNodeLeavesTheSinkOpen() {
+    JobCompAgent agent = newLeader();
+    agent.doWork();
+    ClusterConfig grown =
+        Fixture.withNodes(2).state().config().toBuilder()
+            .parameters(log.state().config().parameters())
+            .build();
+    log.apply(Configure.builder().time(log.now()).config(grown).build());
+    assertEquals(2, log.state().config().nodes().size());
+    agent.doWork();
+    cancel("a");
+    agent.doWork();
+    assertDelivered("a");
+    assertEquals(1, sinksMade);
+    url += "/other";
+    configure("jobcomp/elasticsearch");
+    agent.doWork();
+    assertEquals(2, sinksMade);
+    agent.reopen();
+    agent.doWork();
+    assertEquals(3, sinksMade);
   }
 
   @Test
