@@ -1,5 +1,6 @@
 package baton.controller.conf;
 
+import baton.controller.process.ProcessTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -67,12 +68,9 @@ final class Getent {
     try {
       return entries(asked, process, atMost, answered);
     } finally {
-      // The program may be a script of the site, whose children hold the output open. One that has
-      // ended has no children, and the search reads every process of the host.
-      if (process.isAlive()) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-      }
-      process.destroyForcibly();
+      // The program may be a script of the site, whose children hold the output open.
+      ProcessTree.kill(process);
+      process.destroyForcibly(); // closes its streams
     }
   }
 

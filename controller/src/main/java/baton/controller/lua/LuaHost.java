@@ -1,7 +1,7 @@
 package baton.controller.lua;
 
 import baton.controller.conf.SlurmUser;
-import java.io.IOException;
+import baton.controller.process.ProcessStarter;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -14,17 +14,16 @@ import java.util.Optional;
  * @param memoryMiB the limit on the data of the process, and of each program that it starts
  */
 public record LuaHost(
-    Path slurmConf, Path scratch, Optional<SlurmUser> user, long memoryMiB, Starter starter) {
+    Path slurmConf,
+    Path scratch,
+    Optional<SlurmUser> user,
+    long memoryMiB,
+    ProcessStarter starter) {
   /** Enough for a script's {@code squeue} on a large cluster. */
   public static final long DEFAULT_MEMORY_MIB = 2048;
 
-  /** Starts a process. */
-  public interface Starter {
-    Process start(ProcessBuilder program) throws IOException;
-  }
-
   /** For a controller, which already runs as SlurmUser. */
-  public static LuaHost of(Path slurmConf, Path scratch, Starter starter) {
+  public static LuaHost of(Path slurmConf, Path scratch, ProcessStarter starter) {
     return new LuaHost(slurmConf, scratch, Optional.empty(), DEFAULT_MEMORY_MIB, starter);
   }
 }

@@ -2,6 +2,7 @@ package baton.controller.lua;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import baton.controller.process.ProcessTree;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -208,11 +209,8 @@ final class LuaProcess implements AutoCloseable {
       return;
     }
     closed = true;
-    // Descendants may have left the process group, and its members may have lost their parents.
-    List<ProcessHandle> descendants = process.descendants().toList();
-    // The script dies first. Otherwise it would go on without its program's result, and answer.
-    process.toHandle().destroyForcibly();
+    ProcessTree.kill(process);
+    // Members of its process group may have lost their parents.
     LibC.INSTANCE.kill((int) -process.pid(), LibC.SIGKILL);
-    descendants.forEach(ProcessHandle::destroyForcibly);
   }
 }

@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -78,13 +77,11 @@ final class ElasticsearchSink implements JobCompSink {
   }
 
   @Override
-  public int deliver(List<CompletedJob> records, BooleanSupplier leads)
+  public int deliver(List<CompletedJob> records, Lead lead)
       throws IOException, InterruptedException {
     int refused = 0;
     for (CompletedJob completed : records) {
-      if (!leads.getAsBoolean()) {
-        throw new IOException("this controller may not lead any more");
-      }
+      lead.require();
       ByteArrayOutputStream answer = new ByteArrayOutputStream();
       int status =
           post(url.of(id(completed.record())), JobCompDocument.of(completed, config), answer);

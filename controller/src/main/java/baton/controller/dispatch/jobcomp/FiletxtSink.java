@@ -18,7 +18,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +59,7 @@ final class FiletxtSink implements JobCompSink {
   }
 
   @Override
-  public int deliver(List<CompletedJob> records, BooleanSupplier leads)
+  public int deliver(List<CompletedJob> records, Lead lead)
       throws IOException, InterruptedException {
     List<String> lines = new ArrayList<>();
     for (CompletedJob record : records) {
@@ -77,9 +76,7 @@ final class FiletxtSink implements JobCompSink {
       FileTail tail = FileTail.of(in, length);
       lines.removeAll(tail.lines());
       ByteBuffer bytes = ISO_8859_1.encode(continued(tail.unfinished(), String.join("", lines)));
-      if (!leads.getAsBoolean()) {
-        throw new IOException("this controller may not lead any more");
-      }
+      lead.require();
       while (bytes.hasRemaining()) {
         out.write(bytes);
       }

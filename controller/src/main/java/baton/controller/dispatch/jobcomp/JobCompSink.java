@@ -3,11 +3,10 @@ package baton.controller.dispatch.jobcomp;
 import baton.controller.rules.jobcomp.CompletedJob;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * Where job completion records go. One thread calls a sink, and it may block. A sink serves one
- * configuration of one leader: it is closed when either changes, and after it has failed.
+ * slurm.conf of one leader: it is closed when either changes, and after it has failed.
  */
 public interface JobCompSink extends AutoCloseable {
   /**
@@ -29,12 +28,11 @@ public interface JobCompSink extends AutoCloseable {
    * Delivers records in their order, and returns when they are safe. Any of them may have been
    * delivered before, by a call that failed or by another leader.
    *
-   * @param leads to ask just before an act that must not be repeated; if false, throw
+   * @param lead to require just before an act that must not be repeated
    * @return how many of them were refused for good; the sink logs why
    * @throws IOException to be given all of them again later; the message is logged
    */
-  int deliver(List<CompletedJob> records, BooleanSupplier leads)
-      throws IOException, InterruptedException;
+  int deliver(List<CompletedJob> records, Lead lead) throws IOException, InterruptedException;
 
   @Override
   default void close() {}

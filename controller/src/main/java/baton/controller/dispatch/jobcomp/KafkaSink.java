@@ -17,7 +17,6 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +67,7 @@ final class KafkaSink implements JobCompSink {
   }
 
   @Override
-  public int deliver(List<CompletedJob> records, BooleanSupplier leads)
+  public int deliver(List<CompletedJob> records, Lead lead)
       throws IOException, InterruptedException {
     acknowledged.retainAll(records.stream().map(one -> one.record().id()).toList());
     Batch batch = new Batch(records);
@@ -76,9 +75,8 @@ final class KafkaSink implements JobCompSink {
     while (!batch.isReported()) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
-      } else if (!leads.getAsBoolean()) {
-        throw new IOException("this controller may not lead any more");
       }
+      lead.require();
       batch.send();
       if (batch.takeReports()) {
         lastReport = time.monotonicNanos();

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,12 +58,10 @@ final class LuaSink implements JobCompSink {
   }
 
   @Override
-  public int deliver(List<CompletedJob> records, BooleanSupplier leads) throws IOException {
+  public int deliver(List<CompletedJob> records, Lead lead) throws IOException {
     Call call = new Call(records.get(0));
     Optional<String> problem = script.load(call);
-    if (!leads.getAsBoolean()) {
-      throw new IOException("this controller may not lead any more");
-    }
+    lead.require();
     LuaOutcome outcome = script.call(FUNCTION, List.of(call.argument), call, callLimit);
     if (outcome instanceof LuaOutcome.Returned returned) {
       return returned.number() == null || returned.number().intValue() == 0 ? 0 : 1;

@@ -3,8 +3,8 @@ package baton.controller.dispatch.jobcomp;
 import baton.controller.dispatch.jobcomp.mysql.JobCompTable;
 import baton.controller.dispatch.jobcomp.mysql.MysqlServer;
 import baton.controller.dispatch.jobcomp.mysql.PasswordScript;
-import baton.controller.dispatch.script.ProcessScripts;
 import baton.controller.model.ClusterConfig;
+import baton.controller.process.ProcessStarter;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.MysqlColumn;
@@ -16,7 +16,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,7 @@ final class MysqlSink implements JobCompSink {
   private final JobCompTable table;
   private final String passwordScript;
   private final Supplier<String> password;
-  private final ProcessScripts.Starter starter;
+  private final ProcessStarter starter;
   private Connection connection;
 
   /**
@@ -43,10 +42,7 @@ final class MysqlSink implements JobCompSink {
    * @param timeout for connecting, and for each answer
    */
   MysqlSink(
-      ClusterConfig config,
-      Supplier<String> password,
-      ProcessScripts.Starter starter,
-      Duration timeout) {
+      ClusterConfig config, Supplier<String> password, ProcessStarter starter, Duration timeout) {
     this.server = new MysqlServer(config, timeout);
     this.table = new JobCompTable(MysqlColumn.of(EmulatedRelease.of(config)));
     this.passwordScript = MysqlSettings.PASSWORD_SCRIPT.in(config);
@@ -81,7 +77,7 @@ final class MysqlSink implements JobCompSink {
   }
 
   @Override
-  public int deliver(List<CompletedJob> records, BooleanSupplier leads) throws IOException {
+  public int deliver(List<CompletedJob> records, Lead lead) throws IOException {
     try {
       // Servers close idle connections, which is no failure to report.
       if (!connection.isValid(0)) {

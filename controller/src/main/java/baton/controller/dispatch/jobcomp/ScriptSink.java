@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -51,15 +50,13 @@ final class ScriptSink implements JobCompSink {
   }
 
   @Override
-  public int deliver(List<CompletedJob> records, BooleanSupplier leads)
+  public int deliver(List<CompletedJob> records, Lead lead)
       throws IOException, InterruptedException {
     open();
     List<String> environment = new ArrayList<>(JobCompEnvironment.of(records.get(0), release));
     environment.add("PATH=/usr/bin:/bin:/usr/sbin:/sbin");
     Optional.ofNullable(System.getenv("TZ")).ifPresent(zone -> environment.add("TZ=" + zone));
-    if (!leads.getAsBoolean()) {
-      throw new IOException("this controller may not lead any more");
-    }
+    lead.require();
     BlockingQueue<Boolean> ended = new ArrayBlockingQueue<>(1);
     ScriptRunner.Script run =
         runner.run(List.of(program.toAbsolutePath().toString()), environment, LIMIT, ended::add);

@@ -1,7 +1,7 @@
 package baton.controller.dispatch.jobcomp;
 
-import baton.controller.dispatch.script.ProcessScripts;
 import baton.controller.lua.LuaHost;
+import baton.controller.process.ProcessStarter;
 import java.util.function.UnaryOperator;
 
 /**
@@ -11,5 +11,4 @@ import java.util.function.UnaryOperator;
  * @param starter starts JobCompPassScript
  * @param lua how jobcomp.lua is run
  */
-public record SinkHost(
-    UnaryOperator<String> secrets, ProcessScripts.Starter starter, LuaHost lua) {}
+public record SinkHost(UnaryOperator<String> secrets, ProcessStarter starter, LuaHost lua) {}

@@ -1,5 +1,7 @@
 package baton.controller.dispatch.script;
 
+import baton.controller.process.ProcessStarter;
+import baton.controller.process.ProcessTree;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,18 +31,13 @@ public final class ProcessScripts implements ScriptRunner {
 
   private final Executor threads;
   private final Path slurmConf;
-  private final Starter starter;
-
-  /** Starts a process. */
-  public interface Starter {
-    Process start(ProcessBuilder program) throws IOException;
-  }
+  private final ProcessStarter starter;
 
   /**
    * @param threads each program occupies one while it runs
    * @param slurmConf this host's slurm.conf
    */
-  public ProcessScripts(Executor threads, Path slurmConf, Starter starter) {
+  public ProcessScripts(Executor threads, Path slurmConf, ProcessStarter starter) {
     this.threads = threads;
     this.slurmConf = slurmConf;
     this.starter = starter;
@@ -157,10 +154,7 @@ public final class ProcessScripts implements ScriptRunner {
     public synchronized void kill() {
       killed = true;
       if (process != null) {
-        // The script dies first. Otherwise it would go on with its next command.
-        List<ProcessHandle> descendants = process.descendants().toList();
-        process.destroyForcibly();
-        descendants.forEach(ProcessHandle::destroyForcibly);
+        ProcessTree.kill(process);
       }
     }
   }

@@ -1,6 +1,7 @@
 package baton.controller.dispatch.jobcomp.mysql;
 
-import baton.controller.dispatch.script.ProcessScripts;
+import baton.controller.process.ProcessStarter;
+import baton.controller.process.ProcessTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,8 +19,7 @@ public final class PasswordScript {
 
   private PasswordScript() {}
 
-  public static String run(
-      Path script, Map<String, String> variables, ProcessScripts.Starter starter)
+  public static String run(Path script, Map<String, String> variables, ProcessStarter starter)
       throws IOException, InterruptedException {
     if (Files.getPosixFilePermissions(script).contains(PosixFilePermission.OTHERS_WRITE)) {
       throw new IOException(script + " is writable by all users");
@@ -47,8 +47,7 @@ public final class PasswordScript {
       }
       return token;
     } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
+      ProcessTree.kill(process);
     }
   }
 }

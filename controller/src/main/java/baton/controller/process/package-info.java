@@ -1,0 +1,2 @@
+/** Starting and killing the programs that the controller runs. */
+package baton.controller.process;
