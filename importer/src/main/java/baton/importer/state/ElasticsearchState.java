@@ -1,7 +1,11 @@
 package baton.importer.state;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import baton.protocol.buffer.WireException;
+import baton.protocol.buffer.WireReader;
+import baton.protocol.buffer.WireWriter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,30 +24,29 @@ public record ElasticsearchState(List<String> documents) {
 
   /** Takes documents up to the first fault, which goes to {@code faults}. */
   public static ElasticsearchState parse(byte[] bytes, List<Fault> faults) {
-    ByteBuffer in = ByteBuffer.wrap(bytes);
+    WireReader in = new WireReader(Unpooled.wrappedBuffer(bytes));
     List<String> documents = new ArrayList<>();
-    long count = in.remaining() < Integer.BYTES ? 0 : Integer.toUnsignedLong(in.getInt());
+    long count = in.remaining() < Integer.BYTES ? 0 : in.u32("count");
     for (long i = 0; i < count; i++) {
-      int start = in.position();
-      int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
-      if (length < 0 || length > in.remaining()) {
+      int start = in.offset();
+      try {
+        String document = in.string("document");
+        if (document != null && !document.isEmpty()) {
+          documents.add(document);
+        }
+      } catch (WireException damaged) {
         faults.add(new Fault(FILE, start, "a document that is cut off"));
         break;
       }
-      if (length > 1) {
-        documents.add(new String(bytes, in.position(), length - 1, StandardCharsets.UTF_8));
-      }
-      in.position(in.position() + length);
     }
     return new ElasticsearchState(documents);
   }
 
   public byte[] bytes() {
-    List<byte[]> texts =
-        documents.stream().map(one -> (one + '\0').getBytes(StandardCharsets.UTF_8)).toList();
-    long size = Integer.BYTES + texts.stream().mapToLong(one -> Integer.BYTES + one.length).sum();
-    ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size)).putInt(texts.size());
-    texts.forEach(text -> out.putInt(text.length).put(text));
-    return out.array();
+    ByteBuf packed = Unpooled.buffer();
+    WireWriter out = new WireWriter(packed);
+    out.u32("count", documents.size());
+    documents.forEach(document -> out.string("document", document));
+    return ByteBufUtil.getBytes(packed);
   }
 }
