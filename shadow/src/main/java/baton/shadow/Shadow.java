@@ -164,7 +164,7 @@ public final class Shadow implements AutoCloseable {
       throw new IOException("--relay: port " + address.getPort() + " is slurmctld's own");
     }
     JwtAuthenticator tokens =
-        new JwtAuthenticator(() -> JwtSettings.of(configuration.conf()), TimeSource.system());
+        new JwtAuthenticator(JwtSettings.following(configuration::conf), TimeSource.system());
     toClose.push(tokens);
     SlurmServer redirector =
         Redirector.start(loops, tokens.beside(authenticator), this::redirection);

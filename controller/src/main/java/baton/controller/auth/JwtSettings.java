@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** What AuthAltTypes and AuthAltParameters say about auth/jwt. */
@@ -33,6 +35,26 @@ public record JwtSettings(
         conf.slurmUser().uid(),
         conf.messageTimeout(),
         conf.release());
+  }
+
+  /** The settings of the current slurm.conf, parsed once for each reload. Thread-safe. */
+  public static Supplier<JwtSettings> following(Supplier<SlurmConf> current) {
+    record Parsed(SlurmConf conf, JwtSettings settings) {}
+    AtomicReference<Parsed> last = new AtomicReference<>();
+    return () -> {
+      SlurmConf conf = current.get();
+      Parsed known = last.get();
+      if (known == null || !isSame(known.conf(), conf)) {
+        known = new Parsed(conf, of(conf));
+        last.set(known);
+      }
+      return known.settings();
+    };
+  }
+
+  @SuppressWarnings("ReferenceEquality") // to compare the contents costs more than to parse them
+  private static boolean isSame(SlurmConf one, SlurmConf other) {
+    return one == other;
   }
 
   /** The HS256 key. A site with a key set has one only if it names one. */

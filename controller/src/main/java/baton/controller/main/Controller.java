@@ -453,7 +453,7 @@ public final class Controller implements AutoCloseable {
 
   private JwtAuthenticator serveTokens(RpcContext context, HandlerTable.Builder table) {
     JwtAuthenticator tokens =
-        new JwtAuthenticator(() -> JwtSettings.of(configuration.conf()), time);
+        new JwtAuthenticator(JwtSettings.following(configuration::conf), time);
     toClose.push(tokens);
     configuration.onReload(tokens::reloadKeys);
     tokens.reloadKeys();

@@ -34,13 +34,16 @@ public final class AuthenticationCheck implements Check {
     }
     authentication.tokens().ifPresent(tokens -> findings.add(key(tokens.ring())));
     authentication.globalMungeInfo().ifPresent(info -> findings.addAll(globalMunge(info)));
-    findings.addAll(warnings());
+    findings.addAll(warnings(authentication));
     return findings;
   }
 
   /** What follows from slurm.conf alone, on any host. */
   List<Finding> warnings() {
-    Authentication authentication = Authentication.of(conf);
+    return warnings(Authentication.of(conf));
+  }
+
+  private static List<Finding> warnings(Authentication authentication) {
     AuthPlugins plugins = authentication.plugins();
     List<Finding> findings = new ArrayList<>();
     if (plugins.uses(AuthPlugin.NONE)) {

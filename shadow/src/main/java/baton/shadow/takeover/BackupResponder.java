@@ -70,7 +70,7 @@ final class BackupResponder implements AutoCloseable {
     this.patience =
         Duration.ofMillis((long) (conf.messageTimeout().toMillis() * SHARE_OF_PATIENCE));
     this.authenticator =
-        new JwtAuthenticator(() -> JwtSettings.of(conf), TimeSource.system())
+        new JwtAuthenticator(JwtSettings.following(() -> conf), TimeSource.system())
             .beside(Authentication.of(conf).authenticator());
   }
 
