@@ -6,14 +6,13 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobCompRecord;
 import baton.controller.model.JobState;
-import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.jobcomp.CompletedJob;
+import baton.controller.rules.jobcomp.JobCompRecords;
 import baton.protocol.type.Release;
 import java.time.Instant;
-import java.util.stream.Collectors;
 
 /**
  * The {@code job_rec} of jobcomp.lua. Most fields are those that job_submit.lua sees. The others
@@ -62,11 +61,7 @@ final class CompletedJobRec {
   }
 
   private static String partitions(CompletedJob done) {
-    return done.record().nodes() != null
-        ? done.record().partition()
-        : done.request().partitions().stream()
-            .map(PartitionName::value)
-            .collect(Collectors.joining(","));
+    return JobCompRecords.allPartitions(done.job(), done.record().nodes() != null);
   }
 
   private static long stateWithFlags(JobCompRecord record) {

@@ -16,6 +16,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.accounting.TresNumbers;
 import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.rules.setting.JobCompType;
 import baton.controller.rules.tres.JobTres;
@@ -104,12 +105,16 @@ public final class JobCompRecords {
   }
 
   private static String partition(ClusterState state, Job job) {
-    if (job.allocation().isEmpty() && !Behaviour.JOB_COMP_NAMES_ONE_PARTITION.in(release(state))) {
-      return job.request().partitions().stream()
-          .map(PartitionName::value)
-          .collect(Collectors.joining(","));
+    if (Behaviour.JOB_COMP_NAMES_ONE_PARTITION.in(release(state))) {
+      return job.partition() == null ? null : job.partition().value();
     }
-    return job.partition() == null ? null : job.partition().value();
+    return allPartitions(job, !job.allocation().isEmpty());
+  }
+
+  /** All that a job asked for. If it ran, the one in which it did comes first. */
+  public static String allPartitions(Job job, boolean ran) {
+    List<PartitionName> names = ran ? TierOrder.currentFirst(job) : job.request().partitions();
+    return names.stream().map(PartitionName::value).collect(Collectors.joining(","));
   }
 
   private static long timeLimit(ClusterState state, Job job) {

@@ -6,6 +6,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The order in which a job tries its partitions: the highest PriorityTier first. */
 public final class TierOrder {
@@ -24,5 +25,12 @@ public final class TierOrder {
     List<PartitionName> shown = job.request().partitions();
     // a copy of the job may be narrowed to one partition
     return shown.size() < 2 || job.triedPartitions().isEmpty() ? shown : job.triedPartitions();
+  }
+
+  /** The job's current partition, and then its others as it tries them. */
+  public static List<PartitionName> currentFirst(Job job) {
+    return Stream.concat(Stream.ofNullable(job.partition()), tried(job).stream())
+        .distinct()
+        .toList();
   }
 }

@@ -199,7 +199,7 @@ public enum Behaviour {
   JOB_COMP_PARAMS_ARE_TOLD(V23_02),
   /** JobCompLoc of jobcomp/mysql has a default (read_config.h). */
   JOB_COMP_LOC_HAS_A_DEFAULT(V22_05, V22_05),
-  /** A completion record names one partition of a job that never ran, not all that it asked for. */
+  /** A completion record names one partition of a job, not all that it asked for. */
   JOB_COMP_NAMES_ONE_PARTITION(V25_05),
   /** The record of a resize begins at that resize, not at the one before (job_mgr.c). */
   JOB_COMP_RESIZES_TAKE_NO_TIME(V24_11),
