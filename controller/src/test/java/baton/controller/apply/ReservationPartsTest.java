@@ -306,4 +306,19 @@ class ReservationPartsTest {
     cluster.schedule();
     assertEquals(given, make(wish("r").nodes("n1").coreCount(1).partition(partition), null));
   }
+
+  @ParameterizedTest
+  @CsvSource({"22.05", "24.11"})
+  void theCoresOfCpuSpecListAreNotReserved(String release) {
+    configure(release);
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.toBuilder().cpuSpecList("0").build())
+            .toList();
+    cluster.configure(config -> config.nodes(nodes));
+    assertEquals("n1:1", make(wish("r").coreCount(1), null, 1, 0));
+    cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    cluster.schedule();
+    assertEquals("n2:1", given(cluster.state().reservations().values()));
+  }
 }

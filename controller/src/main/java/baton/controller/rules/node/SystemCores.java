@@ -62,6 +62,12 @@ public record SystemCores(boolean askedByJobs, boolean fromFirst) {
     return BitString.of(count, kept);
   }
 
+  /** The cores that a node keeps itself, whatever jobs ask for. */
+  public BitString keptBy(NodeDefinition node) {
+    int count = NodeResources.coreCount(node);
+    return BitString.of(count, ofNode(node, count));
+  }
+
   /** Of so many CPUs those that are left to a job that keeps threads for the system. */
   public int left(JobRequest request, NodeDefinition node, int cpus) {
     int asked = request.coreSpecialization();

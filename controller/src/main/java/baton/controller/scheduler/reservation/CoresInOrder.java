@@ -10,6 +10,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Longs;
@@ -74,7 +75,7 @@ final class CoresInOrder {
     return BitString.of(free.size(), first);
   }
 
-  /** What neither others have reserved nor jobs will still use. */
+  /** What the system does not keep, others have not reserved, and no job will still use. */
   private BitString free(NodeName name) {
     Node node = state.nodes().require(name);
     if (!NodeLifecycle.isAvailable(state, node) || !reserved.isOpen(name)) {
@@ -82,6 +83,7 @@ final class CoresInOrder {
     }
     BitString free =
         NodeResources.offeredBy(node).cores().andNot(reserved.closedPart(name).cores());
+    free = free.andNot(SystemCores.of(state.config()).keptBy(node.definition()));
     for (Holding holding : state.holdingsOn(name)) {
       free = lasts(holding) ? free.andNot(holding.held().cores()) : free;
     }

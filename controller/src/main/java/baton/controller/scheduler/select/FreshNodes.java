@@ -13,6 +13,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.Behaviour;
@@ -115,7 +116,8 @@ final class FreshNodes {
 
   private BitString freeCores(Reservation one, NodeName name, Instant start) {
     int place = nodes.placeOf(name);
-    BitString free = NodeResources.offeredBy(nodes.at(place)).cores();
+    BitString kept = SystemCores.of(nodes.snapshot().config()).keptBy(nodes.at(place).definition());
+    BitString free = NodeResources.offeredBy(nodes.at(place)).cores().andNot(kept);
     if (Reservations.has(one, ReservationFlag.IGNORE_JOBS)) {
       return free;
     }
