@@ -60,6 +60,20 @@ public final class AgeAccrual {
     return isKept ? job.accrueTime() : otherwise;
   }
 
+  /**
+   * The accrue time after a new begin time. A job that may still start keeps its turn, because its
+   * reason may not change, and it would then not age until the next PriorityCalcPeriod.
+   */
+  public static Instant afterNewBegin(Change change, Job job, Instant begin) {
+    boolean goesOn =
+        ages(job)
+            && !job.accrueTime().isAfter(change.now())
+            && !begin.isAfter(change.now())
+            && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)
+            && new AccrueLimits(change::state).room(job) >= 0;
+    return goesOn ? change.now() : null;
+  }
+
   /** A moved job waits for its turn again. It could otherwise gain age where no limit applies. */
   public static void resetIfMoved(Change change, Job before, Job.Builder next) {
     if (!ages(before) || !areLimited(change) || !change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {

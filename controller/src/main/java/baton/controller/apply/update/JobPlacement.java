@@ -259,7 +259,8 @@ final class JobPlacement {
             && !begin.isAfter(change.now())
             && job.priority() != 0
             && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
-    next.eligibleTime(waits ? null : begin).accrueTime(AgeAccrual.keptOr(change, job, null));
+    Instant anew = waits ? null : AgeAccrual.afterNewBegin(change, next.build(), begin);
+    next.eligibleTime(waits ? null : begin).accrueTime(AgeAccrual.keptOr(change, job, anew));
     return null;
   }
 

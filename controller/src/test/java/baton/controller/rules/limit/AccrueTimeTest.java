@@ -80,4 +80,26 @@ class AccrueTimeTest {
     cluster.schedule();
     assertEquals(cluster.now(), cluster.job(deferred).accrueTime());
   }
+
+  @Test
+  void underLimitsAJobThatMayBeginNowAgesAnewAtOnce() {
+    Fixture cluster = new LimitedCluster().cluster;
+    JobId job = cluster.accepted(Fixture.batch());
+    cluster.pass(600);
+    assertEquals(
+        Reply.ACCEPTED, cluster.update(job, JobChanges.builder().beginTime(cluster.now())));
+    assertEquals(cluster.now(), cluster.job(job).accrueTime());
+  }
+
+  @Test
+  void aNewBeginTimeDoesNotGetPastALoweredAccrueLimit() {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    cluster.accepted(Fixture.batch());
+    JobId job = cluster.accepted(Fixture.batch());
+    cluster.pass(600);
+    limited.alice(one -> one.maxJobsAccrue(1));
+    cluster.update(job, JobChanges.builder().beginTime(cluster.now()));
+    assertNull(cluster.job(job).accrueTime());
+  }
 }
