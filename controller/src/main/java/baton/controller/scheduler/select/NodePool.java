@@ -326,8 +326,14 @@ public final class NodePool {
     return !isFenced(place);
   }
 
-  /** True if a job has a whole node now, or any part of it if {@code anyPart}. */
+  /**
+   * True if a job has a whole node now, or any part of it if {@code anyPart}. Where preemption is
+   * enabled, slurmctld counts no node as taken, even if its jobs cannot be preempted.
+   */
   boolean isTakenNow(int place, boolean anyPart) {
+    if (PreemptionPolicy.of(nodes.snapshot()).isEnabled()) {
+      return false;
+    }
     Instant now = nodes.now();
     for (Occupation occupation : nodes.occupationsOf(place)) {
       if (occupation.concerns(now, now, now)
