@@ -3,6 +3,7 @@ package baton.controller.lua;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.flag.ShowFlag;
@@ -12,6 +13,10 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.jobcomp.JobCompRecords;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Gid;
@@ -126,10 +131,8 @@ public final class JobRec {
         .add("het_job_id_set", rec -> rec.shown().hetJobIdSet())
         .add("het_job_offset", rec -> rec.shown().hetJobOffset())
         .add("job_state", rec -> rec.shown().jobState())
-        .add("nodes", rec -> rec.shown().nodeList())
         .add("pack_job_id_set", rec -> rec.shown().hetJobIdSet())
         .add("pack_job_offset", rec -> rec.shown().hetJobOffset())
-        .add("partition", rec -> rec.shown().partition())
         .add("priority", rec -> rec.shown().priority())
         .add("reboot", rec -> rec.shown().reboot())
         .add("restart_cnt", rec -> rec.shown().restartCount())
@@ -153,7 +156,9 @@ public final class JobRec {
         .add("job_id", rec -> rec.job.id().value())
         .add("min_mem_per_cpu", rec -> LuaFields.perCpu(rec.memory()))
         .add("min_mem_per_node", rec -> LuaFields.perNode(rec.memory()))
+        .add("nodes", JobRec::nodes)
         .add("original_sluid", rec -> rec.job.sluid().isNone() ? null : rec.job.sluid().text())
+        .add("partition", JobRec::partitions)
         .add("pn_min_memory", JobRec::memory)
         .add("qos", rec -> JobQos.name(rec.state, rec.job))
         .add("resizing", rec -> JobFlag.RESIZING.isIn(rec.job.stateFlags()) ? 1 : 0)
@@ -162,10 +167,10 @@ public final class JobRec {
         .add("sluid", rec -> rec.job.sluid().text())
         .add("spank_job_env", rec -> LuaFields.fromZero(rec.request.spankEnvironment()))
         .add("spank_job_env_size", rec -> rec.request.spankEnvironment().size())
-        .add("start_time", rec -> WireTimes.seconds(rec.job.startTime()))
+        .add("start_time", rec -> WireTimes.seconds(rec.start()))
         .add("thread_spec", rec -> LuaFields.threads(rec.request.coreSpecialization()))
         .add("time_limit", rec -> rec.job.timeLimitMinutes())
-        .add("total_cpus", rec -> rec.job.allocation().isEmpty() ? 0 : rec.shown().numCpus())
+        .add("total_cpus", JobRec::heldCpus)
         .add("total_nodes", JobRec::heldNodes)
         .add("tres_alloc_str", rec -> JobRecords.start(rec.state, rec.job).allocatedTres())
         .add("tres_req_str", rec -> JobRecords.start(rec.state, rec.job).requestedTres())
@@ -190,11 +195,43 @@ public final class JobRec {
     return request.memoryMiB() | (request.memoryPerCpu() ? MemoryFlag.PER_CPU : 0);
   }
 
+  private boolean hasStarted() {
+    return !JobLifecycle.isPending(job) && !job.allocation().isEmpty();
+  }
+
+  /** Of a completing job, clients see only the nodes and CPUs that it still holds. */
+  private String nodes() {
+    if (!hasStarted() || job.givenAway()) {
+      return shown().nodeList();
+    }
+    return NodeLists.ofJob(
+        state, job, job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList());
+  }
+
+  private long heldCpus() {
+    return job.allocation().isEmpty() ? 0 : JobTres.held(state, job).tres().cpus();
+  }
+
   private int heldNodes() {
     return job.allocation().stream().mapToInt(held -> held.nodes().size()).sum();
   }
 
+  private String partitions() {
+    return JobCompRecords.allPartitions(job, hasStarted());
+  }
+
+  /** slurmctld keeps the start that backfill expects in the same field as the real one. */
+  private Instant start() {
+    return JobLifecycle.isPending(job) && job.startTime() == null
+        ? job.expectedStart()
+        : job.startTime();
+  }
+
+  /** Only the record that has the array's id counts tasks, even when it is the last. */
   private Integer pendingTasks() {
-    return JobArrays.isUnsplit(job) ? job.arrayPendingTasks().cardinality() : null;
+    if (JobArrays.isUnsplit(job)) {
+      return job.arrayPendingTasks().cardinality();
+    }
+    return job.id().equals(job.arrayJobId()) ? 0 : null;
   }
 }

@@ -11,7 +11,7 @@ import org.slf4j.event.Level;
  * and make journald drop the controller's own lines. It outlives the script's processes.
  * Thread-safe.
  */
-final class LuaLog {
+public final class LuaLog {
   private static final int MOST_LINES = 3_000;
   private static final int MOST_FAILURE_LINES = 300;
   private static final int MOST_CHARACTERS = 8_192;
@@ -22,7 +22,7 @@ final class LuaLog {
   /** Apart, so that a script's flood does not hide why it was killed. */
   private final LineBudget failureBudget;
 
-  LuaLog(Logger log, TimeSource time) {
+  public LuaLog(Logger log, TimeSource time) {
     this.log = log;
     this.budget = new LineBudget(MOST_LINES, time);
     this.failureBudget = new LineBudget(MOST_FAILURE_LINES, time);
@@ -35,7 +35,11 @@ final class LuaLog {
     }
   }
 
-  void error(String text) {
+  public void info(String text) {
+    logged(0, text);
+  }
+
+  public void error(String text) {
     write(budget, Level.ERROR, "lua", text);
   }
 

@@ -67,6 +67,11 @@ public final class LuaScript implements AutoCloseable {
     return Optional.ofNullable(version);
   }
 
+  /** For lines that the script can cause at will. */
+  public LuaLog log() {
+    return scriptLog;
+  }
+
   /** Makes the next call load the script and its modules again. Does not block. */
   public void reloadSoon() {
     reloadAsked = true;

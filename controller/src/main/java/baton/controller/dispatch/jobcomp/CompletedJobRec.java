@@ -3,12 +3,10 @@ package baton.controller.dispatch.jobcomp;
 import baton.controller.lua.JobRec;
 import baton.controller.lua.LuaFields;
 import baton.controller.model.ClusterState;
-import baton.controller.model.Job;
 import baton.controller.model.JobCompRecord;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.JobCompRecords;
 import baton.protocol.type.Release;
@@ -21,7 +19,6 @@ import java.time.Instant;
 final class CompletedJobRec {
   private static final LuaFields<CompletedJob> RECORDED =
       new LuaFields<CompletedJob>()
-          .add("array_task_cnt", done -> pendingTasks(done.job()))
           .add("gres_req", done -> done.record().requestedTres())
           .add("job_state", done -> stateWithFlags(done.record()))
           .add("nodes", done -> done.record().nodes())
@@ -50,14 +47,6 @@ final class CompletedJobRec {
     return RECORDED.has(field, release)
         ? RECORDED.read(completed, field, release)
         : JobRec.FIELDS.read(job, field, release);
-  }
-
-  /** Only the record that has the array's id counts tasks, even when it is the last. */
-  private static Integer pendingTasks(Job job) {
-    if (JobArrays.isUnsplit(job)) {
-      return job.arrayPendingTasks().cardinality();
-    }
-    return job.id().equals(job.arrayJobId()) ? 0 : null;
   }
 
   private static String partitions(CompletedJob done) {

@@ -112,7 +112,7 @@ final class LuaSink implements JobCompSink {
     @Override
     public boolean write(LuaRecord record, String field, AssignedValue value) {
       if (!field.equals(ADMIN_COMMENT)) {
-        LOG.error("jobcomp/lua: job_rec.{} cannot be assigned", field);
+        script.log().error("job_rec." + field + " cannot be assigned");
         return true;
       }
       adminComment = value.text();

@@ -85,13 +85,13 @@ public final class JobSubmitLua implements JobSubmitPlugin, MeterBinder, AutoClo
   /** Loads the script and its modules again, and blocks meanwhile. Returns why it cannot. */
   public Optional<String> load(ClusterState state) {
     script.reloadSoon();
-    return script.load(ScriptCall.withoutJob(state, lookups, time.now()));
+    return script.load(ScriptCall.withoutJob(state, lookups, script.log(), time.now()));
   }
 
   /** The same without waiting. A failure is logged. */
   public void loadSoon(ClusterState state) {
     script.reloadSoon();
-    enqueue(() -> script.load(ScriptCall.withoutJob(state, lookups, time.now())));
+    enqueue(() -> script.load(ScriptCall.withoutJob(state, lookups, script.log(), time.now())));
   }
 
   /** Ends the process once the plugin is no longer configured. Does not wait. */
@@ -158,7 +158,7 @@ public final class JobSubmitLua implements JobSubmitPlugin, MeterBinder, AutoClo
   private Verdict judge(PluginCall queued, Job record, Duration limit) {
     // A script that counts a user's jobs must see those that were ahead in the queue.
     PluginCall call = queued.in(lookups.latest().apply(queued.state()));
-    ScriptCall current = new ScriptCall(call, record, lookups, time.now());
+    ScriptCall current = new ScriptCall(call, record, lookups, script.log(), time.now());
     long start = System.nanoTime();
     LuaOutcome outcome =
         script.call(record == null ? SUBMIT : MODIFY, current.arguments(), current, limit);

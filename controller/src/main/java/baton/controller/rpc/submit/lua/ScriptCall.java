@@ -5,6 +5,7 @@ import baton.controller.lua.AssignedValue;
 import baton.controller.lua.JobRec;
 import baton.controller.lua.LuaCallbacks;
 import baton.controller.lua.LuaError;
+import baton.controller.lua.LuaLog;
 import baton.controller.lua.LuaRecord;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -29,13 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One call of job_submit.lua: answers the script, and collects its changes and messages. */
 final class ScriptCall implements LuaCallbacks {
-  private static final Logger LOG = LoggerFactory.getLogger(ScriptCall.class);
-
   private static final String PARTITION = "partition";
   private static final String RESERVATION = "reservation";
   private static final String JOB = "job_rec";
@@ -48,6 +45,7 @@ final class ScriptCall implements LuaCallbacks {
   private final PluginCall call;
   private final Job modified;
   private final Lookups lookups;
+  private final LuaLog log;
   private final Instant now;
   private final Release release;
   private final JobDesc description;
@@ -60,19 +58,20 @@ final class ScriptCall implements LuaCallbacks {
   /**
    * @param modified the job to update; null for a submission
    */
-  ScriptCall(PluginCall call, Job modified, Lookups lookups, Instant now) {
+  ScriptCall(PluginCall call, Job modified, Lookups lookups, LuaLog log, Instant now) {
     this.call = call;
     this.modified = modified;
     this.lookups = lookups;
+    this.log = log;
     this.now = now;
     this.release = EmulatedRelease.of(call.state().config());
     this.description = new JobDesc(call, lookups);
   }
 
   /** For loading a script outside a request. */
-  static ScriptCall withoutJob(ClusterState state, Lookups lookups, Instant now) {
+  static ScriptCall withoutJob(ClusterState state, Lookups lookups, LuaLog log, Instant now) {
     return new ScriptCall(
-        new PluginCall(JobDescription.DEFAULT, Uid.ROOT, state), null, lookups, now);
+        new PluginCall(JobDescription.DEFAULT, Uid.ROOT, state), null, lookups, log, now);
   }
 
   List<Object> arguments() {
@@ -178,14 +177,14 @@ final class ScriptCall implements LuaCallbacks {
     } else if (JobDescFields.isWritable(field, release)) {
       description.replace(JobDescFields.with(job(), field, value, release));
     } else {
-      LOG.error("job_submit/lua: job_desc.{} cannot be assigned", field);
+      log.error("job_desc." + field + " cannot be assigned");
     }
     return true;
   }
 
   private void setVariable(String name, AssignedValue value) {
     if (job().environment().isEmpty()) {
-      LOG.info("job_submit/lua: only batch jobs have a job_desc.environment");
+      log.info("only batch jobs have a job_desc.environment");
       return;
     }
     addedEnvironmentBytes += name.length() + value.text().length();

@@ -6,9 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.clock.TimeSource;
+import baton.controller.lua.AssignedValue;
 import baton.controller.lua.JobRec;
 import baton.controller.lua.LuaHost;
+import baton.controller.lua.LuaLog;
+import baton.controller.lua.LuaRecord;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.rpc.submit.PluginCall;
 import baton.controller.rpc.submit.Verdict;
 import baton.protocol.error.SlurmError;
@@ -22,7 +29,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +44,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.Logger;
+import org.slf4j.event.EventRecordingLogger;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.SubstituteLogger;
 
 /** The script of these tests runs the job's comment as Lua code. */
 class JobSubmitLuaTest {
@@ -63,24 +76,24 @@ class JobSubmitLuaTest {
   private final Fixture cluster = Fixture.withNodes(2);
   private final AtomicLong nanos = new AtomicLong();
   private final CompletableFuture<String> userName = new CompletableFuture<>();
+  private final TimeSource time =
+      new TimeSource() {
+        @Override
+        public Instant now() {
+          return Instant.EPOCH.plusNanos(nanos.get());
+        }
+
+        @Override
+        public long monotonicNanos() {
+          return nanos.get();
+        }
+      };
   private JobSubmitLua plugin;
 
   @BeforeEach
   void create() throws IOException {
     Files.writeString(directory.resolve("job_submit.lua"), SCRIPT);
     LuaHost host = LuaHost.of(directory.resolve("slurm.conf"), directory, ProcessBuilder::start);
-    TimeSource time =
-        new TimeSource() {
-          @Override
-          public Instant now() {
-            return Instant.EPOCH.plusNanos(nanos.get());
-          }
-
-          @Override
-          public long monotonicNanos() {
-            return nanos.get();
-          }
-        };
     Lookups lookups =
         new Lookups((user, group) -> userName.join(), job -> null, earlier -> cluster.state());
     plugin = new JobSubmitLua(host, lookups, time, () -> MESSAGE_TIMEOUT);
@@ -266,5 +279,70 @@ class JobSubmitLuaTest {
     assertEquals(0, modify(cluster.job(id), "return rec.total_nodes").code());
     cluster.schedule();
     assertEquals(2, modify(cluster.job(id), "return rec.total_nodes").code());
+  }
+
+  /** What the script reads in a field of a job's record. */
+  private String read(JobId id, String field) {
+    return modify(cluster.job(id), "job.name = tostring(rec." + field + ")").job().jobName();
+  }
+
+  @Test
+  void aStartedJobKeepsItsOtherPartitionsBehindItsOwn() {
+    Partition main = cluster.state().config().partitions().get(0);
+    List<Partition> asked =
+        List.of(
+            main.toBuilder().name(PartitionName.of("low")).priorityTier(1).build(),
+            main.toBuilder().name(PartitionName.of("high")).priorityTier(2).build());
+    cluster.configure(config -> config.partitions(asked));
+    JobId id =
+        cluster.accepted(Fixture.batch().partitions(asked.stream().map(Partition::name).toList()));
+    cluster.schedule();
+    assertEquals("high,low", read(id, "partition"));
+  }
+
+  @Test
+  void theRecordWithAnArraysIdCountsTasksEvenAsTheLast() {
+    JobId id = cluster.accepted(Fixture.batch().arrayIndexes("1-2"));
+    assertEquals("2", read(id, "array_task_cnt"));
+    cluster.schedule();
+    assertEquals("0", read(id, "array_task_cnt"));
+    assertEquals("nil", read(JobId.of(id.value() + 1), "array_task_cnt"));
+  }
+
+  @Test
+  void aCompletingJobKeepsTheNodesAndCpusThatAreFreeAgain() {
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2));
+    cluster.schedule();
+    Job running = cluster.job(id);
+    Job completing =
+        running.toBuilder()
+            .state(JobState.CANCELLED)
+            .stateFlags(JobFlag.COMPLETING.bit())
+            .completingNodes(List.of(running.batchHost()))
+            .build();
+    String code = "job.name = rec.nodes .. ' ' .. rec.total_cpus";
+    assertEquals(modify(running, code).job().jobName(), modify(completing, code).job().jobName());
+  }
+
+  @Test
+  void aPendingJobHasTheStartThatBackfillExpects() {
+    Job pending = cluster.job(cluster.accepted(Fixture.batch()));
+    assertEquals(0, modify(pending, "return rec.start_time").code());
+    Job planned = pending.toBuilder().expectedStart(Instant.ofEpochSecond(900)).build();
+    assertEquals(900, modify(planned, "return rec.start_time").code());
+  }
+
+  @Test
+  void mistakenAssignmentsCountAgainstTheLimitOfTheLog() {
+    Queue<SubstituteLoggingEvent> events = new ArrayDeque<>();
+    Logger recorded = new EventRecordingLogger(new SubstituteLogger("", events, false), events);
+    ScriptCall call =
+        ScriptCall.withoutJob(cluster.state(), null, new LuaLog(recorded, time), time.now());
+    AssignedValue value = new AssignedValue("string", "a", null);
+    for (int i = 0; i < 2_000; i++) {
+      call.write(new LuaRecord("job_desc", ""), "user_id", value);
+      call.write(ScriptCall.ENVIRONMENT, "A", value);
+    }
+    assertEquals(3_000, events.size());
   }
 }
