@@ -1,8 +1,9 @@
-package baton.importer.state;
+package baton.importer;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.importer.state.Fault;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -1,5 +1,6 @@
-package baton.importer.state;
+package baton.importer;
 
+import baton.importer.state.Fault;
 import baton.protocol.buffer.WireException;
 import baton.protocol.buffer.WireReader;
 import baton.protocol.buffer.WireWriter;
