@@ -6,6 +6,7 @@ import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.JobCompDocument;
 import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.rules.setting.JobCompType;
+import baton.importer.state.ElasticsearchState;
 import baton.importer.write.StateWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

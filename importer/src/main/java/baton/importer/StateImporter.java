@@ -20,6 +20,7 @@ import baton.importer.map.log.LoggedRuns;
 import baton.importer.read.DamagedState;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
+import baton.importer.state.ElasticsearchState;
 import baton.importer.state.Fault;
 import baton.importer.state.JobFiles;
 import baton.importer.state.StateFormats;

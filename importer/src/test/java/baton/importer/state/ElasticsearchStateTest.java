@@ -1,9 +1,8 @@
-package baton.importer;
+package baton.importer.state;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import baton.importer.state.Fault;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
