@@ -80,7 +80,7 @@ final class MysqlSink implements JobCompSink {
   public int deliver(List<CompletedJob> records, Lead lead) throws IOException {
     try {
       // Servers close idle connections, which is no failure to report.
-      if (!connection.isValid(0)) {
+      if (!server.answers(connection)) {
         close();
         open();
       }

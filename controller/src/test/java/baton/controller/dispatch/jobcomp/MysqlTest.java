@@ -27,6 +27,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,23 @@ class MysqlTest {
     try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       String failure = failureWith("JobCompHost=127.0.0.1", "JobCompPort=" + silent.getLocalPort());
       assertTrue(failure.startsWith("database slurm_jobcomp_db on 127.0.0.1: "), failure);
+    }
+  }
+
+  @Test
+  void aServerThatHangsBetweenBatchesIsGivenUp() throws Exception {
+    try (ServerSocket port = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        MysqlSink sink =
+            new MysqlSink(
+                configure("JobCompHost=127.0.0.1", "JobCompPort=" + port.getLocalPort()),
+                () -> PASSWORD,
+                ProcessBuilder::start,
+                Duration.ofSeconds(3))) {
+      FutureTask<Boolean> givenUp = new FutureTask<>(() -> MockMysql.hangAtPing(port));
+      new Thread(givenUp).start();
+      sink.open();
+      assertThrows(IOException.class, () -> sink.deliver(List.of(), () -> true));
+      assertTrue(givenUp.get(), "the sink waits for ever");
     }
   }
 

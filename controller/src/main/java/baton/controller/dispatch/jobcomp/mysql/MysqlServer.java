@@ -78,6 +78,11 @@ public final class MysqlServer {
     return Driver.connect(login.database(database).build());
   }
 
+  /** Pings the server. The driver ignores the socket's timeout here, and takes 0 for no limit. */
+  public boolean answers(Connection connection) throws SQLException {
+    return connection.isValid((int) Math.max(1, timeout.toSeconds()));
+  }
+
   private Configuration.Builder login() throws SQLException {
     Configuration.Builder login =
         // An empty builder lacks the properties that the driver reads at a login.

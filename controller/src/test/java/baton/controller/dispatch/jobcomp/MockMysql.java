@@ -1,0 +1,60 @@
+package baton.controller.dispatch.jobcomp;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/** A database server that takes one connection, agrees to everything and hangs at a ping. */
+final class MockMysql {
+  private static final int PATIENCE_MILLIS = 20_000;
+  private static final byte PING = 14;
+  private static final byte[] OK = {0, 0, 0, 2, 0, 0, 0};
+
+  /** Protocol 10, with the capabilities PROTOCOL_41, SECURE_CONNECTION and PLUGIN_AUTH. */
+  private static final byte[] GREETING =
+      ("\n8.0.0\0\1\0\0\0saltsalt\0\1\202\55\2\0\10\0\25"
+              + "\0".repeat(10)
+              + "saltsaltsalt\0mysql_native_password\0")
+          .getBytes(ISO_8859_1);
+
+  private MockMysql() {}
+
+  /** Whether the client gave up on its ping. Closes the port, so that it cannot come again. */
+  static boolean hangAtPing(ServerSocket port) throws IOException {
+    try (Socket client = port.accept()) {
+      port.close();
+      client.setSoTimeout(PATIENCE_MILLIS);
+      InputStream in = client.getInputStream();
+      send(client, 0, GREETING);
+      while (true) {
+        int header = ByteBuffer.wrap(in.readNBytes(4)).order(ByteOrder.LITTLE_ENDIAN).getInt();
+        byte[] request = in.readNBytes(header & 0xffffff);
+        if (request.length == 1 && request[0] == PING) {
+          return hangsUp(in);
+        }
+        send(client, (header >>> 24) + 1, OK);
+      }
+    }
+  }
+
+  private static boolean hangsUp(InputStream in) throws IOException {
+    try {
+      in.transferTo(OutputStream.nullOutputStream());
+      return true;
+    } catch (SocketTimeoutException stillWaiting) {
+      return false;
+    }
+  }
+
+  private static void send(Socket client, int sequence, byte[] body) throws IOException {
+    ByteBuffer packet = ByteBuffer.allocate(4 + body.length).order(ByteOrder.LITTLE_ENDIAN);
+    client.getOutputStream().write(packet.putInt(sequence << 24 | body.length).put(body).array());
+  }
+}
