@@ -2,6 +2,7 @@ package baton.shadow.preflight;
 
 import baton.controller.conf.text.PlacedSetting;
 import baton.controller.report.Samples;
+import baton.controller.rules.setting.JobCompSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -61,10 +62,16 @@ public final class SettingsCheck implements Check {
     return Samples.withCommas(set.stream().map(SettingsCheck::place).toList(), most);
   }
 
+  private static String withoutCredentials(PlacedSetting setting) {
+    return setting.key().equalsIgnoreCase(JobCompSettings.LOCATION_KEY)
+        ? JobCompSettings.withoutCredentials(setting.value())
+        : setting.value();
+  }
+
   /** Where a key stands, and what it says, unless that may be a password. */
   static String place(PlacedSetting setting) {
     boolean secret = setting.key().toLowerCase(Locale.ROOT).endsWith("pass");
-    String text = setting.key() + "=" + (secret ? "(hidden)" : setting.value());
+    String text = setting.key() + "=" + (secret ? "(hidden)" : withoutCredentials(setting));
     return setting.file()
         + ":"
         + setting.line()

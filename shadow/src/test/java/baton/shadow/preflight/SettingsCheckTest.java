@@ -64,6 +64,16 @@ final class SettingsCheckTest {
   }
 
   @Test
+  void aServerWithHttpsIsNamedWithoutItsCredentials() throws IOException {
+    String type = "JobCompType=jobcomp/elasticsearch";
+    one(
+        Verdict.WARN,
+        "slurm.conf:2 JobCompLoc=https://es:9200/slurm/_doc",
+        of(type, "JobCompLoc=https://slurm:secret@es:9200/slurm/_doc"));
+    assertEquals(Verdict.GO, of(type, "JobCompLoc=http://es:9200/slurm/_doc").get(0).verdict());
+  }
+
+  @Test
   void whatHoldsIsAllWell() throws IOException {
     List<Finding> findings =
         of(
