@@ -11,7 +11,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** A database server that takes one connection, agrees to everything and hangs at a ping. */
+/** A database server that takes one connection and agrees to everything until a ping. */
 final class MockMysql {
   private static final int PATIENCE_MILLIS = 20_000;
   private static final byte PING = 14;
@@ -26,22 +26,42 @@ final class MockMysql {
 
   private MockMysql() {}
 
-  /** Whether the client gave up on its ping. Closes the port, so that it cannot come again. */
+  /** Whether the client gave up on its ping. */
   static boolean hangAtPing(ServerSocket port) throws IOException {
     try (Socket client = port.accept()) {
-      port.close();
-      client.setSoTimeout(PATIENCE_MILLIS);
-      InputStream in = client.getInputStream();
-      send(client, 0, GREETING);
-      while (true) {
-        int header = ByteBuffer.wrap(in.readNBytes(4)).order(ByteOrder.LITTLE_ENDIAN).getInt();
-        byte[] request = in.readNBytes(header & 0xffffff);
-        if (request.length == 1 && request[0] == PING) {
-          return hangsUp(in);
-        }
-        send(client, (header >>> 24) + 1, OK);
-      }
+      serveUntilPing(port, client);
+      return hangsUp(client.getInputStream());
     }
+  }
+
+  /** Answers the ping, and hangs up at the request that follows. */
+  static String requestAfterPing(ServerSocket port) throws IOException {
+    try (Socket client = port.accept()) {
+      serveUntilPing(port, client);
+      send(client, 1, OK);
+      InputStream in = client.getInputStream();
+      return new String(in.readNBytes(header(in) & 0xffffff), ISO_8859_1);
+    }
+  }
+
+  /** Closes the port, so that the client cannot come again. */
+  private static void serveUntilPing(ServerSocket port, Socket client) throws IOException {
+    port.close();
+    client.setSoTimeout(PATIENCE_MILLIS);
+    InputStream in = client.getInputStream();
+    send(client, 0, GREETING);
+    while (true) {
+      int header = header(in);
+      byte[] request = in.readNBytes(header & 0xffffff);
+      if (request.length == 1 && request[0] == PING) {
+        return;
+      }
+      send(client, (header >>> 24) + 1, OK);
+    }
+  }
+
+  private static int header(InputStream in) throws IOException {
+    return ByteBuffer.wrap(in.readNBytes(4)).order(ByteOrder.LITTLE_ENDIAN).getInt();
   }
 
   private static boolean hangsUp(InputStream in) throws IOException {

@@ -113,6 +113,23 @@ class MysqlTest {
   }
 
   @Test
+  void theServerIsToldToEndABatchThatItsLeaderAbandons() throws Exception {
+    try (ServerSocket port = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        MysqlSink sink =
+            new MysqlSink(
+                configure("JobCompHost=127.0.0.1", "JobCompPort=" + port.getLocalPort()),
+                () -> PASSWORD,
+                ProcessBuilder::start,
+                MysqlSink.TIMEOUT)) {
+      FutureTask<String> first = new FutureTask<>(() -> MockMysql.requestAfterPing(port));
+      new Thread(first).start();
+      sink.open();
+      assertThrows(IOException.class, () -> sink.deliver(List.of(), () -> true));
+      assertTrue(first.get().endsWith("set session wait_timeout=20"), first.get());
+    }
+  }
+
+  @Test
   void aSilentUnixSocketIsGivenUp() throws IOException {
     Path socket = directory.resolve("socket");
     try (ServerSocketChannel silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

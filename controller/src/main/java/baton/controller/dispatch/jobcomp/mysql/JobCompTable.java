@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
 public final class JobCompTable {
   private static final String NAME = "jobcomp_table";
 
+  /** Less than the next leader waits for an answer. */
+  private static final String ABANDONED_AFTER_SECONDS = "20";
+
   private final List<MysqlColumn> columns;
 
   public JobCompTable(List<MysqlColumn> columns) {
@@ -58,6 +61,9 @@ public final class JobCompTable {
                 list(columns, JobCompTable::quoted),
                 list(columns, column -> "?"),
                 list(columns, column -> quoted(column) + "=values(" + quoted(column) + ")"));
+    // A leader that freezes or loses power here keeps the rows locked that its successor writes
+    // first, until the server ends its session: by default after hours.
+    limitSilence(database, ABANDONED_AFTER_SECONDS);
     try (PreparedStatement statement = database.prepareStatement(upsert)) {
       // Row by row: a socket's timeout does not end a large write that the server does not read.
       for (CompletedJob record : records) {
@@ -68,6 +74,13 @@ public final class JobCompTable {
       }
     }
     database.commit();
+    limitSilence(database, "default");
+  }
+
+  private static void limitSilence(Connection database, String seconds) throws SQLException {
+    try (Statement statement = database.createStatement()) {
+      statement.execute("set session wait_timeout=" + seconds);
+    }
   }
 
   /** A byte that is not UTF-8 becomes a question mark, as the server would store it. */
