@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.rpc.cluster.StatisticsQuestion;
 import baton.protocol.buffer.WireReader;
 import baton.protocol.error.SlurmError;
@@ -13,11 +16,15 @@ import baton.protocol.message.StatisticsResponse;
 import baton.protocol.net.frame.EncodedBody;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.server.Answer;
+import baton.protocol.type.BitString;
+import baton.protocol.type.Gid;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import baton.protocol.wire.StatisticsResponseCodec;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +50,22 @@ class StatisticsTest {
     int row = seen.rpcTypeIds().stream().boxed().toList().indexOf(pings);
     assertTrue(row >= 0, "the leader's pings are not counted: " + seen.rpcTypeIds());
     assertEquals(3, seen.rpcTypeCounts().get(row));
+  }
+
+  @Test
+  void eachPendingTaskOfAnArrayCounts() {
+    JobRequest array = JobRequest.builder().userId(Uid.of(USER)).groupId(Gid.of(USER)).build();
+    BitSet tasks = new BitSet();
+    tasks.set(0, 50);
+    leader.put(
+        Job.builder()
+            .id(JobId.of(1))
+            .arrayJobId(JobId.of(1))
+            .request(array)
+            .state(JobState.PENDING)
+            .arrayPendingTasks(BitString.of(50, tasks))
+            .build());
+    assertEquals(50, counters(leader, Release.V24_11).scheduling().jobsPending());
   }
 
   @Test

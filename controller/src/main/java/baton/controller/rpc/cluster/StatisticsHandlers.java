@@ -9,6 +9,7 @@ import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.RpcCounters;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.scheduler.SchedulerStatistics;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.error.SlurmError;
@@ -172,7 +173,7 @@ public final class StatisticsHandlers {
     long pending = 0;
     long running = 0;
     for (Job job : state.jobs().values()) {
-      pending += job.state() == JobState.PENDING ? 1 : 0;
+      pending += job.state() == JobState.PENDING ? JobArrays.jobCount(job) : 0;
       running += job.state() == JobState.RUNNING ? 1 : 0;
     }
     long now = context.now().getEpochSecond();
