@@ -64,7 +64,12 @@ final class LuaSink implements JobCompSink {
     lead.require();
     LuaOutcome outcome = script.call(FUNCTION, List.of(call.argument), call, callLimit);
     if (outcome instanceof LuaOutcome.Returned returned) {
-      return returned.number() == null || returned.number().intValue() == 0 ? 0 : 1;
+      int code = returned.number() == null ? 0 : returned.number().intValue();
+      if (code == 0) {
+        return 0;
+      }
+      LOG.error("jobcomp.lua returned {} for job {}", code, records.get(0).job().id());
+      return 1;
     }
     if (outcome instanceof LuaOutcome.Unanswered && problem.isPresent()) {
       throw new IOException(problem.get()); // neither the new script nor the previous one runs

@@ -23,6 +23,7 @@ class JobCompLuaTest {
       """
       function slurm_jobcomp_log_record(job)
         if job.name == "raises" then error("no") end
+        if job.name == "refuses" then return slurm.ERROR end
         if job.name == "dies" then os.exit(1) end
         local out = io.open("OUT", "a")
         out:write(string.format("%s %d %d %s\\n", job.name, job.job_state, job.exit_code, job.nodes))
@@ -38,7 +39,7 @@ class JobCompLuaTest {
     Fixture cluster = Fixture.withNodes(1);
     Parameter type = Parameter.builder().name("JobCompType").value("jobcomp/lua").build();
     cluster.configure(config -> config.parameters(List.of(type)));
-    for (String name : List.of("first", "raises", "dies", "last")) {
+    for (String name : List.of("first", "raises", "refuses", "dies", "last")) {
       JobId id = cluster.accepted(Fixture.batch().name(name));
       cluster.schedule();
       cluster.sendLaunch(id);
@@ -56,7 +57,7 @@ class JobCompLuaTest {
         refused.add(sink.deliver(List.of(new CompletedJob(record, "a", "b", null)), () -> true));
       }
     }
-    assertEquals(List.of(0, 1, 1, 0), refused);
+    assertEquals(List.of(0, 1, 1, 1, 0), refused);
     assertEquals(List.of("first 32773 768 n1", "last 32773 768 n1"), Files.readAllLines(out));
   }
 }
