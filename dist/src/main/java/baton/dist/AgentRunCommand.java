@@ -6,6 +6,7 @@ import baton.agent.host.HostFile;
 import baton.agent.host.HostPaths;
 import baton.controller.http.HttpAnswer;
 import baton.controller.http.HttpEndpoint;
+import baton.controller.http.HttpRoutes;
 import baton.controller.model.machine.MachineCheck;
 import baton.dist.console.ExitCode;
 import baton.dist.console.HostPort;
@@ -101,11 +102,12 @@ final class AgentRunCommand implements Callable<Integer> {
     try {
       return HttpEndpoint.start(
           address,
-          Map.of(
-              "/healthz",
-              () -> HttpAnswer.text("ok\n"),
-              "/metrics",
-              () -> HttpAnswer.metrics(agent.metrics().text())));
+          HttpRoutes.of(
+              Map.of(
+                  "/healthz",
+                  () -> HttpAnswer.text("ok\n"),
+                  "/metrics",
+                  () -> HttpAnswer.metrics(agent.metrics().text()))));
     } catch (ListenFailure taken) {
       LOG.warn("--http: {}", taken.getMessage());
       return null;

@@ -12,6 +12,7 @@ import baton.controller.host.PrivateFiles;
 import baton.controller.host.Privileges;
 import baton.controller.host.StartRefused;
 import baton.controller.http.HttpEndpoint;
+import baton.controller.http.HttpRoutes;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.startup.LoadedConfiguration;
@@ -144,7 +145,9 @@ public final class Shadow implements AutoCloseable {
     before = file.read().filter(this::isOfThisCluster).orElseGet(this::nothing);
     compare(saved);
     if (options.http().isPresent()) {
-      toClose.push(HttpEndpoint.start(options.http().get(), ShadowPages.of(this::forAll, file)));
+      toClose.push(
+          HttpEndpoint.start(
+              options.http().get(), HttpRoutes.of(ShadowPages.of(this::forAll, file))));
     }
     if (options.relay().isPresent()) {
       startRelay(options.relay().get());

@@ -1,7 +1,7 @@
 package baton.shadow;
 
 import baton.controller.http.HttpAnswer;
-import baton.controller.http.HttpEndpoint.Page;
+import baton.controller.http.HttpRoutes.Page;
 import baton.protocol.type.Bytes;
 import java.util.Map;
 import java.util.function.Supplier;

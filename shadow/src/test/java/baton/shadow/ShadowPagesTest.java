@@ -3,7 +3,7 @@ package baton.shadow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.http.HttpEndpoint.Page;
+import baton.controller.http.HttpRoutes.Page;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
 import baton.shadow.compare.Totals;

@@ -1,85 +1,78 @@
 package baton.controller.http;
 
+import baton.protocol.net.EventLoops;
 import baton.protocol.net.server.ListenFailure;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetSocketAddress;
-import java.util.Map;
 
 /**
- * The JDK's HTTP server, and the paths that it answers (ADR 0052). What is served reads snapshots
- * and counters only, on daemon threads of its own ({@link HttpThreads}).
+ * A port that serves only HTTP. It has a network thread of its own, so its clients cannot delay
+ * Slurm's.
  */
 public final class HttpEndpoint implements AutoCloseable {
-  /** Says what stands at a path now. */
-  @FunctionalInterface
-  public interface Page {
-    HttpAnswer get() throws IOException;
-  }
+  private static final int BACKLOG = 1024;
 
-  private final HttpServer server;
-  private final HttpThreads threads;
+  private final EventLoops loops;
+  private final HttpService service;
+  private final Channel listener;
 
-  private HttpEndpoint(HttpServer server, HttpThreads threads) {
-    this.server = server;
-    this.threads = threads;
+  private HttpEndpoint(EventLoops loops, HttpService service, Channel listener) {
+    this.loops = loops;
+    this.service = service;
+    this.listener = listener;
   }
 
   /**
    * Binds the address and answers from then on.
    *
-   * @param pages by path, as {@code /healthz}
    * @throws ListenFailure when the address cannot be bound
    */
-  public static HttpEndpoint start(InetSocketAddress address, Map<String, Page> pages)
+  public static HttpEndpoint start(InetSocketAddress address, HttpHandler handler)
       throws ListenFailure {
-    HttpServer server;
-    try {
-      server = HttpServer.create(address, 0);
-    } catch (IOException e) {
-      throw new ListenFailure(address, e);
-    }
-    HttpThreads threads = new HttpThreads();
-    server.setExecutor(threads);
-    Map<String, Page> all = Map.copyOf(pages);
-    server.createContext("/", exchange -> send(exchange, answer(exchange, all, threads)));
-    server.start();
-    return new HttpEndpoint(server, threads);
+    return start(address, new HttpService(handler));
   }
 
-  private static HttpAnswer answer(
-      HttpExchange exchange, Map<String, Page> pages, HttpThreads threads) throws IOException {
-    if (!"GET".equals(exchange.getRequestMethod())) {
-      return HttpAnswer.text(HttpAnswer.NOT_ALLOWED, "only GET\n");
+  static HttpEndpoint start(InetSocketAddress address, HttpService service) throws ListenFailure {
+    EventLoops loops = new EventLoops(1);
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loops.group())
+            .channel(NioServerSocketChannel.class)
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    service.adopt(channel);
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      service.close();
+      loops.close();
+      throw new ListenFailure(address, bound.cause());
     }
-    Page page = pages.get(exchange.getRequestURI().getPath());
-    if (page == null) {
-      return HttpAnswer.text(HttpAnswer.NOT_FOUND, "not found\n");
-    }
-    try {
-      return threads.make(page);
-    } catch (RuntimeException fault) {
-      return HttpAnswer.text(HttpAnswer.FAULT, fault + "\n");
-    }
-  }
-
-  private static void send(HttpExchange exchange, HttpAnswer answer) throws IOException {
-    byte[] body = answer.body().toByteArray();
-    exchange.getResponseHeaders().set("Content-Type", answer.type());
-    exchange.sendResponseHeaders(answer.status(), body.length);
-    exchange.getResponseBody().write(body);
-    exchange.close();
+    return new HttpEndpoint(loops, service, bound.channel());
   }
 
   /** Where it answers: with the port that the system chose, if it was to choose one. */
   public InetSocketAddress address() {
-    return server.getAddress();
+    return (InetSocketAddress) listener.localAddress();
   }
 
   @Override
   public void close() {
-    server.stop(0);
-    threads.close();
+    listener.close().awaitUninterruptibly();
+    service.close();
+    loops.close();
   }
 }

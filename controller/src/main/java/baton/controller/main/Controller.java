@@ -35,6 +35,7 @@ import baton.controller.host.PrivateFiles;
 import baton.controller.host.Privileges;
 import baton.controller.host.StartRefused;
 import baton.controller.http.HttpEndpoint;
+import baton.controller.http.HttpRoutes;
 import baton.controller.journal.ReplicatorLog;
 import baton.controller.journal.WorkerContext;
 import baton.controller.leader.NodeReachabilityWatch;
@@ -151,6 +152,7 @@ public final class Controller implements AutoCloseable {
   private AuthStart auth;
   private Optional<MungeWatch> mungeWatch;
   private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
+  private final HttpRoutes routes = HttpRoutes.of(pages.byPath());
   private volatile Optional<String> rival = Optional.empty();
   private volatile boolean removed;
 
@@ -429,6 +431,7 @@ public final class Controller implements AutoCloseable {
     }
     replicator.follow(ports);
     watchMunge();
+    new WebStart(routes, context, replicator, toClose::push).start();
     publishStatus(table);
   }
 
@@ -484,7 +487,7 @@ public final class Controller implements AutoCloseable {
   /** From the start on, as that may wait for other controllers. */
   private void servePages(InetSocketAddress address) {
     try {
-      toClose.push(HttpEndpoint.start(address, pages.byPath()));
+      toClose.push(HttpEndpoint.start(address, routes));
     } catch (ListenFailure failure) {
       // Jobs matter more than what is told of them: another may have the port.
       LOG.warn("--http: {}", failure.getMessage());

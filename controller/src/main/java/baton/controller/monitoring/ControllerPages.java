@@ -2,7 +2,7 @@ package baton.controller.monitoring;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.http.HttpAnswer;
-import baton.controller.http.HttpEndpoint.Page;
+import baton.controller.http.HttpRoutes.Page;
 import baton.controller.report.SystemdNotifier;
 import java.time.Duration;
 import java.util.Map;

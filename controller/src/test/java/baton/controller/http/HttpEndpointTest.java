@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.protocol.net.server.ListenFailure;
+import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,25 +20,29 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Which page answers a request, and what is said where none does. */
 final class HttpEndpointTest {
+  private static final int CONNECTIONS = 16;
+
+  private HttpRoutes routes;
   private HttpEndpoint endpoint;
 
   @BeforeEach
   void start() throws IOException {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    endpoint =
-        HttpEndpoint.start(
-            any,
+    routes =
+        HttpRoutes.of(
             Map.of(
                 "/",
                 () -> HttpAnswer.html("<p>\u00e4"),
                 "/readyz",
                 () -> HttpAnswer.unavailable("not ready\n")));
+    endpoint = HttpEndpoint.start(any, new HttpService(routes, CONNECTIONS));
   }
 
   @AfterEach
@@ -99,10 +104,89 @@ final class HttpEndpointTest {
     }
   }
 
+  /** Sends the text as it is, and reads until the server closes the connection. */
+  private String exchange(String request) throws IOException {
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), endpoint.address().getPort())) {
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Test
+  void aRouteGetsItsVariablesAndParametersDecoded() throws Exception {
+    routes.add(
+        "POST",
+        "/jobs/{id}/hold",
+        request ->
+            CompletableFuture.completedStage(
+                HttpAnswer.text(
+                    request.variable("id") + "|" + request.parameter("why").orElseThrow())));
+    answers("POST", "/jobs/7+1/hold?why=a%20b;c", 200, "7+1|a b;c");
+    answers("GET", "/jobs/7/hold", 405, "only POST\n");
+    answers("GET", "/jobs//hold", 404, "not found\n");
+  }
+
+  @Test
+  void aBugCostsOneRequestAndShowsNoData() throws Exception {
+    routes.get(
+        "/bug",
+        request -> {
+          throw new IllegalStateException("secret");
+        });
+    answers("GET", "/bug", 500, "internal error: java.lang.IllegalStateException\n");
+    answers("GET", "/", 200, "<p>\u00e4");
+  }
+
+  @Test
+  void aMalformedRequestIsRefusedAndEndsTheConnection() throws IOException {
+    assertTrue(exchange("GET /%zz HTTP/1.1\r\n\r\n").startsWith("HTTP/1.1 400 "));
+    assertTrue(exchange("no request at all\r\n\r\n").startsWith("HTTP/1.1 400 "));
+  }
+
+  @Test
+  void aClientOfHttp10GetsItsAnswerAndAClosedConnection() throws IOException {
+    assertTrue(exchange("GET / HTTP/1.0\r\n\r\n").endsWith("\r\n\r\n<p>\u00e4"));
+    assertTrue(exchange("HEAD / HTTP/1.0\r\n\r\n").endsWith("\r\n\r\n"));
+  }
+
+  @Test
+  void aLargeAnswerArrivesWhole() throws Exception {
+    String large = "0123456789".repeat(300_000);
+    routes.get("/large", request -> CompletableFuture.completedStage(HttpAnswer.text(large)));
+    answers("GET", "/large", 200, large);
+  }
+
+  @Test
+  void aStreamLearnsThatItsClientHasGone() throws Exception {
+    CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    routes.get(
+        "/stream",
+        request ->
+            CompletableFuture.completedStage(
+                HttpAnswer.stream(
+                    "text/event-stream",
+                    stream -> {
+                      stream.onClose(() -> closed.complete(stream.isWritable()));
+                      stream.write(Bytes.of((byte) '!'));
+                    })));
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), endpoint.address().getPort())) {
+      socket
+          .getOutputStream()
+          .write("GET /stream HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      for (int next = 0; next != '!'; next = socket.getInputStream().read()) {
+        assertTrue(next >= 0);
+      }
+      assertEquals(false, closed.isDone());
+    }
+    assertEquals(false, closed.get());
+  }
+
   @Test
   void anAddressThatIsTakenIsNamed() {
     ListenFailure failure =
-        assertThrows(ListenFailure.class, () -> HttpEndpoint.start(endpoint.address(), Map.of()));
+        assertThrows(ListenFailure.class, () -> HttpEndpoint.start(endpoint.address(), routes));
     assertTrue(
         failure.getMessage().contains(":" + endpoint.address().getPort() + ": the port is in use"));
   }

@@ -1,0 +1,156 @@
+package baton.controller.http;
+
+import baton.controller.clock.Background;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.stream.ChunkedWriteHandler;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Speaks HTTP on the connections that it is given, within limits (ADR 0052). At the connection
+ * limit it drops the client that has waited longest without a request, so that stalled clients
+ * cannot keep others out. Thread-safe.
+ */
+// what fails on a channel closes it
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class HttpService implements AutoCloseable {
+  static final int MAX_CONNECTIONS = 2048;
+
+  private static final Logger LOG = LoggerFactory.getLogger(HttpService.class);
+  private static final int THREADS = 8;
+  private static final int MAX_LINE_BYTES = 16 * 1024;
+  private static final int MAX_HEADER_BYTES = 32 * 1024;
+  private static final int MAX_BODY_BYTES = 32 * 1024;
+  private static final long MAX_UNSENT_BYTES = 256L * 1024 * 1024;
+
+  /** Health checks and refusals must get through while slow clients hold large answers. */
+  private static final int SMALL_ANSWER_BYTES = 16 * 1024;
+
+  private final HttpHandler handler;
+  private final int maxConnections;
+  private final ExecutorService threads;
+
+  // guarded by this
+  private final Set<Channel> open = new LinkedHashSet<>();
+  private final Set<Channel> idle = new LinkedHashSet<>();
+  private long unsentBytes;
+
+  public HttpService(HttpHandler handler) {
+    this(handler, MAX_CONNECTIONS);
+  }
+
+  HttpService(HttpHandler handler, int maxConnections) {
+    this.handler = handler;
+    this.maxConnections = maxConnections;
+    this.threads = Background.threads("http", THREADS, maxConnections);
+  }
+
+  /** Serves a connection from now on, or closes it if there is no room. Call on its event loop. */
+  public void adopt(Channel channel) {
+    if (!admit(channel)) {
+      channel.close();
+      return;
+    }
+    channel.closeFuture().addListener(closed -> forget(channel));
+    channel
+        .pipeline()
+        .addLast(
+            new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES),
+            new HttpObjectAggregator(MAX_BODY_BYTES, true),
+            new ChunkedWriteHandler(),
+            new HttpConnection(this));
+  }
+
+  private synchronized boolean admit(Channel channel) {
+    if (open.size() >= maxConnections) {
+      if (idle.isEmpty()) {
+        return false;
+      }
+      Channel longest = idle.iterator().next();
+      forget(longest);
+      longest.close();
+    }
+    return open.add(channel);
+  }
+
+  private synchronized void forget(Channel channel) {
+    open.remove(channel);
+    idle.remove(channel);
+  }
+
+  /** Notes whether a connection waits for a request. */
+  synchronized void setIdle(Channel channel, boolean isIdle) {
+    idle.remove(channel);
+    if (isIdle && open.contains(channel)) {
+      idle.add(channel);
+    }
+  }
+
+  /** Reserves room for an answer until {@link #release}. Returns false if there is none. */
+  synchronized boolean reserve(int bytes) {
+    if (bytes > SMALL_ANSWER_BYTES && unsentBytes > MAX_UNSENT_BYTES) {
+      return false;
+    }
+    unsentBytes += bytes;
+    return true;
+  }
+
+  synchronized void release(int bytes) {
+    unsentBytes -= bytes;
+  }
+
+  /** The stage never fails: a bug costs its request. */
+  CompletionStage<HttpAnswer> answer(HttpRequest request) {
+    try {
+      return CompletableFuture.supplyAsync(() -> handle(request), threads)
+          .thenCompose(Function.identity())
+          .exceptionally(fault -> failed(request, fault));
+    } catch (RejectedExecutionException full) {
+      return CompletableFuture.completedStage(busy());
+    }
+  }
+
+  private CompletionStage<HttpAnswer> handle(HttpRequest request) {
+    try {
+      return handler.handle(request);
+    } catch (IOException failure) {
+      return CompletableFuture.failedStage(failure);
+    }
+  }
+
+  private static HttpAnswer failed(HttpRequest request, Throwable fault) {
+    if (fault.getCause() instanceof RejectedExecutionException) {
+      return busy();
+    }
+    // A client can repeat the request at will, so it must not be able to fill the log.
+    LOG.debug("an HTTP {} request failed", request.method(), fault);
+    Throwable cause = fault.getCause() == null ? fault : fault.getCause();
+    return HttpAnswer.text(
+        HttpAnswer.FAULT, "internal error: " + cause.getClass().getName() + "\n");
+  }
+
+  static HttpAnswer busy() {
+    return HttpAnswer.unavailable("too many requests are waiting; try again\n")
+        .withHeader("Retry-After", "1");
+  }
+
+  @Override
+  public void close() {
+    Set<Channel> left;
+    synchronized (this) {
+      left = Set.copyOf(open);
+    }
+    left.forEach(Channel::close);
+    threads.shutdownNow();
+  }
+}

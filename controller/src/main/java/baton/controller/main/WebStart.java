@@ -1,0 +1,54 @@
+package baton.controller.main;
+
+import baton.controller.apply.change.Delta;
+import baton.controller.apply.change.Reply;
+import baton.controller.clock.Background;
+import baton.controller.http.HttpAnswer;
+import baton.controller.http.HttpRequest;
+import baton.controller.http.HttpRoutes;
+import baton.controller.model.ClusterState;
+import baton.controller.replication.Replicator;
+import baton.controller.rpc.handler.RpcContext;
+import baton.controller.web.Api;
+import baton.controller.web.ApiError;
+import baton.controller.web.Viewer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+
+/** Wires the API and the live page, once the controller serves. */
+final class WebStart {
+  private static final int WAITING_REQUESTS = 1024;
+
+  private final HttpRoutes routes;
+  private final RpcContext context;
+  private final Replicator<ClusterState, Reply, Delta> replicator;
+  private final Consumer<AutoCloseable> toClose;
+
+  WebStart(
+      HttpRoutes routes,
+      RpcContext context,
+      Replicator<ClusterState, Reply, Delta> replicator,
+      Consumer<AutoCloseable> toClose) {
+    this.routes = routes;
+    this.context = context;
+    this.replicator = replicator;
+    this.toClose = toClose;
+  }
+
+  Api start() {
+    // Viewers must leave most cores to the scheduler and to Slurm's clients.
+    int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+    ExecutorService readers = Background.threads("api", threads, WAITING_REQUESTS);
+    toClose.accept(readers::shutdownNow);
+    Api api = new Api(routes, context, WebStart::loopbackOnly, replicator::awaitCurrent, readers);
+    return api;
+  }
+
+  private static CompletionStage<Viewer> loopbackOnly(HttpRequest request) {
+    return request.origin().local().getAddress().isLoopbackAddress()
+        ? CompletableFuture.completedStage(Viewer.ANONYMOUS)
+        : CompletableFuture.failedStage(new ApiError(HttpAnswer.UNAUTHORIZED, "Log in first."));
+  }
+}

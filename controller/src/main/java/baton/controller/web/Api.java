@@ -1,0 +1,142 @@
+package baton.controller.web;
+
+import baton.controller.http.HttpAnswer;
+import baton.controller.http.HttpHandler;
+import baton.controller.http.HttpRequest;
+import baton.controller.http.HttpRoutes;
+import baton.controller.model.ClusterState;
+import baton.controller.query.Requester;
+import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.McsPrivacy;
+import baton.controller.rules.access.Permission;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+
+/**
+ * Registers the API's endpoints, and does for each request what none may forget: it identifies the
+ * viewer, waits until the local state is current (ADR 0035), and contains bugs. Thread-safe.
+ */
+public final class Api {
+  private static final Duration CURRENT_WITHIN = Duration.ofSeconds(3);
+
+  /** Answers a call, or throws an {@link ApiError}. */
+  @FunctionalInterface
+  public interface Endpoint {
+    HttpAnswer answer(ApiCall call);
+  }
+
+  /** An endpoint that waits for something, such as a commit. */
+  @FunctionalInterface
+  public interface AsyncEndpoint {
+    CompletionStage<HttpAnswer> answer(ApiCall call);
+  }
+
+  private final HttpRoutes routes;
+  private final RpcContext context;
+  private final Login login;
+  private final Function<Duration, CompletionStage<Boolean>> current;
+  private final Executor readers;
+
+  /**
+   * @param current waits until the local state is current, for at most the given time
+   * @param readers runs the endpoints; a request that it rejects gets status 503
+   */
+  public Api(
+      HttpRoutes routes,
+      RpcContext context,
+      Login login,
+      Function<Duration, CompletionStage<Boolean>> current,
+      Executor readers) {
+    this.routes = routes;
+    this.context = context;
+    this.login = login;
+    this.current = current;
+    this.readers = readers;
+  }
+
+  /** The same API for endpoints that run on other threads. */
+  public Api on(Executor threads) {
+    return new Api(routes, context, login, current, threads);
+  }
+
+  /** The same API for endpoints that must also answer without a quorum. */
+  public Api withoutQuorum() {
+    return new Api(routes, context, login, any -> CompletableFuture.completedStage(true), readers);
+  }
+
+  public void get(String pattern, Endpoint endpoint) {
+    add("GET", pattern, call -> CompletableFuture.completedStage(endpoint.answer(call)));
+  }
+
+  public void add(String method, String pattern, AsyncEndpoint endpoint) {
+    HttpHandler handler =
+        request ->
+            login
+                .identify(request)
+                .thenCompose(viewer -> serve(request, viewer, endpoint))
+                .exceptionally(failure -> refusal(pattern, failure));
+    routes.add(method, pattern, handler);
+  }
+
+  private CompletionStage<HttpAnswer> serve(
+      HttpRequest request, Viewer viewer, AsyncEndpoint endpoint) {
+    return current
+        .apply(CURRENT_WITHIN)
+        .thenAccept(Api::requireCurrent)
+        .thenCompose(checked -> groups(viewer))
+        .thenComposeAsync(groups -> endpoint.answer(call(request, viewer, groups)), readers);
+  }
+
+  private static void requireCurrent(boolean isCurrent) {
+    if (!isCurrent) {
+      throw new ApiError(
+          HttpAnswer.UNAVAILABLE, "This controller has no quorum. Try again, or ask another one.");
+    }
+  }
+
+  /** A viewer whose groups cannot be looked up has none, and so sees fewer jobs. */
+  private CompletionStage<Set<String>> groups(Viewer viewer) {
+    return viewer.authenticated() && McsPrivacy.needsGroups(context.snapshots().current().config())
+        ? context
+            .identities()
+            .groupNames(viewer.uid(), viewer.gid())
+            .exceptionally(outage -> Set.of())
+        : CompletableFuture.completedStage(Set.of());
+  }
+
+  private ApiCall call(HttpRequest request, Viewer viewer, Set<String> groups) {
+    ClusterState state = context.snapshots().current();
+    Requester requester =
+        new Requester(
+            viewer.uid(),
+            viewer.gid(),
+            viewer.authenticated() && Access.of(state, viewer.uid()).may(Permission.SEE_ALL),
+            EmulatedRelease.of(state.config()),
+            0,
+            context.now().truncatedTo(ChronoUnit.SECONDS),
+            groups);
+    return new ApiCall(request, viewer, state, requester);
+  }
+
+  private HttpAnswer refusal(String pattern, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof ApiError error) {
+      return error.answer();
+    }
+    if (cause instanceof RejectedExecutionException) {
+      return new ApiError(HttpAnswer.UNAVAILABLE, "The controller is busy. Try again.").answer();
+    }
+    context.quarantine().failed("answering", pattern, null, cause);
+    return new ApiError(HttpAnswer.FAULT, "Internal error. The controller's log has the cause.")
+        .answer();
+  }
+}

@@ -1,0 +1,58 @@
+package baton.controller.web;
+
+import baton.controller.http.HttpAnswer;
+import baton.protocol.type.Bytes;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+
+/**
+ * The API's JSON, mapped from and to records. Keys are in snake case, and null values are left out.
+ * Unknown keys are ignored, so that a command can talk to a newer controller.
+ */
+public final class ApiJson {
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder()
+          .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+          .defaultPropertyInclusion(
+              JsonInclude.Value.construct(
+                  JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .build();
+
+  private ApiJson() {}
+
+  public static Bytes write(Object value) {
+    try {
+      return Bytes.owning(MAPPER.writeValueAsBytes(value));
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(value.getClass() + " has no JSON form", e);
+    }
+  }
+
+  /**
+   * Parses a value.
+   *
+   * @throws IOException if the text is not JSON of that type
+   */
+  public static <T> T read(Bytes json, Class<T> type) throws IOException {
+    T value = MAPPER.readValue(json.toByteArray(), type);
+    if (value == null) {
+      throw new IOException("expected an object, but found null");
+    }
+    return value;
+  }
+
+  public static HttpAnswer answer(Object value) {
+    return answer(HttpAnswer.OK, value);
+  }
+
+  public static HttpAnswer answer(int status, Object value) {
+    return HttpAnswer.of(status, "application/json", write(value))
+        .withHeader("Cache-Control", "no-store");
+  }
+}
