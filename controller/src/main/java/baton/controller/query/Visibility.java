@@ -20,7 +20,7 @@ import java.util.Set;
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/{partition_mgr,job_mgr,node_mgr}.c.
  */
-final class Visibility {
+public final class Visibility {
 
   private final ClusterState state;
   private final Requester requester;
@@ -30,7 +30,7 @@ final class Visibility {
   /** Null until a node is asked about: most answers are about jobs. */
   private Set<NodeName> hiddenNodes;
 
-  Visibility(ClusterState state, Requester requester) {
+  public Visibility(ClusterState state, Requester requester) {
     this.state = state;
     this.requester = requester;
     if (requester.operator() || requester.all()) {
@@ -50,21 +50,21 @@ final class Visibility {
   }
 
   /** True if all nodes are withheld from everybody but operators. */
-  boolean nodesDenied() {
+  public boolean nodesDenied() {
     return !requester.operator() && PrivateDataFlag.NODES.isIn(state.config().privateData());
   }
 
   /** True if all partitions are withheld from everybody but operators. */
-  boolean partitionsDenied() {
+  public boolean partitionsDenied() {
     return !requester.operator() && PrivateDataFlag.PARTITIONS.isIn(state.config().privateData());
   }
 
-  boolean shows(Partition partition) {
+  public boolean shows(Partition partition) {
     return !hidden.contains(partition.name());
   }
 
   /** True if the asker's own groups or jobs decide which jobs he may see. */
-  boolean jobsArePersonal() {
+  public boolean jobsArePersonal() {
     return !requester.operator()
         && (!hidden.isEmpty()
             || anyGroups
@@ -72,7 +72,7 @@ final class Visibility {
   }
 
   /** A node is hidden if it is in partitions and all of them are. */
-  boolean shows(NodeName node) {
+  public boolean shows(NodeName node) {
     if (hiddenNodes == null) {
       hiddenNodes = new HashSet<>();
       hidden.forEach(name -> hiddenNodes.addAll(state.partitions().require(name).members()));
@@ -85,12 +85,12 @@ final class Visibility {
     return !hiddenNodes.contains(node);
   }
 
-  boolean shows(Job job) {
+  public boolean shows(Job job) {
     return requester.operator() || (inShownPartition(job) && showsOwner(job));
   }
 
   /** As for a job that is asked for by its id: its partition does not matter. */
-  boolean showsOwner(Job job) {
+  public boolean showsOwner(Job job) {
     if (requester.operator()) {
       return true;
     }
