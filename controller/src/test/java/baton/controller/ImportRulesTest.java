@@ -34,6 +34,7 @@ class ImportRulesTest {
     "baton.controller.apply..",
     "baton.controller.scheduler..",
     "baton.controller.query..",
+    "baton.controller.explain..",
   };
 
   private static final JavaClasses CLASSES =
