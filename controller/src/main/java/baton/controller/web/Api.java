@@ -4,6 +4,7 @@ import baton.controller.http.HttpAnswer;
 import baton.controller.http.HttpHandler;
 import baton.controller.http.HttpRequest;
 import baton.controller.http.HttpRoutes;
+import baton.controller.http.HttpStream;
 import baton.controller.model.ClusterState;
 import baton.controller.query.Requester;
 import baton.controller.rpc.handler.RpcContext;
@@ -12,6 +13,7 @@ import baton.controller.rules.access.Access;
 import baton.controller.rules.access.McsPrivacy;
 import baton.controller.rules.access.Permission;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +21,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -73,6 +77,11 @@ public final class Api {
     return new Api(routes, context, login, any -> CompletableFuture.completedStage(true), readers);
   }
 
+  /** The same API for endpoints that identify their viewers in another way. */
+  public Api with(Login other) {
+    return new Api(routes, context, other, current, readers);
+  }
+
   public void get(String pattern, Endpoint endpoint) {
     add("GET", pattern, call -> CompletableFuture.completedStage(endpoint.answer(call)));
   }
@@ -93,7 +102,26 @@ public final class Api {
         .apply(CURRENT_WITHIN)
         .thenAccept(Api::requireCurrent)
         .thenCompose(checked -> groups(viewer))
-        .thenComposeAsync(groups -> endpoint.answer(call(request, viewer, groups)), readers);
+        .thenComposeAsync(groups -> endpoint.answer(call(request, viewer, groups)), readers)
+        .thenApply(answer -> viewer.expires().map(end -> until(end, answer)).orElse(answer));
+  }
+
+  /** A stream must not outlive the token that opened it. */
+  private HttpAnswer until(Instant end, HttpAnswer answer) {
+    Consumer<HttpStream> closer =
+        stream -> {
+          long millis = Duration.between(context.time().now(), end).toMillis();
+          CompletableFuture<Void> expiry =
+              new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
+          CompletionStage<Void> unused = expiry.thenRun(stream::close);
+          stream.onClose(() -> expiry.cancel(false));
+        };
+    return new HttpAnswer(
+        answer.status(),
+        answer.type(),
+        answer.body(),
+        answer.headers(),
+        answer.stream().map(writer -> writer.andThen(closer)));
   }
 
   private static void requireCurrent(boolean isCurrent) {
