@@ -78,6 +78,7 @@ import baton.controller.startup.ForeignControllerWatch;
 import baton.controller.startup.ForeignControllers;
 import baton.controller.startup.FormatAdoption;
 import baton.controller.startup.LoadedConfiguration;
+import baton.controller.web.Api;
 import baton.protocol.auth.Audience;
 import baton.protocol.auth.Authenticator;
 import baton.protocol.auth.DigestType;
@@ -153,6 +154,7 @@ public final class Controller implements AutoCloseable {
   private Optional<MungeWatch> mungeWatch;
   private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
   private final HttpRoutes routes = HttpRoutes.of(pages.byPath());
+  private final ViewsStart views = new ViewsStart();
   private volatile Optional<String> rival = Optional.empty();
   private volatile boolean removed;
 
@@ -431,7 +433,8 @@ public final class Controller implements AutoCloseable {
     }
     replicator.follow(ports);
     watchMunge();
-    new WebStart(routes, context, replicator, toClose::push).start();
+    Api api = new WebStart(routes, context, replicator, toClose::push).start();
+    views.start(api, context, toClose::push);
     publishStatus(table);
   }
 
