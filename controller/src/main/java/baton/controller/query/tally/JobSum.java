@@ -1,0 +1,65 @@
+package baton.controller.query.tally;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.Job;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeResources;
+import baton.controller.model.TresCount;
+import baton.controller.model.resource.GresKind;
+import baton.controller.model.resource.Tres;
+import baton.controller.rules.gres.GresCounts;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import java.util.Map;
+
+/**
+ * A count of jobs and their resources: what active jobs hold, and what pending jobs ask for.
+ *
+ * @param records an array's pending tasks count as one
+ * @param tasks each task of an array counts
+ */
+public record JobSum(long records, long tasks, long cpus, long memoryMiB, long gpus) {
+  public static final JobSum NONE = new JobSum(0, 0, 0, 0, 0);
+
+  public static JobSum of(Job job) {
+    long tasks = JobArrays.jobCount(job);
+    if (JobLifecycle.isActive(job) && !job.allocation().isEmpty()) {
+      Allocation allocation = job.allocation().get(0);
+      Tres held = NodeResources.heldBy(allocation);
+      long gpus =
+          gpus(GresCounts.held(allocation.nodes().stream().map(NodeAllocation::gres).toList()));
+      return new JobSum(1, tasks, held.cpus(), held.memoryMiB(), gpus);
+    }
+    if (!JobLifecycle.isPending(job)) {
+      return new JobSum(1, tasks, 0, 0, 0);
+    }
+    TresCount asked = job.requestedTres();
+    return new JobSum(
+        1,
+        tasks,
+        tasks * (asked == null ? job.request().minCpus() : asked.cpus()),
+        tasks * (asked == null ? 0 : asked.memoryMiB()),
+        tasks * gpus(GresCounts.asked(job.request())));
+  }
+
+  static long gpus(Map<GresKind, Long> counts) {
+    long gpus = 0;
+    for (Map.Entry<GresKind, Long> one : counts.entrySet()) {
+      gpus += GresKind.isGpu(one.getKey().name()) ? one.getValue() : 0;
+    }
+    return gpus;
+  }
+
+  public JobSum plus(JobSum other) {
+    return new JobSum(
+        records + other.records,
+        tasks + other.tasks,
+        cpus + other.cpus,
+        memoryMiB + other.memoryMiB,
+        gpus + other.gpus);
+  }
+
+  JobSum negated() {
+    return new JobSum(-records, -tasks, -cpus, -memoryMiB, -gpus);
+  }
+}

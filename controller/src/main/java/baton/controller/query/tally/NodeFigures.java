@@ -1,0 +1,101 @@
+package baton.controller.query.tally;
+
+import baton.controller.model.Holding;
+import baton.controller.model.NodeState;
+import baton.controller.model.NodeTotals;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.query.NodeAnswers;
+import baton.controller.rules.gres.GresCounts;
+import baton.protocol.message.NodeInfo;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * One node, as an operator sees it.
+ *
+ * @param base the base state, with MIXED told apart from ALLOCATED
+ */
+public record NodeFigures(
+    NodeInfo info,
+    NodeState base,
+    NodeStanding standing,
+    List<String> partitions,
+    long gpus,
+    long allocatedGpus) {
+
+  static NodeFigures of(NodeInfo info, NodeAnswers.Source source, List<String> partitions) {
+    NodeState base = NodeState.of(info.nodeState() & NodeFlag.BASE_STATE);
+    boolean isUp = base != NodeState.DOWN && base != NodeState.FUTURE;
+    boolean isUsed = info.allocatedCpus() > 0 || info.allocatedMemory() > 0;
+    if (isUp && isUsed && info.allocatedCpus() < info.effectiveCpus()) {
+      base = NodeState.MIXED;
+    }
+    long allocatedGpus = 0;
+    for (Holding holding : source.holdings()) {
+      allocatedGpus += JobSum.gpus(GresCounts.of(holding.held().gres()));
+    }
+    NodeTotals defined = NodeTotals.of(List.of(source.node().definition()));
+    return new NodeFigures(
+        info,
+        base,
+        NodeStanding.of(base, info.nodeState()),
+        partitions,
+        JobSum.gpus(GresCounts.configured(defined)),
+        allocatedGpus);
+  }
+
+  public String name() {
+    return info.nodeName();
+  }
+
+  public boolean has(NodeFlag flag) {
+    return flag.isIn(info.nodeState());
+  }
+
+  /** False if the node is down, drained or not yet there: what is free on it is not idle. */
+  public boolean takesJobs() {
+    return base != NodeState.DOWN && base != NodeState.FUTURE && !has(NodeFlag.DRAIN);
+  }
+
+  public Usage cpus() {
+    return usage(info.effectiveCpus(), info.allocatedCpus());
+  }
+
+  /** In MiB. */
+  public Usage memory() {
+    return usage(info.realMemory() - info.memorySpecLimit(), info.allocatedMemory());
+  }
+
+  public Usage gpuUsage() {
+    return usage(gpus, allocatedGpus);
+  }
+
+  private Usage usage(long total, long allocated) {
+    long free = Math.max(0, total - allocated);
+    return takesJobs() ? new Usage(allocated, free, 0) : new Usage(allocated, 0, free);
+  }
+
+  /**
+   * How much of a resource is in use.
+   *
+   * @param unavailable free, but on nodes that take no jobs
+   */
+  public record Usage(long allocated, long idle, long unavailable) {
+    public static Usage sum(List<NodeFigures> nodes, Function<NodeFigures, Usage> resource) {
+      long allocated = 0;
+      long idle = 0;
+      long unavailable = 0;
+      for (NodeFigures node : nodes) {
+        Usage one = resource.apply(node);
+        allocated += one.allocated;
+        idle += one.idle;
+        unavailable += one.unavailable;
+      }
+      return new Usage(allocated, idle, unavailable);
+    }
+
+    public long total() {
+      return allocated + idle + unavailable;
+    }
+  }
+}
