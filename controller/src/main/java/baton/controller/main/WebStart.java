@@ -12,6 +12,8 @@ import baton.controller.rpc.handler.RpcContext;
 import baton.controller.web.Api;
 import baton.controller.web.ApiError;
 import baton.controller.web.Viewer;
+import baton.controller.web.jobs.JobsApi;
+import baton.controller.web.page.PageFiles;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -43,6 +45,8 @@ final class WebStart {
     ExecutorService readers = Background.threads("api", threads, WAITING_REQUESTS);
     toClose.accept(readers::shutdownNow);
     Api api = new Api(routes, context, WebStart::loopbackOnly, replicator::awaitCurrent, readers);
+    PageFiles.register(routes, readers);
+    new JobsApi(context.time(), context.quarantine()).register(api);
     return api;
   }
 

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Slurm's word for why a job waits. Elsewhere clients make it from the number. */
-final class ReasonText {
+public final class ReasonText {
   private ReasonText() {}
 
-  static String of(JobReason reason) {
+  public static String of(JobReason reason) {
     return switch (reason) {
       case HELD_BY_ADMIN -> "JobHeldAdmin";
       case HELD_BY_USER -> "JobHeldUser";

@@ -1,0 +1,60 @@
+package baton.controller.web.jobs;
+
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import java.util.List;
+import java.util.Map;
+
+/** A job's id, state and owner as squeue prints them. */
+final class JobWords {
+  private static final int LONGEST_TASK_LIST = 64;
+
+  /** The first of these flags that is set hides the base state. */
+  private static final List<Map.Entry<JobFlag, String>> FLAGS =
+      List.of(
+          Map.entry(JobFlag.COMPLETING, "COMPLETING"),
+          Map.entry(JobFlag.CONFIGURING, "CONFIGURING"),
+          Map.entry(JobFlag.RESIZING, "RESIZING"),
+          Map.entry(JobFlag.REQUEUE, "REQUEUED"),
+          Map.entry(JobFlag.REQUEUE_HOLD, "REQUEUE_HOLD"),
+          Map.entry(JobFlag.SPECIAL_EXIT, "SPECIAL_EXIT"),
+          Map.entry(JobFlag.STOPPED, "STOPPED"),
+          Map.entry(JobFlag.REVOKED, "REVOKED"),
+          Map.entry(JobFlag.RESERVATION_DELETED, "RESV_DEL_HOLD"),
+          Map.entry(JobFlag.SIGNALING, "SIGNALING"));
+
+  private JobWords() {}
+
+  static String id(Job job) {
+    if (JobArrays.isUnsplit(job)) {
+      String tasks = JobArrays.text(job.arrayPendingTasks().toBitSet(), LONGEST_TASK_LIST);
+      return job.arrayJobId() + "_[" + tasks + "]";
+    }
+    if (JobArrays.isTask(job)) {
+      return job.arrayJobId() + "_" + job.arrayTaskId();
+    }
+    return HetGroups.isComponent(job)
+        ? HetGroups.leaderOf(job) + "+" + job.hetOffset()
+        : job.id().toString();
+  }
+
+  static String state(Job job) {
+    if (job.stateFlags() != 0) {
+      for (Map.Entry<JobFlag, String> flag : FLAGS) {
+        if (flag.getKey().isIn(job.stateFlags())) {
+          return flag.getValue();
+        }
+      }
+    }
+    return job.state() == JobState.COMPLETE ? "COMPLETED" : job.state().name();
+  }
+
+  /** The name was looked up at submission, so showing it never waits for the name service. */
+  static String user(Job job) {
+    String name = job.request().userName();
+    return name == null ? Long.toString(job.request().userId().value()) : name;
+  }
+}

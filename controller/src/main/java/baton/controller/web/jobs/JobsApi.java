@@ -1,0 +1,126 @@
+package baton.controller.web.jobs;
+
+import baton.controller.clock.TimeSource;
+import baton.controller.fault.Failures;
+import baton.controller.fault.Quarantine;
+import baton.controller.http.HttpAnswer;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.query.Visibility;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.web.Api;
+import baton.controller.web.ApiCall;
+import baton.controller.web.ApiError;
+import baton.controller.web.ApiJson;
+import java.lang.ref.SoftReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** <code>GET /api/v1/jobs</code> and <code>GET /api/v1/jobs/{id}</code>. Thread-safe. */
+public final class JobsApi {
+  private static final int DEFAULT_ROWS = 100;
+  private static final int MOST_ROWS = 10_000;
+
+  private final TimeSource time;
+  private final Quarantine quarantine;
+
+  /** Soft, because it keeps an old state alive after the last viewer has left. */
+  private SoftReference<QueueSnapshot> latest = new SoftReference<>(null);
+
+  public JobsApi(TimeSource time, Quarantine quarantine) {
+    this.time = time;
+    this.quarantine = quarantine;
+  }
+
+  public void register(Api api) {
+    api.get("/api/v1/jobs", this::list);
+    api.get("/api/v1/jobs/{id}", call -> ApiJson.answer(detail(call)));
+  }
+
+  HttpAnswer list(ApiCall call) {
+    return switch (call.request().parameter("format").orElse("json")) {
+      case "json" -> ApiJson.answer(page(call, DEFAULT_ROWS));
+      case "csv" -> JobsCsv.answer(page(call, MOST_ROWS));
+      default -> throw new ApiError(HttpAnswer.BAD_REQUEST, "The format must be json or csv.");
+    };
+  }
+
+  private JobPage page(ApiCall call, int defaultRows) {
+    int offset = number(call, "offset", Integer.MAX_VALUE).orElse(0);
+    int limit = number(call, "limit", MOST_ROWS).orElse(defaultRows);
+    Optional<JobOrder> order = call.request().parameter("sort").map(JobOrder::parse);
+    JobFilter filter = JobFilter.of(call);
+    QueueSnapshot queue = snapshot(call.state());
+    Selection selection = queue.select(call.requester(), filter, order.orElse(JobOrder.DEFAULT));
+    List<Job> jobs =
+        order.isPresent()
+            ? selection.page(offset, limit)
+            : selection.page(offset, limit, call.viewer().uid());
+    JobRows maker = new JobRows(queue.state(), call.requester());
+    List<JobRow> rows = new ArrayList<>();
+    Failures failures = new Failures();
+    failures.each(
+        "listing job", jobs, Job::id, job -> rows.add(maker.row(job, selection.tasksOf(job))));
+    quarantine.failed(failures.all());
+    return new JobPage(
+        now(call),
+        queue.isBehind(call.state()),
+        selection.size(),
+        offset,
+        limit,
+        selection.states(),
+        rows);
+  }
+
+  private synchronized QueueSnapshot snapshot(ClusterState state) {
+    QueueSnapshot queue = latest.get();
+    if (queue == null || !queue.serves(state, time.monotonicNanos())) {
+      queue = new QueueSnapshot(state, time.monotonicNanos());
+      latest = new SoftReference<>(queue);
+    }
+    return queue;
+  }
+
+  JobDetail detail(ApiCall call) {
+    String id = call.request().variable("id");
+    JobAddress address = JobAddress.parse(id);
+    Visibility visibility = new Visibility(call.state(), call.requester());
+    List<Job> records =
+        address.records(call.state()).stream().filter(visibility::showsOwner).toList();
+    if (records.isEmpty()) {
+      // The same answer for a hidden job, so that its existence stays private.
+      throw new ApiError(
+          HttpAnswer.NOT_FOUND, "There is no job " + id + ". If it ended long ago, try sacct.");
+    }
+    Job first = JobOrder.DEFAULT.sorted(records, now(call)).get(0);
+    JobRows maker = new JobRows(call.state(), call.requester());
+    return new JobDetail(
+        now(call),
+        maker.row(first, address.isArray(call.state()) ? tasks(records) : null),
+        maker.submission(first));
+  }
+
+  private static Map<String, Long> tasks(List<Job> records) {
+    Map<String, Long> tasks = new TreeMap<>();
+    records.forEach(
+        job -> tasks.merge(JobWords.state(job), (long) JobArrays.jobCount(job), Long::sum));
+    return tasks;
+  }
+
+  private static long now(ApiCall call) {
+    return call.requester().now().getEpochSecond();
+  }
+
+  private static Optional<Integer> number(ApiCall call, String name, int most) {
+    Optional<String> text = call.request().parameter(name);
+    if (text.isPresent()
+        && (!text.get().matches("\\d{1,10}") || Long.parseLong(text.get()) > most)) {
+      throw new ApiError(
+          HttpAnswer.BAD_REQUEST, "The " + name + " must be a number from 0 to " + most + ".");
+    }
+    return text.map(Integer::parseInt);
+  }
+}

@@ -1,0 +1,83 @@
+package baton.controller.web.jobs;
+
+import baton.controller.model.Job;
+import baton.controller.rules.job.JobArrays;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** The rows that a filter leaves, on all pages. Immutable, so viewers can share it. */
+final class Selection {
+  private final List<Job> rows = new ArrayList<>();
+  private final Map<String, Long> states = new TreeMap<>();
+  private final Map<JobId, Map<String, Long>> arrays = new HashMap<>();
+
+  /** The uid of each row: finding one viewer's rows must not visit every job. */
+  private final long[] owners;
+
+  /**
+   * An array is grouped after filtering, so its counts hold only tasks that the viewer may see.
+   *
+   * @param jobs in the order of the rows
+   */
+  Selection(List<Job> jobs, Predicate<Job> visible, JobFilter filter) {
+    for (Job job : jobs) {
+      if (filter.admits(job) && visible.test(job)) {
+        add(job, filter);
+      }
+    }
+    owners = rows.stream().mapToLong(job -> job.request().userId().value()).toArray();
+  }
+
+  private void add(Job job, JobFilter filter) {
+    String state = JobWords.state(job);
+    long count = JobArrays.jobCount(job);
+    states.merge(state, count, Long::sum);
+    if (!filter.admitsState(state)) {
+      return;
+    }
+    if (!JobArrays.isPart(job) || filter.array().isPresent()) {
+      rows.add(job);
+      return;
+    }
+    Map<String, Long> tasks = arrays.computeIfAbsent(job.arrayJobId(), any -> new TreeMap<>());
+    if (tasks.isEmpty()) {
+      rows.add(job);
+    }
+    tasks.merge(state, count, Long::sum);
+  }
+
+  int size() {
+    return rows.size();
+  }
+
+  Map<String, Long> states() {
+    return states;
+  }
+
+  /** The counts of the array that a row stands for; null for a single job. */
+  Map<String, Long> tasksOf(Job row) {
+    return JobArrays.isPart(row) ? arrays.get(row.arrayJobId()) : null;
+  }
+
+  List<Job> page(int offset, int limit) {
+    return rows.subList(Math.min(offset, size()), (int) Math.min((long) offset + limit, size()));
+  }
+
+  /** A page of the list in which one user's rows come before all others. */
+  List<Job> page(int offset, int limit, Uid first) {
+    return IntStream.concat(
+            IntStream.range(0, size()).filter(row -> owners[row] == first.value()),
+            IntStream.range(0, size()).filter(row -> owners[row] != first.value()))
+        .skip(offset)
+        .limit(limit)
+        .mapToObj(rows::get)
+        .toList();
+  }
+}
