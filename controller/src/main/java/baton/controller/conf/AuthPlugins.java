@@ -2,6 +2,7 @@ package baton.controller.conf;
 
 import baton.protocol.auth.AuthPlugin;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -39,11 +40,15 @@ public record AuthPlugins(AuthPlugin auth, AuthPlugin cred) {
   }
 
   private static Optional<AuthPlugin> named(String type, SlurmConf conf) {
+    return named(type, conf.release());
+  }
+
+  static Optional<AuthPlugin> named(String type, Release release) {
     return switch (type.toLowerCase(Locale.ROOT).replaceFirst("^(auth|cred|crypto)/", "")) {
       case "munge" -> Optional.of(AuthPlugin.MUNGE);
       case "none" -> Optional.of(AuthPlugin.NONE);
       case "slurm" ->
-          Optional.of(AuthPlugin.SLURM).filter(any -> Behaviour.HAS_AUTH_SLURM.in(conf.release()));
+          Optional.of(AuthPlugin.SLURM).filter(any -> Behaviour.HAS_AUTH_SLURM.in(release));
       default -> Optional.empty();
     };
   }

@@ -95,8 +95,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         .thenAcceptAsync(answer -> send(context, answer), context.executor());
   }
 
-  private static Optional<HttpRequest> decode(
-      ChannelHandlerContext context, FullHttpRequest message) {
+  private Optional<HttpRequest> decode(ChannelHandlerContext context, FullHttpRequest message) {
     if (message.decoderResult().isFailure()) {
       return Optional.empty();
     }
@@ -108,7 +107,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         new HttpRequest.Origin(
             (InetSocketAddress) context.channel().remoteAddress(),
             (InetSocketAddress) context.channel().localAddress(),
-            context.pipeline().get(SslHandler.class) != null);
+            context.pipeline().get(SslHandler.class) != null,
+            service.port());
     try {
       QueryStringDecoder target =
           QueryStringDecoder.builder().semicolonIsNormalChar(true).build(message.uri());
@@ -173,11 +173,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     writer.accept(stream);
   }
 
-  private static HttpResponse head(HttpAnswer answer) {
+  private HttpResponse head(HttpAnswer answer) {
     HttpResponse head =
         new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
     head.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type());
     head.headers().set("X-Content-Type-Options", "nosniff");
+    if (service.port() == HttpRequest.Port.SLURM) {
+      head.headers().set(HttpHeaderNames.SERVER, SharedPort.SERVER);
+    }
     answer.headers().forEach(header -> head.headers().add(header.getKey(), header.getValue()));
     return head;
   }

@@ -27,6 +27,14 @@ public record HttpRequest(
     Origin origin,
     Map<String, String> variables) {
 
+  /** The kinds of port that serve HTTP. */
+  public enum Port {
+    /** The one of {@code --http}. */
+    HTTP,
+    /** SlurmctldPort, which every user and node can reach. */
+    SLURM
+  }
+
   /**
    * How a request arrived.
    *
@@ -34,7 +42,13 @@ public record HttpRequest(
    * @param local the address that accepted the connection
    * @param encrypted whether the connection uses TLS
    */
-  public record Origin(InetSocketAddress peer, InetSocketAddress local, boolean encrypted) {}
+  public record Origin(
+      InetSocketAddress peer, InetSocketAddress local, boolean encrypted, Port port) {
+    /** On the port of {@code --http}. */
+    public Origin(InetSocketAddress peer, InetSocketAddress local, boolean encrypted) {
+      this(peer, local, encrypted, Port.HTTP);
+    }
+  }
 
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name.toLowerCase(Locale.ROOT)));

@@ -1,10 +1,12 @@
 package baton.controller.http;
 
+import baton.controller.http.HttpRequest.Port;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +25,7 @@ public final class HttpRoutes implements HttpHandler {
     HttpAnswer get() throws IOException;
   }
 
-  private record Route(String method, List<String> pattern, HttpHandler handler) {
+  private record Route(Set<Port> ports, String method, List<String> pattern, HttpHandler handler) {
     Optional<Map<String, String>> match(List<String> path) {
       if (path.size() != pattern.size()) {
         return Optional.empty();
@@ -41,13 +43,31 @@ public final class HttpRoutes implements HttpHandler {
     }
   }
 
-  private final List<Route> routes = new CopyOnWriteArrayList<>();
+  private final List<Route> routes;
+  private final Set<Port> ports;
 
-  /** Routes for pages by path. */
+  public HttpRoutes() {
+    this(new CopyOnWriteArrayList<>(), Set.of(Port.values()));
+  }
+
+  private HttpRoutes(List<Route> routes, Set<Port> ports) {
+    this.routes = routes;
+    this.ports = ports;
+  }
+
+  /** The same table. Routes that are added through the result exist on that port alone. */
+  public HttpRoutes only(Port port) {
+    return new HttpRoutes(routes, Set.of(port));
+  }
+
+  /** Routes for pages by path. Pages ask for no credential, so the Slurm port lacks them. */
   public static HttpRoutes of(Map<String, Page> pages) {
     HttpRoutes routes = new HttpRoutes();
     pages.forEach(
-        (path, page) -> routes.get(path, request -> CompletableFuture.completedStage(page.get())));
+        (path, page) ->
+            routes
+                .only(Port.HTTP)
+                .get(path, request -> CompletableFuture.completedStage(page.get())));
     return routes;
   }
 
@@ -56,7 +76,7 @@ public final class HttpRoutes implements HttpHandler {
   }
 
   public void add(String method, String pattern, HttpHandler handler) {
-    routes.add(new Route(method, segments(pattern), handler));
+    routes.add(new Route(ports, method, segments(pattern), handler));
   }
 
   @Override
@@ -64,7 +84,8 @@ public final class HttpRoutes implements HttpHandler {
     List<String> path = segments(request.path());
     SortedSet<String> allowed = new TreeSet<>();
     for (Route route : routes) {
-      Optional<Map<String, String>> variables = route.match(path);
+      Optional<Map<String, String>> variables =
+          route.ports().contains(request.origin().port()) ? route.match(path) : Optional.empty();
       if (variables.isPresent() && route.method().equals(request.method())) {
         return route.handler().handle(request.with(variables.get()));
       }

@@ -38,6 +38,7 @@ public final class HttpService implements AutoCloseable {
 
   private final HttpHandler handler;
   private final int maxConnections;
+  private final HttpRequest.Port port;
   private final ExecutorService threads;
 
   // guarded by this
@@ -50,9 +51,22 @@ public final class HttpService implements AutoCloseable {
   }
 
   HttpService(HttpHandler handler, int maxConnections) {
+    this(handler, maxConnections, HttpRequest.Port.HTTP);
+  }
+
+  HttpService(HttpHandler handler, HttpRequest.Port port) {
+    this(handler, MAX_CONNECTIONS, port);
+  }
+
+  private HttpService(HttpHandler handler, int maxConnections, HttpRequest.Port port) {
+    this.port = port;
     this.handler = handler;
     this.maxConnections = maxConnections;
     this.threads = Background.threads("http", THREADS, maxConnections);
+  }
+
+  HttpRequest.Port port() {
+    return port;
   }
 
   /** Serves a connection from now on, or closes it if there is no room. Call on its event loop. */

@@ -36,6 +36,7 @@ import baton.controller.host.Privileges;
 import baton.controller.host.StartRefused;
 import baton.controller.http.HttpEndpoint;
 import baton.controller.http.HttpRoutes;
+import baton.controller.http.SharedPort;
 import baton.controller.journal.ReplicatorLog;
 import baton.controller.journal.WorkerContext;
 import baton.controller.leader.NodeReachabilityWatch;
@@ -151,7 +152,7 @@ public final class Controller implements AutoCloseable {
   private ServicePorts ports;
   private SubmitPlugins submitPlugins;
   private AuthStart auth;
-  private Optional<MungeWatch> mungeWatch;
+  private volatile Optional<MungeWatch> mungeWatch = Optional.empty();
   private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
   private final HttpRoutes routes = HttpRoutes.of(pages.byPath());
   private final ViewsStart views = new ViewsStart();
@@ -422,8 +423,11 @@ public final class Controller implements AutoCloseable {
     ExecutorService opening = Executors.newSingleThreadExecutor(work -> daemon(work, "ports"));
     toClose.push(opening::shutdownNow);
     ServerLimits limits = ServerLimits.DEFAULT.unlimitedFor(configuration.conf().slurmUser().uid());
+    SharedPort http = SlurmPortStart.serve(routes, configuration::conf, this::isReady);
+    toClose.push(http);
     ServicePorts.Binding binding =
-        address -> SlurmServer.bind(loops, address, withTokens, limits, handlers);
+        address ->
+            SlurmServer.bind(loops, address, withTokens, limits, handlers, Optional.of(http));
     ports = new ServicePorts(addresses(), binding, log, opening);
     toClose.push(ports);
     ports.begin();

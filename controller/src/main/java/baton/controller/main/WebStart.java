@@ -51,7 +51,8 @@ final class WebStart {
   }
 
   private static CompletionStage<Viewer> loopbackOnly(HttpRequest request) {
-    return request.origin().local().getAddress().isLoopbackAddress()
+    return request.origin().port() == HttpRequest.Port.HTTP
+            && request.origin().local().getAddress().isLoopbackAddress()
         ? CompletableFuture.completedStage(Viewer.ANONYMOUS)
         : CompletableFuture.failedStage(new ApiError(HttpAnswer.UNAUTHORIZED, "Log in first."));
   }

@@ -21,6 +21,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,6 +45,10 @@ public final class SlurmServer implements AutoCloseable {
   private final BoundedCounter<InetAddress> addresses;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final EventLoops loops;
+  private final Optional<OtherProtocol> other;
+
+  /** The other protocol's connections. */
+  private final Set<Channel> handedOver = ConcurrentHashMap.newKeySet();
 
   /** Accepted, and still on their way to another event loop. */
   private final AtomicInteger arriving = new AtomicInteger();
@@ -53,8 +58,9 @@ public final class SlurmServer implements AutoCloseable {
   private volatile boolean draining;
   private volatile boolean closed;
 
-  private SlurmServer(EventLoops loops, ServerContext context) {
+  private SlurmServer(EventLoops loops, ServerContext context, Optional<OtherProtocol> other) {
     this.loops = loops;
+    this.other = other;
     this.context = context;
     this.addresses = new BoundedCounter<>(context.limits().maxConnectionsPerAddress());
   }
@@ -73,7 +79,20 @@ public final class SlurmServer implements AutoCloseable {
       ServerLimits limits,
       MessageHandler handler)
       throws IOException {
-    SlurmServer server = new SlurmServer(loops, new ServerContext(authenticator, handler, limits));
+    return bind(loops, address, authenticator, limits, handler, Optional.empty());
+  }
+
+  /** The same for a port that another protocol may share. */
+  public static SlurmServer bind(
+      EventLoops loops,
+      InetSocketAddress address,
+      Authenticator authenticator,
+      ServerLimits limits,
+      MessageHandler handler,
+      Optional<OtherProtocol> other)
+      throws IOException {
+    SlurmServer server =
+        new SlurmServer(loops, new ServerContext(authenticator, handler, limits), other);
     server.listen(address);
     return server;
   }
@@ -133,10 +152,24 @@ public final class SlurmServer implements AutoCloseable {
     connections.add(channel);
     channel.closeFuture().addListener(closed -> ended(channel, peer));
     throttle();
+    if (other.isPresent()) {
+      channel.pipeline().addLast(new ProtocolSwitch(other.get(), () -> handOver(channel, peer)));
+    }
     channel.pipeline().addLast(new ServerConnection(context));
   }
 
+  private void handOver(Channel channel, InetAddress peer) {
+    handedOver.add(channel);
+    release(channel, peer);
+  }
+
   private void ended(Channel channel, InetAddress peer) {
+    if (!handedOver.remove(channel)) {
+      release(channel, peer);
+    }
+  }
+
+  private void release(Channel channel, InetAddress peer) {
     connections.remove(channel);
     addresses.giveBack(peer);
     throttle();
@@ -237,5 +270,6 @@ public final class SlurmServer implements AutoCloseable {
     closed = true;
     listener.close().awaitUninterruptibly();
     cutOff();
+    handedOver.forEach(Channel::close);
   }
 }
