@@ -4,6 +4,9 @@ import baton.controller.auth.SignedToken;
 import baton.controller.clock.TimeSource;
 import baton.protocol.auth.AuthRefusal;
 import baton.protocol.auth.AuthRefusal.Reason;
+import baton.protocol.auth.Caller;
+import baton.protocol.auth.VerifyOutcome;
+import baton.protocol.type.Bytes;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -13,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Signs and verifies the tokens of auth/slurm. Thread-safe; never blocks. */
@@ -71,6 +75,23 @@ public final class SlurmTokens {
   /** Whether this user may take the token for that of a message. */
   public boolean isValidFor(Uid reader, String token) {
     return open(token, SlurmScheme.CONTEXTS, reader, claims -> true, refusal -> false);
+  }
+
+  /**
+   * Verifies a user's token that does not belong to an RPC.
+   *
+   * @param judge gets the user and the payload of a valid token
+   */
+  public VerifyOutcome verify(String token, BiFunction<Caller, Bytes, VerifyOutcome> judge) {
+    return open(
+        token,
+        SlurmScheme.CONTEXTS,
+        user(),
+        claims ->
+            judge.apply(
+                Caller.onHost(claims.user(), claims.group(), claims.text("host")),
+                claims.payload()),
+        refusal -> refusal);
   }
 
   AuthRefusal noKey() {

@@ -92,7 +92,8 @@ public final class MungeAuthenticator implements Authenticator {
     return refuse(MungeStatus.BUSY, "too many requests wait for munged");
   }
 
-  private static AuthRefusal refuse(MungeStatus status, String detail) {
+  /** What a failure of munge means to those who asked. */
+  public static AuthRefusal refuse(MungeStatus status, String detail) {
     Reason reason =
         switch (status) {
           case EXPIRED -> Reason.EXPIRED;

@@ -1,0 +1,2 @@
+/** How users' commands reach the controllers' API: addresses, credentials and failover. */
+package baton.dist.client;
