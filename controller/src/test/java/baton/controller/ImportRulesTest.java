@@ -34,6 +34,7 @@ class ImportRulesTest {
     "baton.controller.apply..",
     "baton.controller.scheduler..",
     "baton.controller.query..",
+    "baton.controller.forecast..",
     "baton.controller.explain..",
   };
 
@@ -215,6 +216,7 @@ class ImportRulesTest {
     Set<String> callers =
         Set.of(
             "baton.controller.apply",
+            "baton.controller.forecast",
             "baton.controller.journal",
             "baton.controller.leader",
             "baton.controller.machine",

@@ -1,0 +1,127 @@
+package baton.controller.forecast;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.Node;
+import baton.controller.model.Partition;
+import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.job.DependencyExpression;
+import baton.controller.model.job.DependencyTerm;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.OverTimeLimit;
+import baton.controller.rules.placement.SwitchWait;
+import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.queue.CompleteWait;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** The next moment at which time alone may let a job start. */
+final class Agenda {
+  /** After so long without a start or an end, more turns of a weekly reservation change nothing. */
+  private static final Duration LONGEST_ROUND = Duration.ofDays(15);
+
+  /** The step while jobs take turns under gang scheduling. */
+  private static final Duration GANG_STEP = Duration.ofSeconds(30);
+
+  private static final Duration YEAR = Duration.ofDays(365);
+
+  private final ClusterState state;
+  private final Instant origin;
+  private final Instant now;
+  private Instant next = Instant.MAX;
+
+  /**
+   * @param origin the real time, at which the rehearsal began
+   */
+  Agenda(ClusterState state, Instant origin, Instant now) {
+    this.state = state;
+    this.origin = origin;
+    this.now = now;
+  }
+
+  /**
+   * {@link Instant#MAX} if there is none.
+   *
+   * @param lastProgress when a job last started or ended
+   * @param nextPreemption what the last plan says
+   */
+  Instant next(Instant lastProgress, Instant nextPreemption) {
+    note(nextPreemption);
+    note(CompleteWait.nextExpiry(state, now));
+    for (Job job : state.index().subsets().timed().values()) {
+      if (JobLifecycle.isRunning(job)) {
+        Instant end = end(job);
+        note(end.isAfter(now) ? end : now.plusSeconds(1));
+      }
+    }
+    for (Job job : state.pendingJobs()) {
+      note(job.request().beginTime());
+      note(job.request().deadline());
+      note(SwitchWait.end(job));
+    }
+    state.index().subsets().delayed().values().forEach(this::noteDelays);
+    state.timedNodes().stream().map(Node::resumeAfter).forEach(this::note);
+    if (!state.index().subsets().gangSuspended().isEmpty()) {
+      note(now.plus(GANG_STEP));
+    }
+    boolean mayRepeat = now.isBefore(lastProgress.plus(LONGEST_ROUND));
+    for (Reservation one : state.reservations().values()) {
+      boolean repeats = Reservations.hasAny(one, ReservationFlag.REPEATING);
+      if (!Reservations.has(one, ReservationFlag.FLOATING) && (mayRepeat || !repeats)) {
+        note(one.start());
+        note(one.end());
+      }
+    }
+    return next;
+  }
+
+  /** The jobs that have used their time by then. Victims of preemption are left to the timer. */
+  List<Job> endingBy(Instant time) {
+    return state.index().subsets().timed().values().stream()
+        .filter(job -> JobLifecycle.isRunning(job) && !end(job).isAfter(time))
+        .filter(job -> !PreemptionPolicy.isInGraceTime(state, job))
+        .toList();
+  }
+
+  /** True if nothing says when it ends. The state has it end after a year. */
+  boolean isUnlimited(Job job) {
+    return job.timeLimitMinutes() == NoVal.INFINITE
+        || job.endTime() == null
+        || !end(job).isBefore(job.endTime().plus(YEAR));
+  }
+
+  /** A job that is past its limit already is taken to use all of OverTimeLimit. */
+  private Instant end(Job job) {
+    if (job.endTime() == null) {
+      return origin.plus(YEAR);
+    }
+    if (job.endTime().isAfter(origin) || PreemptionPolicy.isInGraceTime(state, job)) {
+      return job.endTime();
+    }
+    Partition partition = state.partitions().get(job.partition()).orElse(null);
+    return job.endTime().plusSeconds(OverTimeLimit.seconds(state.config(), partition));
+  }
+
+  /** Dependencies such as {@code after:12+30}. */
+  private void noteDelays(Job job) {
+    for (DependencyTerm term : DependencyExpression.of(job.request().dependency()).terms()) {
+      JobId named = JobId.of(term.jobId());
+      state
+          .jobs()
+          .get(state.arrays().task(named, term.arrayTask()).orElse(named))
+          .map(Job::startTime)
+          .ifPresent(start -> note(start.plus(Duration.ofMinutes(term.minutes()))));
+    }
+  }
+
+  private void note(Instant time) {
+    if (time != null && time.isAfter(now) && time.isBefore(next)) {
+      next = time;
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package baton.controller.forecast;
+
+/** How sure a {@link Forecast} is, and what it rests on. */
+public enum Certainty {
+  /** The scheduler starts the job on the state as it is. */
+  NEXT_CYCLE,
+  /** Holds if jobs end well at their time limits, and nothing with a higher priority arrives. */
+  IF_LIMITS_ARE_USED,
+  /**
+   * The future could not be played up to the start, so this is the time that backfill plans. That
+   * plan knows less: it does not see limits lift or dependencies end.
+   */
+  BACKFILL_PLAN,
+  /** It starts only after a job without a time limit has ended. There is no time. */
+  DEPENDS_ON_UNLIMITED_JOB,
+  /** It does not start in the part of the future that could be computed. There is no time. */
+  BEYOND_BOUND,
+  /** The passing of time alone does not start it, or nothing can be said. There is no time. */
+  UNKNOWN
+}

@@ -1,0 +1,168 @@
+package baton.controller.forecast;
+
+import baton.controller.apply.StateMachine;
+import baton.controller.apply.change.Outcome;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.Caller;
+import baton.controller.command.UpdateJob;
+import baton.controller.fault.Failures;
+import baton.controller.forecast.Suggestion.Kind;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.Partition;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Privilege;
+import baton.controller.rules.job.JobLifecycle;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * Answers when a waiting job starts, and what would start it sooner. A pure function of a state, so
+ * any controller may call it, on any thread that can spare a second.
+ */
+public final class Forecaster {
+  private static final String TASK = "forecasting job";
+
+  /** See {@link Work}. */
+  private static final long WORK_UNITS = 1_200_000;
+
+  /** A smaller gain is not worth a change. */
+  private static final Duration LEAST_GAIN = Duration.ofMinutes(2);
+
+  private final ClusterState state;
+  private final Job job;
+  private final Target target;
+  private final Instant now;
+  private final ZoneId zone;
+  private final Work work;
+  private final Failures failures = new Failures();
+  private boolean triedAll = true;
+
+  Forecaster(ClusterState state, Job job, OptionalLong task, Instant now, ZoneId zone, Work work) {
+    this.state = state;
+    this.job = job;
+    this.target = new Target(job, task);
+    this.now = now.truncatedTo(ChronoUnit.SECONDS);
+    this.zone = zone;
+    this.work = work;
+  }
+
+  /**
+   * The prospects of a job. It is {@link Certainty#UNKNOWN} for one that does not wait, and while
+   * slurmctld has the cluster.
+   *
+   * @param job a record of {@code state}
+   * @param task one of the tasks that an array's record stands for; empty for all of them
+   * @param zone in which reservations repeat
+   * @param visible the partitions that the viewer may see
+   */
+  public static Prospects prospects(
+      ClusterState state,
+      Job job,
+      OptionalLong task,
+      Instant now,
+      ZoneId zone,
+      Predicate<Partition> visible) {
+    return new Forecaster(state, job, task, now, zone, new Work(WORK_UNITS)).prospects(visible);
+  }
+
+  Prospects prospects(Predicate<Partition> visible) {
+    Forecast plain = Forecast.UNKNOWN;
+    List<Suggestion> suggestions = new ArrayList<>();
+    try {
+      if (JobLifecycle.isPending(job) && state.facts().ownership().runs()) {
+        plain = new Rehearsal(state, target, now, zone, work.half()).until(Instant.MAX);
+        Candidates candidates = new Candidates(state, job, visible);
+        for (Kind kind : Kind.values()) {
+          best(candidates.of(kind), latestUseful(plain)).ifPresent(suggestions::add);
+        }
+      }
+    } catch (RuntimeException | StackOverflowError cause) {
+      failures.add(TASK, job.id(), job, cause);
+      triedAll = false;
+    }
+    suggestions.sort(
+        Comparator.comparing(
+            one -> one.forecast().start(), Comparator.nullsLast(Comparator.naturalOrder())));
+    return new Prospects(plain, suggestions, triedAll, failures.take());
+  }
+
+  /** The last start that is known to be better than the plain forecast. */
+  private Instant latestUseful(Forecast plain) {
+    if (plain.start() != null) {
+      return plain.start().minus(LEAST_GAIN);
+    }
+    return plain.hitBound() ? plain.computedUntil() : Instant.MAX;
+  }
+
+  /** Of limits and sizes the mildest that helps; of partitions and QOS the earliest. */
+  private Optional<Suggestion> best(List<Candidate> candidates, Instant latestUseful) {
+    Suggestion best = null;
+    Instant latest = latestUseful;
+    for (Candidate candidate : candidates) {
+      if (latest.isBefore(now)) {
+        break;
+      }
+      Suggestion found = attempt(candidate, latest).orElse(null);
+      if (found != null) {
+        best = found;
+        if (found.kind() != Kind.OTHER_PARTITION && found.kind() != Kind.OTHER_QOS) {
+          break;
+        }
+        latest = latestUseful(found.forecast());
+      }
+    }
+    return Optional.ofNullable(best);
+  }
+
+  private Optional<Suggestion> attempt(Candidate candidate, Instant latest) {
+    UpdateJob update =
+        target.update().time(now).caller(owner()).changes(candidate.changes()).build();
+    Outcome outcome = StateMachine.apply(state, update);
+    work.changed(outcome.delta().jobs().size());
+    if (!isAccepted(outcome.reply())) {
+      return Optional.empty();
+    }
+    Forecast forecast = new Rehearsal(outcome.next(), target, now, zone, work.half()).until(latest);
+    boolean helps =
+        switch (forecast.certainty()) {
+          case NEXT_CYCLE, IF_LIMITS_ARE_USED -> true;
+          // nothing else can start a job that is stuck, so its time need not be known
+          default ->
+              Rehearsal.isStuck(job)
+                  && target.waiting(outcome.next()).filter(Rehearsal::isStuck).isEmpty()
+                  && forecast.certainty() != Certainty.UNKNOWN;
+        };
+    triedAll &= helps || !forecast.hitBound();
+    return helps
+        ? Optional.of(
+            new Suggestion(
+                candidate.kind(), candidate.value(), candidate.command(target), forecast))
+        : Optional.empty();
+  }
+
+  private Caller owner() {
+    Access access = Access.of(state, job.request().userId());
+    return Caller.builder()
+        .uid(job.request().userId())
+        .gid(job.request().groupId())
+        .operator(access.isAtLeast(Privilege.OPERATOR))
+        .superUser(access.isAtLeast(Privilege.ADMINISTRATOR))
+        .build();
+  }
+
+  /** An update that stands but makes scontrol print an error does not count. */
+  private static boolean isAccepted(Reply reply) {
+    return reply instanceof Reply.ByTask tasks
+        ? tasks.outcomes().stream().allMatch(one -> one.error() == null)
+        : reply.equals(Reply.ACCEPTED);
+  }
+}

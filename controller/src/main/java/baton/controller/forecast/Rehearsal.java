@@ -1,0 +1,160 @@
+package baton.controller.forecast;
+
+import baton.controller.apply.reservation.ReservationTimes;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
+import baton.controller.scheduler.Scheduler;
+import baton.protocol.type.JobId;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+
+/** Plays one future, cycle by cycle, until a job starts. Used once. */
+final class Rehearsal {
+  /** Turns of a plan between two looks at the bound. */
+  private static final int TURNS_PER_PART = 100;
+
+  private enum Cycle {
+    STARTED_TARGET,
+    CHANGED,
+    QUIET,
+    OUT_OF_WORK
+  }
+
+  private final IdealCluster cluster;
+  private final Target target;
+  private final Instant origin;
+  private final Work work;
+  private Instant lastProgress;
+  private Instant nextPreemption = Instant.MAX;
+
+  /** Whether anything has been assumed yet. */
+  private boolean assumes;
+
+  /** The last job without a time limit that had to end; null if none had to. */
+  private JobId unlimited;
+
+  Rehearsal(ClusterState state, Target target, Instant now, ZoneId zone, Work work) {
+    this.cluster = new IdealCluster(state, now, zone, work);
+    this.target = target;
+    this.origin = now;
+    this.lastProgress = now;
+    this.work = work;
+  }
+
+  /** True if only a person can let the job start. */
+  static boolean isStuck(Job job) {
+    return job.priority() == 0 || Dependencies.standing(job) == Dependencies.Status.NEVER;
+  }
+
+  /**
+   * @param latest a later start is of no interest, and is {@link Certainty#UNKNOWN}
+   */
+  Forecast until(Instant latest) {
+    while (target.waiting(cluster.state()).filter(job -> !isStuck(job)).isPresent()) {
+      Cycle cycle = cycle();
+      if (cycle == Cycle.STARTED_TARGET) {
+        return started();
+      }
+      if (cycle == Cycle.OUT_OF_WORK) {
+        return unfinished(cluster.now());
+      }
+      boolean freed = cluster.settle();
+      assumes |= freed;
+      if (cycle == Cycle.QUIET && !freed && !work.isSpent()) {
+        if (awaitsBoot()) {
+          return unfinished(null);
+        }
+        if (!advance(latest)) {
+          break;
+        }
+      }
+    }
+    return Forecast.UNKNOWN;
+  }
+
+  private Cycle cycle() {
+    ClusterState before = ReservationTimes.untilRepeated(cluster.state(), cluster.now());
+    if (!work.beginCycle(before)) {
+      return Cycle.OUT_OF_WORK;
+    }
+    boolean changed = false;
+    Plan part = Scheduler.plan(before, cluster.now(), Budget.ofJobs(TURNS_PER_PART));
+    while (true) {
+      work.planned(part, before);
+      if (!part.isEmpty()) {
+        cluster.apply(part.toCommand(cluster.now()));
+      }
+      if (part.starts().stream().anyMatch(one -> target.isStarted(one, before, cluster.state()))) {
+        return Cycle.STARTED_TARGET;
+      }
+      changed |= !part.starts().isEmpty() || !part.preemptions().isEmpty();
+      if (part.complete()) {
+        nextPreemption = part.sequel().nextPreemption();
+        lastProgress = changed ? cluster.now() : lastProgress;
+        return changed ? Cycle.CHANGED : Cycle.QUIET;
+      }
+      if (work.isSpent()) {
+        return Cycle.OUT_OF_WORK;
+      }
+      part = part.sequel().goOn(Budget.ofJobs(TURNS_PER_PART));
+    }
+  }
+
+  /** False if nothing more happens in time. */
+  private boolean advance(Instant latest) {
+    Agenda agenda = new Agenda(cluster.state(), origin, cluster.now());
+    Instant next = agenda.next(lastProgress, nextPreemption);
+    if (next.equals(Instant.MAX) || next.isAfter(latest)) {
+      return false;
+    }
+    List<Job> ending = agenda.endingBy(next);
+    for (Job job : ending) {
+      lastProgress = next;
+      if (agenda.isUnlimited(job)) {
+        // a task's own id may exist in this future alone
+        unlimited = JobArrays.isPart(job) ? job.arrayJobId() : job.id();
+      }
+    }
+    assumes = true;
+    cluster.advance(next, ending);
+    cluster.settle();
+    return true;
+  }
+
+  /** No node boots in this future: ResumeTimeout would set it down, and all after be wrong. */
+  private boolean awaitsBoot() {
+    return cluster.state().index().subsets().timed().values().stream()
+        .anyMatch(
+            job -> JobLifecycle.isRunning(job) && JobFlag.POWER_UP_NODE.isIn(job.stateFlags()));
+  }
+
+  private Forecast started() {
+    if (unlimited != null) {
+      return new Forecast(Certainty.DEPENDS_ON_UNLIMITED_JOB, null, unlimited, null);
+    }
+    return Forecast.at(
+        assumes ? Certainty.IF_LIMITS_ARE_USED : Certainty.NEXT_CYCLE, cluster.now());
+  }
+
+  /**
+   * What backfill's last plan says.
+   *
+   * @param bound where the bound on work was hit; null if it was not
+   */
+  private Forecast unfinished(Instant bound) {
+    Instant planned = target.waiting(cluster.state()).map(Job::expectedStart).orElse(null);
+    if (planned != null && !planned.isBefore(cluster.now()) && unlimited == null) {
+      return new Forecast(Certainty.BACKFILL_PLAN, planned, null, bound);
+    }
+    return bound == null
+        ? Forecast.UNKNOWN
+        : new Forecast(Certainty.BEYOND_BOUND, null, null, bound);
+  }
+}

@@ -1,0 +1,66 @@
+package baton.controller.forecast;
+
+import baton.controller.model.ClusterState;
+import baton.controller.scheduler.Plan;
+
+/**
+ * The bound on one answer. It is a count, so every controller gives the same answer for the same
+ * state. The weights make a unit about a microsecond.
+ */
+final class Work {
+  private static final long PER_CYCLE = 100;
+  private static final long PER_JOB = 2;
+  private static final long PER_NODE = 2;
+  private static final long PER_TURN = 1;
+  private static final long PER_SEARCH = 20;
+  private static final long NODES_PER_SEARCH_UNIT = 20;
+  private static final long PER_RECORD = 30;
+
+  private final Work whole;
+  private long left;
+
+  Work(long units) {
+    this(null, units);
+  }
+
+  private Work(Work whole, long units) {
+    this.whole = whole;
+    this.left = units;
+  }
+
+  /** Half of what is left. What the half spends, this spends too. */
+  Work half() {
+    return new Work(this, left / 2);
+  }
+
+  boolean isSpent() {
+    return left <= 0;
+  }
+
+  /** Pays for the start of a cycle, which cannot be interrupted; false if that is too much. */
+  boolean beginCycle(ClusterState state) {
+    long units = PER_CYCLE + PER_JOB * state.jobs().size() + PER_NODE * state.nodes().size();
+    boolean affordable = units <= left;
+    if (affordable) {
+      spend(units);
+    }
+    return affordable;
+  }
+
+  void planned(Plan part, ClusterState state) {
+    long search = PER_SEARCH + state.nodes().size() / NODES_PER_SEARCH_UNIT;
+    spend(PER_TURN * part.examined() + search * part.tried());
+  }
+
+  /** Pays for records that a command has changed. */
+  void changed(int records) {
+    spend(PER_RECORD * (1L + records));
+  }
+
+  private void spend(long units) {
+    left -= units;
+    if (whole != null) {
+      whole.spend(units);
+    }
+  }
+}
