@@ -63,6 +63,11 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -79,6 +84,15 @@
               <includeScope>runtime</includeScope>
               <excludeGroupIds>org.bouncycastle</excludeGroupIds>
               <outputDirectory>${project.build.directory}/baton/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- For bin/tools/screenshots, which needs Selenium outside a test. -->
+            <id>test-class-path</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <outputFile>${project.build.directory}/test.classpath</outputFile>
             </configuration>
           </execution>
         </executions>
