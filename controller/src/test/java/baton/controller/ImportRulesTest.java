@@ -226,6 +226,7 @@ class ImportRulesTest {
             "baton.controller.access",
             "baton.controller.startup",
             "baton.controller.monitoring",
+            "baton.controller.web.events",
             "baton.controller.main");
     check(
         ArchRuleDefinition.classes()

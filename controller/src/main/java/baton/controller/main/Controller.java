@@ -80,6 +80,7 @@ import baton.controller.startup.ForeignControllers;
 import baton.controller.startup.FormatAdoption;
 import baton.controller.startup.LoadedConfiguration;
 import baton.controller.web.Api;
+import baton.controller.web.events.EventHub;
 import baton.protocol.auth.Audience;
 import baton.protocol.auth.Authenticator;
 import baton.protocol.auth.DigestType;
@@ -151,6 +152,7 @@ public final class Controller implements AutoCloseable {
   private ExecutorService background;
   private ServicePorts ports;
   private SubmitPlugins submitPlugins;
+  private EventHub events;
   private AuthStart auth;
   private volatile Optional<MungeWatch> mungeWatch = Optional.empty();
   private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
@@ -262,6 +264,10 @@ public final class Controller implements AutoCloseable {
     quarantine = replicator.quarantine();
     membership = replica.membership();
     toClose.push(replicator);
+    // before the timer runs: it forgets at once the jobs that grew old while nobody led
+    events = EventHub.start(options.data(), replicator::awaitCurrent, quarantine);
+    toClose.push(events);
+    replicator.follow(events);
     CompletionStage<Void> unused = replicator.removal().thenRun(this::leave);
     if (membership.isPresent()) {
       membership.get().begin(replicator);
@@ -439,6 +445,7 @@ public final class Controller implements AutoCloseable {
     watchMunge();
     Api api = new WebStart(routes, context, replicator, toClose::push).start();
     views.start(api, context, toClose::push);
+    events.register(api);
     publishStatus(table);
   }
 

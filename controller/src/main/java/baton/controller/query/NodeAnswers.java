@@ -206,6 +206,36 @@ public final class NodeAnswers {
         .build();
   }
 
+  /** True if {@code sinfo} lists the node for those who may see it. */
+  public static boolean isListed(ClusterState state, Node node) {
+    return node.baseState() != NodeState.FUTURE && !isHiddenCloud(state, node);
+  }
+
+  /**
+   * The node's state and flags as clients print them, MIXED included. Reservations and plans add no
+   * flags here, so that it costs only as much as the node has jobs.
+   */
+  public static long stateOf(ClusterState state, Node node) {
+    Resources used = Resources.NONE;
+    boolean running = false;
+    boolean completing = false;
+    for (Holding holding : state.holdingsOn(node.name())) {
+      Job job = state.jobs().require(holding.jobId());
+      running |= JobLifecycle.isRunning(job);
+      completing |= !JobLifecycle.isActive(job);
+      used = JobLifecycle.isActive(job) ? used.plus(holding.taken()) : used;
+    }
+    long shown =
+        shownState(node, running, completing)
+            & ~ChangeableFeatures.hiddenFlags(state, node, EmulatedRelease.of(state.config()));
+    boolean mixed =
+        (shown & NodeFlag.BASE_STATE) == NodeState.ALLOCATED.value()
+            && !SelectPlugin.isLinear(state.config())
+            && allocatedCpus(state, node.definition(), used)
+                < NodeResources.effectiveCpus(node.definition());
+    return mixed ? (shown & ~NodeFlag.BASE_STATE) | NodeState.MIXED.value() : shown;
+  }
+
   private static boolean isKnown(Node node, Requester requester) {
     return node.baseState() != NodeState.FUTURE || requester.future();
   }

@@ -1,5 +1,6 @@
 package baton.controller.apply;
 
+import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.BatchScriptCompleted;
@@ -43,6 +44,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** A small cluster, driven command by command: nodes n1, n2 ... of four cores and 1,000 MiB. */
@@ -62,6 +64,7 @@ public final class Fixture {
 
   private static final int MOST_AUDITED = 500;
 
+  private final List<Consumer<Delta>> followers = new ArrayList<>();
   private ClusterState state = ClusterState.empty();
   private Instant now = Instant.ofEpochSecond(1_700_000_000);
 
@@ -128,6 +131,11 @@ public final class Fixture {
     return state;
   }
 
+  /** Reports the delta of each command from now on. */
+  public void onDelta(Consumer<Delta> follower) {
+    followers.add(follower);
+  }
+
   public Instant now() {
     return now;
   }
@@ -166,6 +174,7 @@ public final class Fixture {
       DeltaAudit.check(state, outcome.delta(), outcome.next());
     }
     state = outcome.next();
+    followers.forEach(follower -> follower.accept(outcome.delta()));
     return outcome;
   }
 

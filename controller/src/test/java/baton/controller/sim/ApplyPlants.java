@@ -29,6 +29,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 
 /** Bugs in what commands do to the state. */
 final class ApplyPlants {
@@ -84,6 +85,7 @@ final class ApplyPlants {
         union(one.dbdMessages(), other.dbdMessages()),
         union(one.jobCompRecords(), other.jobCompRecords()),
         union(one.touchedNodes(), other.touchedNodes()),
+        List.copyOf(union(Set.copyOf(one.finalRecords()), Set.copyOf(other.finalRecords()))),
         one.config() || other.config(),
         one.accounting() || other.accounting(),
         one.usages() || other.usages(),

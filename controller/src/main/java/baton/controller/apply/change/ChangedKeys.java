@@ -15,10 +15,12 @@ import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.accounting.JobCompId;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -200,11 +202,27 @@ final class ChangedKeys {
         changed(dbdMessages, before.dbdMessages()::get, after.dbdMessages()::get),
         changed(jobCompRecords, before.jobCompRecords()::get, after.jobCompRecords()::get),
         nodes,
+        finalRecords(before, after),
         !after.config().equals(before.config()),
         !after.accounting().equals(before.accounting()),
         after.usages() != before.usages(),
         !after.machines().equals(before.machines()),
         !timeless(after.facts()).equals(timeless(before.facts())));
+  }
+
+  private List<Job> finalRecords(ClusterState before, ClusterState after) {
+    List<Job> records = new ArrayList<>();
+    for (JobId id : jobs) {
+      Optional<Job> completed = before.jobs().get(id).filter(JobLifecycle::isCompleted);
+      Job next = after.jobs().get(id).orElse(null);
+      if (next == null) {
+        completed.ifPresent(records::add);
+      } else if (completed.isEmpty() && JobLifecycle.isCompleted(next)) {
+        records.add(next);
+      }
+    }
+    records.sort(Comparator.comparing(Job::id));
+    return records;
   }
 
   private static <K, V> Set<K> changed(

@@ -1,6 +1,7 @@
 package baton.controller.apply.change;
 
 import baton.controller.model.EffectId;
+import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.ReservationName;
@@ -11,6 +12,7 @@ import baton.controller.model.accounting.JobCompId;
 import baton.controller.model.collection.LargeSets;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -29,6 +31,8 @@ import java.util.Set;
  * @param jobCompRecords job completion records
  * @param touchedNodes nodes that were heard of, also those that are as they were, and those that
  *     jobs took or left: no news for the state, but a reason to try again what failed there
+ * @param finalRecords jobs that came to their end in this command, or that it forgot. A follower
+ *     sees one state for many commands, and they may be requeued or gone in it
  * @param config true if the configuration changed
  * @param accounting true if something of what slurmdbd keeps changed
  * @param usages true if something was used that counts, or all of it was counted anew
@@ -48,6 +52,7 @@ public record Delta(
     Set<DbdMessageId> dbdMessages,
     Set<JobCompId> jobCompRecords,
     Set<NodeName> touchedNodes,
+    List<Job> finalRecords,
     boolean config,
     boolean accounting,
     boolean usages,
@@ -57,7 +62,7 @@ public record Delta(
   public static final Delta NONE =
       new Delta(
           Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of(),
-          Set.of(), Set.of(), false, false, false, false, false);
+          Set.of(), Set.of(), List.of(), false, false, false, false, false);
 
   public Delta {
     jobs = LargeSets.copyOf(jobs);
@@ -71,5 +76,6 @@ public record Delta(
     dbdMessages = LargeSets.copyOf(dbdMessages);
     jobCompRecords = LargeSets.copyOf(jobCompRecords);
     touchedNodes = LargeSets.copyOf(touchedNodes);
+    finalRecords = List.copyOf(finalRecords);
   }
 }

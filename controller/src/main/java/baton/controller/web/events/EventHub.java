@@ -1,0 +1,228 @@
+package baton.controller.web.events;
+
+import baton.controller.apply.change.Delta;
+import baton.controller.clock.Background;
+import baton.controller.clock.TimeSource;
+import baton.controller.fault.Quarantine;
+import baton.controller.http.HttpAnswer;
+import baton.controller.model.ClusterState;
+import baton.controller.replication.state.StateAt;
+import baton.controller.replication.state.StateFollower;
+import baton.controller.web.Api;
+import baton.controller.web.ApiCall;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Follows the state and serves {@code GET /events}. The state's feed only hands its deltas over.
+ * All other work runs on one thread, so watchers take one core at most.
+ */
+public final class EventHub implements StateFollower<ClusterState, Delta>, AutoCloseable {
+  /** Each tick costs a write for each watcher that has news. */
+  private static final Duration TICK = Duration.ofMillis(250);
+
+  private static final int MOST_WAITING_BATCHES = 8_192;
+
+  /**
+   * @param deltas empty if the state did not come about by commands
+   */
+  private record News(ClusterState state, List<Delta> deltas) {}
+
+  /** What other threads may read. */
+  private record Known(ClusterState state, Collection<ShownJob> forgotten) {}
+
+  private final ScheduledExecutorService thread;
+  private final Quarantine quarantine;
+  private final EndedJobsFile file;
+  private final Watchers watchers;
+  private final long mostLogBytes;
+
+  // guarded by this
+  private List<News> waiting = new ArrayList<>();
+
+  // confined to the thread
+  private EventLog log;
+  private EndedJobs ended = new EndedJobs(EndedJobs.MOST_BYTES);
+
+  private volatile Known known = new Known(ClusterState.empty(), List.of());
+
+  EventHub(
+      Path directory,
+      Function<Duration, CompletionStage<Boolean>> current,
+      TimeSource time,
+      Quarantine quarantine,
+      ScheduledExecutorService thread,
+      long mostLogBytes) {
+    this.thread = thread;
+    this.quarantine = quarantine;
+    this.file = new EndedJobsFile(directory);
+    this.mostLogBytes = mostLogBytes;
+    this.log = new EventLog(ClusterState.empty(), mostLogBytes);
+    this.watchers = new Watchers(() -> log, current, time, quarantine, this::later);
+  }
+
+  /**
+   * Starts a hub, which the caller lets follow the state.
+   *
+   * @param directory where the final states of forgotten jobs are kept
+   * @param current waits until the local state is current, for at most the given time
+   */
+  public static EventHub start(
+      Path directory, Function<Duration, CompletionStage<Boolean>> current, Quarantine quarantine) {
+    ScheduledExecutorService thread = Background.timer("events");
+    EventHub hub =
+        new EventHub(
+            directory, current, TimeSource.system(), quarantine, thread, EventLog.MOST_BYTES);
+    Future<?> unused =
+        thread.scheduleWithFixedDelay(
+            () -> hub.guarded(hub::tick), 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+    return hub;
+  }
+
+  public void register(Api api) {
+    api.add("GET", "/events", this::open);
+  }
+
+  /**
+   * The final states of the jobs that an id selects, and that the viewer may see. It is meant for
+   * ids that the call's state no longer holds. Any thread.
+   */
+  public List<JobEvent> finalStates(ApiCall call, JobSelector id) {
+    Known now = known;
+    if (Position.of(now.state()).history() != Position.of(call.state()).history()) {
+      return List.of();
+    }
+    // The hub is up to a tick behind the call.
+    Stream<ShownJob> justForgotten =
+        id.candidates(now.state()).stream()
+            .distinct()
+            .filter(job -> !call.state().jobs().contains(job.id()))
+            .map(ShownJob::of);
+    Sight sight = new Sight(call);
+    return Stream.concat(now.forgotten().stream(), justForgotten)
+        .filter(job -> job.event().isFinal() && id.selects(job.event()) && sight.shows(job, true))
+        .map(ShownJob::event)
+        .toList();
+  }
+
+  @Override
+  public synchronized void loaded(StateAt<ClusterState> current) {
+    waiting.add(new News(current.state(), List.of()));
+  }
+
+  @Override
+  public synchronized void changed(StateAt<ClusterState> current, List<Delta> deltas) {
+    if (waiting.size() >= MOST_WAITING_BATCHES) {
+      waiting.clear();
+      loaded(current);
+      return;
+    }
+    waiting.add(new News(current.state(), deltas));
+  }
+
+  CompletionStage<HttpAnswer> open(ApiCall call) {
+    Subscription subscription = new Subscription(call);
+    CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
+    thread.execute(() -> admit(subscription, answer, 0));
+    return answer;
+  }
+
+  /** The snapshot must hold all that the caller was told before, such as the id of a new job. */
+  private void admit(Subscription subscription, CompletableFuture<HttpAnswer> answer, int tries) {
+    try {
+      catchUp();
+      if (subscription.isAheadOf(log, tries)) {
+        Future<?> unused =
+            thread.schedule(
+                () -> admit(subscription, answer, tries + 1),
+                Subscription.RETRY_MILLIS,
+                TimeUnit.MILLISECONDS);
+        return;
+      }
+      answer.complete(watchers.admit(subscription, ended.all()));
+    } catch (RuntimeException refused) {
+      answer.completeExceptionally(refused);
+    }
+  }
+
+  void tick() {
+    catchUp();
+    watchers.serveAll();
+    log.trim();
+  }
+
+  private void catchUp() {
+    List<News> taken;
+    synchronized (this) {
+      taken = waiting;
+      waiting = new ArrayList<>();
+    }
+    List<ShownJob> unsaved = new ArrayList<>();
+    for (News news : taken) {
+      Position position = Position.of(news.state());
+      boolean sameHistory = position.history() == log.head().history();
+      if (sameHistory && position.commands() <= log.head().commands()) {
+        continue; // the feed may repeat itself
+      }
+      if (!sameHistory || log.head().commands() == 0) {
+        unsaved.clear();
+        ended = new EndedJobs(EndedJobs.MOST_BYTES);
+        file.read(position.history(), ended::add);
+      }
+      if (sameHistory && !news.deltas().isEmpty() && log.state().facts().ownership().runs()) {
+        StateDifference difference =
+            new StateDifference(log.state(), news.state(), news.deltas(), quarantine);
+        log.append(news.state(), difference);
+        difference.forgotten().stream().filter(ended::add).forEach(unsaved::add);
+      } else {
+        log = new EventLog(news.state(), mostLogBytes);
+      }
+    }
+    if (!unsaved.isEmpty()) {
+      file.append(log.head().history(), unsaved);
+    }
+    if (log.state().facts().now() != null) {
+      ended.expire(log.state().facts().now());
+    }
+    known = new Known(log.state(), ended.all());
+  }
+
+  private void later(Runnable work) {
+    try {
+      thread.execute(() -> guarded(work));
+    } catch (RejectedExecutionException stopped) {
+      // The controller is stopping, and closes the connections itself.
+    }
+  }
+
+  private void guarded(Runnable work) {
+    try {
+      work.run();
+    } catch (RuntimeException | StackOverflowError cause) {
+      quarantine.failed("serving", "/events", null, cause);
+      // Deltas may be lost. Watchers start again rather than miss a change.
+      log = new EventLog(ClusterState.empty(), mostLogBytes);
+    }
+  }
+
+  @Override
+  public void close() {
+    later(
+        () -> {
+          catchUp();
+          watchers.endAll("This controller is stopping.");
+        });
+    Background.stop(thread);
+  }
+}

@@ -1,0 +1,358 @@
+package baton.controller.web.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
+import baton.controller.command.RequeueJob;
+import baton.controller.command.SignalJob;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.command.TimePassed;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.web.ApiError;
+import baton.controller.web.events.WatchedCluster.Client;
+import baton.protocol.type.JobId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EventHubTest {
+  private static final long ALICE = 2001;
+  private static final long BOB = 2002;
+  private static final long EXIT_3 = 3 << 8;
+
+  @TempDir private Path directory;
+  private final Fixture cluster = Fixture.withNodes(2);
+  private final List<WatchedCluster> controllers = new ArrayList<>();
+  private WatchedCluster first;
+
+  @BeforeEach
+  void start() {
+    first = controller(EventLog.MOST_BYTES);
+  }
+
+  @AfterEach
+  void stop() {
+    controllers.forEach(WatchedCluster::close);
+  }
+
+  private WatchedCluster controller(long mostLogBytes) {
+    controllers.add(new WatchedCluster(cluster, directory, mostLogBytes));
+    return controllers.get(controllers.size() - 1);
+  }
+
+  private JobId submit() {
+    return cluster.accepted(Fixture.batch());
+  }
+
+  private JobId run(long waitStatus) {
+    JobId id = submit();
+    cluster.schedule();
+    cluster.end(id, waitStatus);
+    return id;
+  }
+
+  private void cancel(JobId id, String tasks) {
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(id)
+            .arrayTasks(tasks)
+            .build());
+  }
+
+  private void forgetEndedJobs() {
+    cluster.pass(400);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  private static int refusal(WatchedCluster controller, long uid, String query) {
+    return assertThrows(ApiError.class, () -> controller.watch(uid, query)).status();
+  }
+
+  @Test
+  void changesFollowTheSnapshot() {
+    JobId id = submit();
+    Client client = first.watch(ALICE, "");
+    cluster.schedule();
+    first.tick();
+    cluster.sendLaunch(id);
+    first.tick();
+    cluster.end(id, EXIT_3);
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    first.tick();
+
+    assertEquals(List.of("1 PENDING", "1 RUNNING", "1 FAILED!"), client.jobs());
+    JobEvent last = client.all("job", JobEvent.class).get(2);
+    assertEquals(List.of(3, 0, "n1"), List.of(last.exitCode(), last.signal(), last.nodes()));
+    assertEquals(
+        List.of("n1 IDLE[]", "n2 IDLE[]", "n1 MIXED[]", "n1 IDLE[]", "n2 IDLE[DRAIN]"),
+        client.all("node", NodeEvent.class).stream()
+            .map(node -> node.name() + " " + node.state() + node.flags())
+            .toList());
+  }
+
+  @Test
+  void aJobThatComesAndGoesWithinOneBatchShowsItsEnd() {
+    Client client = first.watch(ALICE, "kind=job");
+    run(0);
+    forgetEndedJobs();
+    first.tick();
+
+    assertTrue(cluster.state().jobs().isEmpty());
+    assertEquals(List.of("1 COMPLETED!"), client.jobs());
+  }
+
+  @Test
+  void aRequeueInTheSameBatchDoesNotHideTheEnd() {
+    Client client = first.watch(ALICE, "kind=job");
+    JobId id = run(EXIT_3);
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).build());
+    first.tick();
+
+    assertEquals(List.of("1 FAILED!", "1 PENDING"), client.jobs());
+    assertEquals(1, client.all("job", JobEvent.class).get(1).restarts());
+  }
+
+  @Test
+  void tasksThatAreCancelledWithoutARecordEndToo() {
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-9"));
+    Client task = first.watch(ALICE, "id=1_3");
+    Client other = first.watch(ALICE, "id=1_8");
+    cancel(array, "2-4");
+    first.tick();
+
+    assertEquals(
+        List.of("1_[0-9] PENDING", "1_[2-4] CANCELLED!", "1_[0-1,5-9] PENDING"), task.jobs());
+    assertEquals(List.of("1_[0-9] PENDING", "1_[0-1,5-9] PENDING"), other.jobs());
+    assertEquals(List.of("1_[2-4] CANCELLED!"), first.watch(ALICE, "id=1_3").jobs());
+  }
+
+  @Test
+  void tasksThatRunAndAreForgottenInOneBatchAreNotTakenForCancelled() {
+    Client client = first.watch(ALICE, "kind=job");
+    cluster.accepted(Fixture.batch().arrayIndexes("0-2"));
+    cluster.schedule();
+    List.copyOf(cluster.state().jobs().keys()).forEach(id -> cluster.end(id, 0));
+    forgetEndedJobs();
+    first.tick();
+
+    assertEquals(
+        List.of("1_0 COMPLETED!", "1_1 COMPLETED!", "1_2 COMPLETED!"),
+        client.jobs().stream().sorted().toList());
+  }
+
+  @Test
+  void theLeadersIdSelectsAllComponents() {
+    SubmitJob component =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .request(Fixture.batch().build())
+            .build();
+    cluster.apply(
+        SubmitHetJob.builder()
+            .time(cluster.now())
+            .components(List.of(component, component))
+            .build());
+
+    assertEquals(List.of("1+0 PENDING", "1+1 PENDING"), first.watch(ALICE, "id=1").jobs());
+    assertEquals(List.of("1+1 PENDING"), first.watch(ALICE, "id=1+1").jobs());
+  }
+
+  @Test
+  void aClientResumesInsideAnotherControllersBatch() {
+    JobId id = submit();
+    WatchedCluster second = controller(EventLog.MOST_BYTES);
+    Client before = first.watch(ALICE, "kind=job");
+    Client steady = second.watch(ALICE, "kind=job");
+    cluster.update(id, JobChanges.builder().name("other"));
+    first.tick();
+    cluster.update(id, JobChanges.builder().name("job"));
+    Client after = second.watch(ALICE, "kind=job&after=" + before.position());
+
+    assertEquals("other", before.all("job", JobEvent.class).get(1).name());
+    assertEquals(
+        List.of("job"), after.all("job", JobEvent.class).stream().map(JobEvent::name).toList());
+    assertEquals(1, steady.jobs().size());
+  }
+
+  @Test
+  void aSlowReaderLosesNothingOrIsToldSo() {
+    WatchedCluster small = controller(20_000);
+    Client patient = first.watch(ALICE, "kind=job");
+    Client lost = small.watch(ALICE, "kind=job");
+    patient.reads = false;
+    lost.reads = false;
+    for (int i = 0; i < 400; i++) {
+      submit();
+    }
+    first.tick();
+    small.tick();
+    small.tick();
+    assertEquals(List.of(), patient.jobs());
+    patient.reads = true;
+    first.tick();
+
+    assertEquals(400, patient.jobs().stream().distinct().count());
+    assertEquals(400, patient.jobs().size());
+    assertTrue(lost.closed);
+    assertEquals(410, refusal(small, ALICE, "after=" + lost.position()));
+  }
+
+  @Test
+  void finalStatesOutlastMinJobAgeAndARestart() throws IOException {
+    run(EXIT_3);
+    forgetEndedJobs();
+    first.tick();
+    Files.writeString(
+        directory.resolve("ended-jobs.jsonl"), "\n{\"history\":", StandardOpenOption.APPEND);
+    WatchedCluster restarted = controller(EventLog.MOST_BYTES);
+
+    assertEquals(List.of("1 FAILED!"), restarted.watch(ALICE, "id=1").jobs());
+    assertEquals(List.of("1 FAILED!"), restarted.watch(ALICE, "ended=true").jobs());
+    assertEquals(List.of(), restarted.watch(ALICE, "").jobs());
+    JobSelector id = JobSelector.parse("1").orElseThrow();
+    assertEquals(3, restarted.hub.finalStates(restarted.call(ALICE, ""), id).get(0).exitCode());
+
+    cluster.pass(25 * 3600);
+    forgetEndedJobs();
+    assertEquals(404, refusal(restarted, ALICE, "id=1"));
+  }
+
+  @Test
+  void aRestoreVoidsPositionsAndFinalStates() {
+    run(0);
+    forgetEndedJobs();
+    String position = first.watch(ALICE, "id=1").position();
+    cluster.show(state -> state.with(state.facts().toBuilder().restoredAt(cluster.now()).build()));
+    WatchedCluster restored = controller(EventLog.MOST_BYTES);
+
+    assertEquals(404, refusal(restored, ALICE, "id=1"));
+    assertEquals(410, refusal(restored, ALICE, "after=" + position));
+  }
+
+  @Test
+  void finalStatesAreBoundedInMemory() {
+    ShownJob one = ShownJob.of(cluster.job(run(0)));
+    ShownJob two = ShownJob.of(cluster.job(run(0)));
+    EndedJobs ended = new EndedJobs(one.weight());
+    ended.add(one);
+    ended.add(two);
+
+    assertEquals(List.of(two), List.copyOf(ended.all()));
+  }
+
+  @Test
+  void privateDataHoldsAlsoForOpenStreamsAndForgottenJobs() {
+    Client bob = first.watch(BOB, "kind=job");
+    Client told = first.watch(BOB, "mode=notify");
+    cluster.configure(
+        config -> config.privateData(PrivateDataFlag.JOBS.bit() | PrivateDataFlag.NODES.bit()));
+    for (int i = 0; i < 5; i++) {
+      first.tick();
+    }
+    int changes = told.all("changed", Map.class).size();
+    Client root = first.watch(0, "kind=job");
+    run(0);
+    forgetEndedJobs();
+    for (int i = 0; i < 5; i++) {
+      first.tick();
+    }
+
+    assertEquals(List.of("1 COMPLETED!"), root.jobs());
+    assertEquals(List.of(), bob.jobs());
+    assertEquals(changes, told.all("changed", Map.class).size());
+    assertEquals(List.of(), first.watch(BOB, "").all("node", NodeEvent.class));
+    assertEquals(404, refusal(first, BOB, "id=1"));
+    assertEquals(1, first.watch(ALICE, "id=1").jobs().size());
+  }
+
+  @Test
+  void filtersSelectAndShowWhatLeaves() {
+    cluster.accepted(Fixture.batch().name("a\nb,\"c"));
+    submit();
+    Client pending = first.watch(ALICE, "state=pending&kind=job&name=job");
+    cluster.schedule();
+    first.tick();
+    cluster.end(JobId.of(2), 0);
+
+    assertEquals(List.of("1 RUNNING"), first.watch(ALICE, "name=a%0Ab,%22c").jobs());
+    assertEquals(List.of("2 PENDING", "2 RUNNING"), pending.jobs());
+    assertEquals(2, first.watch(BOB, "user=2001&partition=main").jobs().size());
+    assertEquals(List.of(), first.watch(BOB, "user=2002").jobs());
+    assertEquals(List.of(), first.watch(BOB, "partition=other").jobs());
+    assertEquals(
+        List.of("9"), first.watch(BOB, "id=1,9").all("synced", Synced.class).get(0).unknown());
+    for (String wrong : List.of("id=x", "id=", "state=fine", "usr=1", "kind=step", "after=1")) {
+      assertEquals(400, refusal(first, ALICE, wrong), wrong);
+    }
+  }
+
+  @Test
+  void notifyingSaysAtMostOnceASecondThatSomethingChanged() {
+    Client client = first.watch(ALICE, "mode=notify");
+    for (int quarter = 0; quarter < 8; quarter++) {
+      submit();
+      first.tick();
+    }
+
+    assertEquals(3, client.all("changed", Map.class).size());
+    assertEquals(List.of(), client.jobs());
+  }
+
+  @Test
+  void aQuietStreamGetsBookmarks() {
+    Client client = first.watch(ALICE, "name=none");
+    String start = client.position();
+    submit();
+    for (int quarter = 0; quarter < 20; quarter++) {
+      first.tick();
+    }
+
+    assertEquals(1, client.all("bookmark", Map.class).size());
+    assertFalse(start.equals(client.position()));
+  }
+
+  @Test
+  void streamsOfOneUserAreBounded() {
+    List<Client> open = new ArrayList<>();
+    for (int i = 0; i < Watchers.MOST_PER_USER; i++) {
+      open.add(first.watch(ALICE, ""));
+    }
+
+    assertEquals(429, refusal(first, ALICE, ""));
+    assertNotNull(first.watch(BOB, ""));
+    open.get(0).close();
+    assertFalse(first.watch(ALICE, "").closed);
+  }
+
+  @Test
+  void streamsEndWithTheQuorum() {
+    Client client = first.watch(ALICE, "");
+    first.hasQuorum = false;
+    for (int quarter = 0; quarter < 4; quarter++) {
+      first.tick();
+    }
+
+    assertTrue(client.closed);
+    assertEquals(1, client.all("end", Map.class).size());
+  }
+}
