@@ -38,6 +38,7 @@ public final class Baton implements Runnable {
     COMMANDS.put("cluster", ClusterCommand.class);
     COMMANDS.put("agent", AgentCommand.class);
     COMMANDS.put("status", StatusCommand.class);
+    COMMANDS.put("token", TokenCommand.class);
     COMMANDS.put("preflight", PreflightCommand.class);
     COMMANDS.put("takeover", TakeoverCommand.class);
     COMMANDS.put("handback", HandbackCommand.class);

@@ -18,6 +18,7 @@ import baton.dist.console.HostPort;
 import baton.dist.console.Journal;
 import baton.dist.console.LogSetup;
 import baton.dist.console.Signals;
+import baton.dist.console.WebFlags;
 import baton.dist.host.InstalledSlurm;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Release;
@@ -76,8 +77,10 @@ final class ControllerCommand implements Callable<Integer> {
       names = "--http",
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:8080",
-      description = "Address for /healthz, /readyz and /metrics; default: ${DEFAULT-VALUE}.")
+      description = "Address for the page, the API, health and metrics; default: ${DEFAULT-VALUE}.")
   private String http;
+
+  @Mixin private WebFlags web;
 
   @Option(
       names = "--listen",
@@ -181,7 +184,7 @@ final class ControllerCommand implements Callable<Integer> {
     Signals.onUsr2(
         () -> Optional.ofNullable(started.getNow(null)).ifPresent(Controller::reopenLogs));
     try (Controller controller =
-        Controller.start(options(), new ProcessFaultHandler(), stopped::countDown)) {
+        Controller.start(options(), web.options(), new ProcessFaultHandler(), stopped::countDown)) {
       Signals.on("TERM", stopped::countDown);
       Signals.on("INT", stopped::countDown);
       started.complete(controller);
@@ -208,6 +211,7 @@ final class ControllerCommand implements Callable<Integer> {
     Map<String, String> group = peers();
     int unused = (int) snapshots() + elections();
     HostPort.parse(spec, "--http", http);
+    web.check();
     HostPort.parse(spec, "--listen", listen);
     if (slurmVersion != null) {
       requireKnown(slurmVersion);

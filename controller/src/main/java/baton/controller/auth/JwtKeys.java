@@ -89,13 +89,19 @@ public final class JwtKeys {
   }
 
   private static Algorithm rs256(Path file, JsonNode key) throws UnusableKey {
+    return rs256(field(file, key, "n"), field(file, key, "e"))
+        .orElseThrow(() -> new UnusableKey(file, "has an invalid RSA key"));
+  }
+
+  /** The public key with the {@code n} and {@code e} of a JSON web key; empty if it is invalid. */
+  public static Optional<Algorithm> rs256(String modulus, String exponent) {
     try {
-      RSAPublicKeySpec numbers =
-          new RSAPublicKeySpec(number(field(file, key, "n")), number(field(file, key, "e")));
-      return Algorithm.RSA256(
-          (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(numbers), null);
+      RSAPublicKeySpec numbers = new RSAPublicKeySpec(number(modulus), number(exponent));
+      return Optional.of(
+          Algorithm.RSA256(
+              (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(numbers), null));
     } catch (GeneralSecurityException | IllegalArgumentException invalid) {
-      throw new UnusableKey(file, "has an invalid RSA key");
+      return Optional.empty();
     }
   }
 

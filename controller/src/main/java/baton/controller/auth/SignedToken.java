@@ -54,6 +54,11 @@ public final class SignedToken {
     return end == null || end.getEpochSecond() < now.getEpochSecond();
   }
 
+  /** The token's {@code exp}. */
+  public Optional<Instant> end() {
+    return Optional.ofNullable(decoded.getExpiresAtAsInstant());
+  }
+
   /** Empty for a claim that is missing or no string. */
   Optional<String> text(String name) {
     return Optional.ofNullable(claim(name).asString());

@@ -9,7 +9,11 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.OptionalSslHandler;
+import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A port that serves only HTTP. It has a network thread of its own, so its clients cannot delay
@@ -38,7 +42,24 @@ public final class HttpEndpoint implements AutoCloseable {
     return start(address, new HttpService(handler));
   }
 
+  /**
+   * The same with TLS. Plain HTTP stays on the port, so that health checks need no certificate.
+   *
+   * @param tls asked for each connection; empty while there is no certificate
+   */
+  public static HttpEndpoint start(
+      InetSocketAddress address, HttpHandler handler, Supplier<Optional<SslContext>> tls)
+      throws ListenFailure {
+    return start(address, new HttpService(handler), tls);
+  }
+
   static HttpEndpoint start(InetSocketAddress address, HttpService service) throws ListenFailure {
+    return start(address, service, Optional::empty);
+  }
+
+  private static HttpEndpoint start(
+      InetSocketAddress address, HttpService service, Supplier<Optional<SslContext>> tls)
+      throws ListenFailure {
     EventLoops loops = new EventLoops(1);
     ChannelFuture bound =
         new ServerBootstrap()
@@ -51,6 +72,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
+                    tls.get().map(OptionalSslHandler::new).ifPresent(channel.pipeline()::addLast);
                     service.adopt(channel);
                   }
                 })

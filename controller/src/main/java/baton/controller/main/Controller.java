@@ -34,7 +34,6 @@ import baton.controller.host.MungeWatch;
 import baton.controller.host.PrivateFiles;
 import baton.controller.host.Privileges;
 import baton.controller.host.StartRefused;
-import baton.controller.http.HttpEndpoint;
 import baton.controller.http.HttpRoutes;
 import baton.controller.http.SharedPort;
 import baton.controller.journal.ReplicatorLog;
@@ -79,6 +78,7 @@ import baton.controller.startup.ForeignControllerWatch;
 import baton.controller.startup.ForeignControllers;
 import baton.controller.startup.FormatAdoption;
 import baton.controller.startup.LoadedConfiguration;
+import baton.controller.startup.WebOptions;
 import baton.controller.web.Api;
 import baton.controller.web.events.EventHub;
 import baton.protocol.auth.Audience;
@@ -89,7 +89,6 @@ import baton.protocol.message.AccountingUpdate;
 import baton.protocol.net.EventLoops;
 import baton.protocol.net.client.SlurmClient;
 import baton.protocol.net.client.TreeOptions;
-import baton.protocol.net.server.ListenFailure;
 import baton.protocol.net.server.ServerLimits;
 import baton.protocol.net.server.SlurmServer;
 import baton.protocol.type.Gid;
@@ -131,6 +130,7 @@ public final class Controller implements AutoCloseable {
   private static final String REMOVED = "the group has removed this controller";
 
   private final ControllerOptions options;
+  private final WebOptions web;
   private final FaultHandler faults;
   private final Runnable stop;
   private final GroupTime time = new GroupTime(TimeSource.system());
@@ -161,9 +161,10 @@ public final class Controller implements AutoCloseable {
   private volatile Optional<String> rival = Optional.empty();
   private volatile boolean removed;
 
-  private Controller(ControllerOptions options, FaultHandler faults, Runnable stop)
+  private Controller(ControllerOptions options, WebOptions web, FaultHandler faults, Runnable stop)
       throws StartRefused {
     this.options = options;
+    this.web = web;
     this.faults = faults;
     this.stop = stop;
     this.configuration = LoadedConfiguration.read(options.slurmConf(), options.slurmVersion());
@@ -177,7 +178,14 @@ public final class Controller implements AutoCloseable {
    */
   public static Controller start(ControllerOptions options, FaultHandler faults, Runnable stop)
       throws StartRefused, InterruptedException {
-    Controller controller = new Controller(options, faults, stop);
+    return start(options, WebOptions.DEFAULT, faults, stop);
+  }
+
+  /** The same with TLS, a proxy or single sign-on for {@code --http}. */
+  public static Controller start(
+      ControllerOptions options, WebOptions web, FaultHandler faults, Runnable stop)
+      throws StartRefused, InterruptedException {
+    Controller controller = new Controller(options, web, faults, stop);
     boolean started = false;
     try {
       controller.start();
@@ -202,7 +210,7 @@ public final class Controller implements AutoCloseable {
     AuthStart.prepare(configuration.conf());
     Privileges.become(user, group, options.data());
     PrivateFiles.keep(options.data());
-    options.http().ifPresent(this::servePages);
+    options.http().ifPresent(address -> HttpStart.listen(address, web, routes, toClose::push));
     Optional.ofNullable(System.getenv("NOTIFY_SOCKET")).ifPresent(this::tellSystemd);
     auth = new AuthStart(configuration, toClose::push);
     auth.await(pages::waitsFor);
@@ -423,7 +431,8 @@ public final class Controller implements AutoCloseable {
     new StepHandlers(context, credentials, targets).register(table);
     AddressCredentials addresses = new AddressCredentials(plugins.signer());
     new NodeAddressHandlers(context, targets, addresses, lookUps).register(table);
-    Authenticator withTokens = serveTokens(context, table).beside(plugins.authenticator());
+    JwtAuthenticator jwt = serveTokens(context, table);
+    Authenticator withTokens = jwt.beside(plugins.authenticator());
     HandlerTable handlers = table.build(gate(plugins.threads()), quarantine);
     // what is answered while they are closed may need the background thread
     ExecutorService opening = Executors.newSingleThreadExecutor(work -> daemon(work, "ports"));
@@ -443,7 +452,10 @@ public final class Controller implements AutoCloseable {
     }
     replicator.follow(ports);
     watchMunge();
-    Api api = new WebStart(routes, context, replicator, toClose::push).start();
+    LoginStart login =
+        new LoginStart(
+            options, web, context, auth.authentication(), jwt, membership, toClose::push);
+    Api api = new WebStart(routes, context, replicator, toClose::push).start(login, handlers);
     views.start(api, context, toClose::push);
     events.register(api);
     publishStatus(table);
@@ -496,16 +508,6 @@ public final class Controller implements AutoCloseable {
             () -> pages.forSystemd(() -> StatusLine.of(log.state(), replicator.group().view())));
     systemd.start();
     toClose.push(systemd);
-  }
-
-  /** From the start on, as that may wait for other controllers. */
-  private void servePages(InetSocketAddress address) {
-    try {
-      toClose.push(HttpEndpoint.start(address, routes));
-    } catch (ListenFailure failure) {
-      // Jobs matter more than what is told of them: another may have the port.
-      LOG.warn("--http: {}", failure.getMessage());
-    }
   }
 
   private void answerOthers(ControllerGroup member, StatisticsHandlers statistics) {

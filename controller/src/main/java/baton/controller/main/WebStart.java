@@ -3,19 +3,15 @@ package baton.controller.main;
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.Background;
-import baton.controller.http.HttpAnswer;
-import baton.controller.http.HttpRequest;
 import baton.controller.http.HttpRoutes;
 import baton.controller.model.ClusterState;
 import baton.controller.replication.Replicator;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.web.Api;
-import baton.controller.web.ApiError;
-import baton.controller.web.Viewer;
+import baton.controller.web.action.JobActions;
 import baton.controller.web.jobs.JobsApi;
 import baton.controller.web.page.PageFiles;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import baton.protocol.net.server.MessageHandler;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
@@ -39,21 +35,16 @@ final class WebStart {
     this.toClose = toClose;
   }
 
-  Api start() {
+  Api start(LoginStart login, MessageHandler handlers) {
     // Viewers must leave most cores to the scheduler and to Slurm's clients.
     int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
     ExecutorService readers = Background.threads("api", threads, WAITING_REQUESTS);
     toClose.accept(readers::shutdownNow);
-    Api api = new Api(routes, context, WebStart::loopbackOnly, replicator::awaitCurrent, readers);
+    Api api = new Api(routes, context, login.login(), replicator::awaitCurrent, readers);
+    login.register(api);
+    new JobActions(handlers).register(api);
     PageFiles.register(routes, readers);
     new JobsApi(context.time(), context.quarantine()).register(api);
     return api;
-  }
-
-  private static CompletionStage<Viewer> loopbackOnly(HttpRequest request) {
-    return request.origin().port() == HttpRequest.Port.HTTP
-            && request.origin().local().getAddress().isLoopbackAddress()
-        ? CompletableFuture.completedStage(Viewer.ANONYMOUS)
-        : CompletableFuture.failedStage(new ApiError(HttpAnswer.UNAUTHORIZED, "Log in first."));
   }
 }

@@ -77,9 +77,10 @@ public final class Api {
     return new Api(routes, context, login, any -> CompletableFuture.completedStage(true), readers);
   }
 
-  /** The same API for endpoints that identify their viewers in another way. */
-  public Api with(Login other) {
-    return new Api(routes, context, other, current, readers);
+  /** The same API for the endpoints that log a viewer in. Their viewer is anonymous. */
+  public Api withoutLogin() {
+    Login nobody = request -> CompletableFuture.completedStage(Viewer.ANONYMOUS);
+    return new Api(routes, context, nobody, current, readers);
   }
 
   public void get(String pattern, Endpoint endpoint) {
@@ -110,7 +111,7 @@ public final class Api {
   private HttpAnswer until(Instant end, HttpAnswer answer) {
     Consumer<HttpStream> closer =
         stream -> {
-          long millis = Duration.between(context.time().now(), end).toMillis();
+          long millis = TimeUnit.MILLISECONDS.convert(Duration.between(context.time().now(), end));
           CompletableFuture<Void> expiry =
               new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
           CompletionStage<Void> unused = expiry.thenRun(stream::close);

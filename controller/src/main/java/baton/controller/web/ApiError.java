@@ -19,6 +19,9 @@ public final class ApiError extends RuntimeException {
   }
 
   public HttpAnswer answer() {
-    return ApiJson.answer(status, Map.of("error", getMessage()));
+    HttpAnswer answer = ApiJson.answer(status, Map.of("error", getMessage()));
+    return status == HttpAnswer.UNAUTHORIZED
+        ? answer.withHeader("WWW-Authenticate", "Bearer")
+        : answer;
   }
 }

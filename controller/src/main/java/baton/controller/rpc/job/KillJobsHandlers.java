@@ -14,6 +14,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.KillFlag;
+import baton.controller.rpc.handler.ErrorTexts;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.ManyCommands;
 import baton.controller.rpc.handler.Replies;
@@ -36,7 +37,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -58,21 +58,6 @@ public final class KillJobsHandlers {
 
   /** Of a filter in the answer, which repeats it for each record. */
   private static final int QUOTED_LENGTH = 256;
-
-  /** The answer carries the text that scancel prints. */
-  private static final Map<SlurmError, String> TEXTS =
-      Map.of(
-          SlurmError.ESLURM_INVALID_JOB_ID, "Invalid job id specified",
-          SlurmError.ESLURM_ALREADY_DONE, "Job/step already completing or completed",
-          SlurmError.ESLURM_ACCESS_DENIED, "Access/permission denied",
-          SlurmError.ESLURM_JOB_SCRIPT_MISSING, "Job script not specified",
-          SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE,
-              "Job can not be altered now, try again later",
-          SlurmError.ESLURM_NOT_WHOLE_HET_JOB,
-              "Operation not permitted on individual component of heterogeneous job",
-          SlurmError.ESLURM_CANNOT_CANCEL_CRON_JOB,
-              "Cannot cancel scrontab jobs without --cron flag.",
-          SlurmError.ESLURM_JOB_SIGNAL_FAILED, "Cannot signal job");
 
   /**
    * What becomes of a record.
@@ -219,7 +204,7 @@ public final class KillJobsHandlers {
   private static KillJobsResult result(KillTargets.Target target, SlurmError error, String why) {
     return KillJobsResult.builder()
         .errorCode(error.wireNumber())
-        .errorMessage(TEXTS.containsKey(error) ? why + TEXTS.get(error) : null)
+        .errorMessage(ErrorTexts.ofSignal(error).map(text -> why + text).orElse(null))
         .id(target.named())
         .realJobId(target.job() == null ? JobId.of(NoVal.NO_VAL) : target.job().id())
         .build();

@@ -1,0 +1,2 @@
+/** The certificate and key of {@code --http}. */
+package baton.controller.web.tls;
