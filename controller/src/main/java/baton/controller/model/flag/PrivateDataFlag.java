@@ -9,6 +9,7 @@ public enum PrivateDataFlag implements WireFlag {
   PARTITIONS(0x4),
   USAGE(0x8),
   USERS(0x10),
+  ACCOUNTS(0x20),
   RESERVATIONS(0x40),
 
   /** The other way round: with it, nodes of a cloud are seen though they are powered down. */

@@ -30,11 +30,36 @@ final class CountLimits {
   private final LimitedJob limited;
   private final LimitPrecedence before;
 
+  /** Null unless all limits that are met are wanted. */
+  private LimitNotes notes;
+
   CountLimits(LimitLedger books, LimitedJob limited) {
     this.books = books;
     this.accounting = books.state().accounting();
     this.limited = limited;
     this.before = LimitPrecedence.of(limited.job());
+  }
+
+  /** Notes every limit that keeps it from starting. */
+  void noteAll(LimitNotes all) {
+    notes = all;
+    jobs();
+    walls();
+  }
+
+  /** True if the search ends at this limit, which is met. Otherwise it is noted. */
+  private boolean endsAt(Qos one, Kind kind, JobReason reason, long limit) {
+    return notes == null || note(notes.at(one), kind, reason, limit);
+  }
+
+  private boolean endsAt(Association one, Kind kind, JobReason reason, long limit) {
+    return notes == null || note(notes.at(one), kind, reason, limit);
+  }
+
+  private boolean note(LimitNotes level, Kind kind, JobReason reason, long limit) {
+    boolean isTime = kind == Kind.WALL || kind == Kind.GROUP_WALL;
+    level.add(kind, reason, ExceededLimit.NO_TRES, limit, isTime ? limited.minutes() : 1);
+    return false;
   }
 
   /** The limit on running jobs that is met; null for none. */
@@ -62,13 +87,17 @@ final class CountLimits {
       ToLongFunction<Qos> ofUser,
       ToLongFunction<Association> ofAssociation) {
     for (Qos one : limited.qos()) {
-      if (isFull(Kind.GROUP_JOBS, one.groupJobs(), () -> ofAll.applyAsLong(one))) {
+      if (isFull(Kind.GROUP_JOBS, one.groupJobs(), () -> ofAll.applyAsLong(one))
+          && endsAt(one, Kind.GROUP_JOBS, JobReason.QOS_GRP_JOB, one.groupJobs())) {
         return JobReason.QOS_GRP_JOB;
       }
-      if (isFull(Kind.ACCOUNT_JOBS, one.maxJobsPerAccount(), () -> ofAccount.applyAsLong(one))) {
+      if (isFull(Kind.ACCOUNT_JOBS, one.maxJobsPerAccount(), () -> ofAccount.applyAsLong(one))
+          && endsAt(
+              one, Kind.ACCOUNT_JOBS, JobReason.QOS_MAX_JOB_PER_ACCT, one.maxJobsPerAccount())) {
         return JobReason.QOS_MAX_JOB_PER_ACCT;
       }
-      if (isFull(Kind.USER_JOBS, one.maxJobsPerUser(), () -> ofUser.applyAsLong(one))) {
+      if (isFull(Kind.USER_JOBS, one.maxJobsPerUser(), () -> ofUser.applyAsLong(one))
+          && endsAt(one, Kind.USER_JOBS, JobReason.QOS_MAX_JOB_PER_USER, one.maxJobsPerUser())) {
         return JobReason.QOS_MAX_JOB_PER_USER;
       }
     }
@@ -76,10 +105,15 @@ final class CountLimits {
     for (Association one = limited.association(); one != null; one = accounting.above(one)) {
       boolean isLimited = QosOrder.isSet(one.groupJobs()) || QosOrder.isSet(one.maxJobs());
       long jobs = isLimited ? ofAssociation.applyAsLong(one) : 0;
-      if (!before.has(Kind.GROUP_JOBS) && reaches(jobs, one.groupJobs())) {
+      if (!before.has(Kind.GROUP_JOBS)
+          && reaches(jobs, one.groupJobs())
+          && endsAt(one, Kind.GROUP_JOBS, JobReason.ASSOC_GRP_JOB, one.groupJobs())) {
         return JobReason.ASSOC_GRP_JOB;
       }
-      if (limited.isOwn(one) && !ofQos && reaches(jobs, one.maxJobs())) {
+      if (limited.isOwn(one)
+          && !ofQos
+          && reaches(jobs, one.maxJobs())
+          && endsAt(one, Kind.USER_JOBS, JobReason.ASSOC_MAX_JOBS, one.maxJobs())) {
         return JobReason.ASSOC_MAX_JOBS;
       }
     }
@@ -114,23 +148,27 @@ final class CountLimits {
       boolean tooLong = isFull(Kind.WALL, one.maxWallMinutesPerJob(), () -> limited.minutes() - 1);
       // at a submission slurmctld names MaxWall first
       if (!(alone && tooLong)
-          && isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one), alone)) {
+          && isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one), alone)
+          && endsAt(one, Kind.GROUP_WALL, JobReason.QOS_GRP_WALL, one.groupWallMinutes())) {
         return JobReason.QOS_GRP_WALL;
       }
       if (QosOrder.isSet(one.groupWallMinutes())) {
         before.add(Kind.GROUP_WALL);
       }
-      if (tooLong) {
+      if (tooLong
+          && endsAt(one, Kind.WALL, JobReason.QOS_MAX_WALL_PER_JOB, one.maxWallMinutesPerJob())) {
         return JobReason.QOS_MAX_WALL_PER_JOB;
       }
     }
     for (Association one = limited.association(); one != null; one = accounting.above(one)) {
       Association level = one;
-      if (isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(level), alone)) {
+      if (isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(level), alone)
+          && endsAt(one, Kind.GROUP_WALL, JobReason.ASSOC_GRP_WALL, one.groupWallMinutes())) {
         return JobReason.ASSOC_GRP_WALL;
       }
       if (limited.isOwn(one)
-          && isFull(Kind.WALL, one.maxWallMinutesPerJob(), () -> limited.minutes() - 1)) {
+          && isFull(Kind.WALL, one.maxWallMinutesPerJob(), () -> limited.minutes() - 1)
+          && endsAt(one, Kind.WALL, JobReason.ASSOC_MAX_WALL_PER_JOB, one.maxWallMinutesPerJob())) {
         return JobReason.ASSOC_MAX_WALL_PER_JOB;
       }
     }

@@ -77,11 +77,10 @@ public final class StartLimits {
 
   /** The limit that keeps a job from starting in a partition; null for none. */
   public JobReason of(Job job, PartitionName partition) {
-    if (known && !accounting.associations().contains(job.associationId())) {
+    if (lacksAccount(job)) {
       return JobReason.INVALID_ACCOUNT;
     }
-    boolean hasQos = !job.qosId().equals(QosId.NONE);
-    if (allowed && hasQos && !mayUseQos(job)) {
+    if (lacksQos(job)) {
       return JobReason.INVALID_QOS;
     }
     if (!on) {
@@ -116,11 +115,33 @@ public final class StartLimits {
       return wall;
     }
     Partition there = state.partitions().get(partition).orElse(null);
-    boolean mayShrink =
-        job.request().timeMinMinutes() != 0 || LimitedJob.minutes(job, there) == NoVal.INFINITE;
-    JobReason amount = ofAmounts(mayShrink ? asStarted(job, partition) : limited, there);
+    JobReason amount =
+        ofAmounts(mayShrink(job, there) ? asStarted(job, partition) : limited, there);
     // slurmctld checks the number of nodes before it selects them
     return amount == null ? null : NodeLimit.exceeded(books, limited).orElse(amount);
+  }
+
+  /** True if the job needs an association, and its own is gone. */
+  public boolean lacksAccount(Job job) {
+    return known && !accounting.associations().contains(job.associationId());
+  }
+
+  /** True if the job has a QOS that it may no longer use. */
+  public boolean lacksQos(Job job) {
+    return allowed && !job.qosId().equals(QosId.NONE) && !mayUseQos(job);
+  }
+
+  /** True if limits on minutes may shorten the job instead of holding it. */
+  static boolean mayShrink(Job job, Partition partition) {
+    return job.request().timeMinMinutes() != 0
+        || LimitedJob.minutes(job, partition) == NoVal.INFINITE;
+  }
+
+  /** True if a request meets this limit, but what the job gets may pass it. */
+  boolean mayPass(JobRequest request, JobReason reason) {
+    return request.memoryMiB() == 0
+        || TresLimits.dependsOnNodes(reason)
+        || countsUnallocatedMemory(reason);
   }
 
   /**
@@ -136,10 +157,7 @@ public final class StartLimits {
     if (reason == null || partition == null) {
       return reason;
     }
-    boolean mayPass =
-        request.memoryMiB() == 0
-            || TresLimits.dependsOnNodes(reason)
-            || countsUnallocatedMemory(reason);
+    boolean mayPass = mayPass(request, reason);
     // whole nodes may exceed a limit that is checked before this one
     boolean takesWholeNodes = partition.maxShare() == 0 || request.shareMode() == 0;
     Optional<Allocation> likely =
@@ -245,7 +263,7 @@ public final class StartLimits {
   }
 
   /** The job with the time limit that it would start with. */
-  private LimitedJob asStarted(Job job, PartitionName partition) {
+  LimitedJob asStarted(Job job, PartitionName partition) {
     return LimitedJob.of(books, job, partition, minutes(job, partition));
   }
 

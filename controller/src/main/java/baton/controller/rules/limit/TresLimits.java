@@ -45,6 +45,9 @@ final class TresLimits {
   /** Submissions ask too, so the format decides (AccountingRule.OPEN_JOBS_FOLLOW_LIMITS). */
   private final boolean endlessCounts;
 
+  /** Null unless all limits that are met are wanted. */
+  private LimitNotes notes;
+
   /**
    * @param nodes those that it would have; null while that is not known
    */
@@ -65,6 +68,19 @@ final class TresLimits {
   /** The limit that keeps it from starting; null for none. */
   JobReason met() {
     return met(false);
+  }
+
+  /** Notes every limit that keeps it from starting. */
+  void noteAll(LimitNotes all) {
+    notes = all;
+    for (Qos one : limited.qos()) {
+      all.at(one);
+      of(one, false);
+    }
+    for (Association one = limited.association(); one != null; one = accounting.above(one)) {
+      all.at(one);
+      of(one, limited.limitFactor(), false);
+    }
   }
 
   /** True for a limit that a job may meet as it asks, and pass with the nodes that it gets. */
@@ -157,7 +173,7 @@ final class TresLimits {
             above(Kind.GROUP, groupTres, id -> held(all, id), GROUP),
             above(
                 Kind.RUN_MINUTES, one.groupTresRunMinutes(), id -> minutes(all, id), RUN_MINUTES));
-    if (ofGroup != null || !limited.isOwn(one)) {
+    if ((ofGroup != null && notes == null) || !limited.isOwn(one)) {
       return ofGroup;
     }
     JobReason minutes = above(Kind.JOB_MINUTES, one.maxTresMinutesPerJob(), time::of, JOB_MINUTES);
@@ -253,8 +269,26 @@ final class TresLimits {
 
   private JobReason reason(
       Kind kind, TresAmounts limits, LimitPrecedence.Test test, LimitReasons reasons) {
+    if (notes != null) {
+      before.forEach(
+          kind,
+          limits,
+          (id, limit) -> {
+            if (test.isBeyond(id, limit)) {
+              notes.add(kind, reasons.of(accounting, id), id, limit, needed(kind, id));
+            }
+          });
+    }
     OptionalLong met = before.met(kind, limits, test);
     return met.isPresent() ? reasons.of(accounting, met.getAsLong()) : null;
+  }
+
+  private long needed(Kind kind, long id) {
+    return switch (kind) {
+      case GROUP_MINUTES, RUN_MINUTES, JOB_MINUTES, ACCOUNT_RUN, USER_RUN -> time.of(id);
+      case NODE -> asked.perNode(id);
+      default -> asked.of(id);
+    };
   }
 
   /** Takes the reasons in their order at a start. */

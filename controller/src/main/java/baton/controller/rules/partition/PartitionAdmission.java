@@ -18,6 +18,8 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Whether a job may use a partition, and if not, why: slurmctld's checks, in its order. Whoever
@@ -228,6 +230,37 @@ public final class PartitionAdmission {
   /** Who may come in, how large a job may be and how long. */
   public Denial limits(Candidate job, Partition partition) {
     Tres size = state.totalsOf(partition.name()).tres();
+    SlurmError refusal =
+        PartitionLimits.refusal(
+            sized(job, partition),
+            job.superUser(),
+            job.timeLimitMinutes(),
+            partition,
+            size,
+            !checksGroupsLast());
+    return refusal == null ? null : new Denial(PartitionLimits.reason(refusal), refusal);
+  }
+
+  /** Everything that keeps a job out of a partition that exists. */
+  public List<Denial> denials(Candidate job, Partition partition) {
+    Tres size = state.totalsOf(partition.name()).tres();
+    Stream<Denial> limits =
+        PartitionLimits.refusals(
+                sized(job, partition),
+                job.superUser(),
+                job.timeLimitMinutes(),
+                partition,
+                size,
+                !checksGroupsLast())
+            .map(refusal -> new Denial(PartitionLimits.reason(refusal), refusal));
+    return Stream.concat(limits, CHECKS.stream().map(check -> check.of(this, job, partition)))
+        .filter(Objects::nonNull)
+        .distinct()
+        .toList();
+  }
+
+  /** The request as the partition's limits count it. */
+  private JobRequest sized(Candidate job, Partition partition) {
     JobRequest request = job.request();
     // before, CPUs that MaxMemPerCPU has added counted as asked for
     boolean asked = request.addedCpus() > 0 && state.facts().format().atLeast(Format.V5);
@@ -238,10 +271,7 @@ public final class PartitionAdmission {
     if (!job.queued() && takesMinNodes(request, partition) && !enforcesMinNodes()) {
       request = request.toBuilder().minNodes(partition.minNodes()).build();
     }
-    SlurmError refusal =
-        PartitionLimits.refusal(
-            request, job.superUser(), job.timeLimitMinutes(), partition, size, !checksGroupsLast());
-    return refusal == null ? null : new Denial(PartitionLimits.reason(refusal), refusal);
+    return request;
   }
 
   /** True if a job without --nodes is refused, instead of being raised to MinNodes. */

@@ -14,6 +14,8 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * What a partition lets a job ask for, checked in slurmctld's order: when it is submitted, and each
@@ -45,17 +47,45 @@ public final class PartitionLimits {
     if (!PartitionStateFlag.SCHEDULE.isIn(partition.stateUp())) {
       return null;
     }
+    refusal = cpus(request, partition, size);
+    refusal = refusal != null ? refusal : nodes(request, partition, size);
+    return refusal != null ? refusal : time(timeLimitMinutes, partition);
+  }
+
+  /** All that {@link #refusal} may find, also in a partition that starts no jobs at present. */
+  static Stream<SlurmError> refusals(
+      JobRequest request,
+      boolean superUser,
+      long timeLimitMinutes,
+      Partition partition,
+      Tres size,
+      boolean withGroups) {
+    return Stream.of(
+            access(request, superUser, partition, withGroups),
+            cpus(request, partition, size),
+            nodes(request, partition, size),
+            time(timeLimitMinutes, partition))
+        .filter(Objects::nonNull);
+  }
+
+  private static SlurmError cpus(JobRequest request, Partition partition, Tres size) {
     long most = partition.maxCpusPerNode();
-    if (size.cpus() < request.minCpus()
-        || (most != NoVal.INFINITE && size.nodes() < ceiling(request.minCpus(), most))) {
-      return SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS;
-    }
+    boolean tooMany =
+        size.cpus() < request.minCpus()
+            || (most != NoVal.INFINITE && size.nodes() < ceiling(request.minCpus(), most));
+    return tooMany ? SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS : null;
+  }
+
+  private static SlurmError nodes(JobRequest request, Partition partition, Tres size) {
     boolean tooMany =
         size.nodes() < request.minNodes()
             || (request.maxNodes() != 0 && request.maxNodes() > partition.maxNodes());
-    if (tooMany || request.minNodes() < partition.minNodes()) {
-      return SlurmError.ESLURM_INVALID_NODE_COUNT;
-    }
+    return tooMany || request.minNodes() < partition.minNodes()
+        ? SlurmError.ESLURM_INVALID_NODE_COUNT
+        : null;
+  }
+
+  private static SlurmError time(long timeLimitMinutes, Partition partition) {
     boolean tooLong =
         timeLimitMinutes != NoVal.NO_VAL && timeLimitMinutes > partition.maxTimeMinutes();
     return tooLong ? SlurmError.ESLURM_INVALID_TIME_LIMIT : null;

@@ -35,17 +35,20 @@ public final class Eligibility {
     if (standing == Dependencies.Status.WAITING) {
       return JobReason.DEPENDENCY;
     }
+    return isEarly(job, now) ? JobReason.BEGIN_TIME : burstBuffer(config, job.request());
+  }
+
+  /** True if the job's begin time has not come. */
+  public static boolean isEarly(Job job, Instant now) {
     Instant begin = job.request().beginTime();
-    return job.cronDue() || (begin != null && begin.isAfter(now))
-        ? JobReason.BEGIN_TIME
-        : burstBuffer(config, job.request());
+    return job.cronDue() || (begin != null && begin.isAfter(now));
   }
 
   /**
    * Baton stages no data, so a job that needs a burst buffer waits for a handback. Without a
    * plugin, slurmctld ignores the request.
    */
-  private static JobReason burstBuffer(ClusterConfig config, JobRequest request) {
+  public static JobReason burstBuffer(ClusterConfig config, JobRequest request) {
     return request.burstBuffer() == null || !Settings.HAS_BURST_BUFFER.in(config)
         ? null
         : JobReason.BURST_BUFFER_RESOURCES;

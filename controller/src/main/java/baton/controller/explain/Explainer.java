@@ -1,0 +1,138 @@
+package baton.controller.explain;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.query.Requester;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.jobcomp.ReasonText;
+import baton.protocol.type.Gid;
+import baton.protocol.type.Uid;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** Explains one job. A pure function of the state and of who asks when; any thread may call it. */
+public final class Explainer {
+  /** Reasons that can come from what a plan has given to jobs in front, which no state shows. */
+  private static final Set<JobReason> FROM_PLANS =
+      EnumSet.of(
+          JobReason.PRIORITY, JobReason.RESOURCES, JobReason.LICENSES, JobReason.MAX_POWERED_NODES);
+
+  private final Inquiry inquiry;
+  private final Job job;
+
+  private Explainer(Inquiry inquiry, Job job) {
+    this.inquiry = inquiry;
+    this.job = job;
+  }
+
+  /**
+   * The explanation without a forecast.
+   *
+   * @param userName the requester's login name, which private reservations go by; null if unknown
+   */
+  public static Explanation of(ClusterState state, Requester requester, String userName, Job job) {
+    Explainer explainer = new Explainer(new Inquiry(state, requester, userName), job);
+    return JobLifecycle.isPending(job)
+        ? explainer.waiting()
+        : explainer.answer(Outcome.of(explainer.inquiry, job), null, List.of(), List.of());
+  }
+
+  /** Whether waiting helps a pending job. It is the same whoever asks. */
+  public static Outlook outlook(ClusterState state, Job job, Instant now) {
+    Requester root =
+        new Requester(Uid.ROOT, Gid.of(0), true, EmulatedRelease.of(state.config()), 0, now);
+    return of(state, root, null, job).waitingHelps();
+  }
+
+  private Explanation waiting() {
+    List<Job> parts =
+        HetGroups.isComponent(job) ? HetGroups.withOthers(inquiry.state, job) : List.of(job);
+    List<Condition> conditions = new ArrayList<>();
+    List<Explanation.Place> places = new ArrayList<>();
+    Outlook outlook = Outlook.YES;
+    for (Job part : parts) {
+      Obstacles obstacles = Obstacles.of(inquiry, part);
+      for (Condition one : obstacles.conditions()) {
+        conditions.add(addressed(parts.size() > 1 ? one.of(Words.id(part)) : one, part));
+      }
+      places.addAll(obstacles.places());
+      outlook = outlook.and(obstacles.outlook());
+    }
+    if (conditions.isEmpty()
+        && (FROM_PLANS.contains(job.reason()) || job.reason().limit() != null)) {
+      conditions.add(
+          addressed(Inquiry.condition(job.reason()).with(Outlook.YES), job)
+              .with(List.of("The scheduler found this in its last cycle. It may no longer hold.")));
+    }
+    conditions.sort(Comparator.comparing(Condition::waitingHelps).reversed());
+    return answer(summary(outlook, conditions), outlook, conditions, places);
+  }
+
+  private static Condition addressed(Condition condition, Job part) {
+    return condition.withRemedy(condition.remedy().replace(ReasonSentences.JOB, Words.id(part)));
+  }
+
+  private String summary(Outlook outlook, List<Condition> conditions) {
+    String subject =
+        JobArrays.isUnsplit(job)
+            ? "Array "
+                + job.id()
+                + " ("
+                + Words.count(JobArrays.jobCount(job), "waiting task")
+                + ")"
+            : "Job " + Words.id(job);
+    if (conditions.isEmpty()) {
+      return subject + " is ready: nothing holds it, and the scheduler takes it next.";
+    }
+    // a partition that will never take it is beside the point while another one will
+    Condition main =
+        conditions.stream()
+            .filter(one -> one.waitingHelps() == outlook)
+            .findFirst()
+            .orElse(conditions.get(0));
+    String verdict =
+        switch (outlook) {
+          case YES -> "waits";
+          case AS_USAGE_DECAYS -> "waits until recorded usage decays or is reset";
+          case WHEN_OTHERS_ACT -> "waits until somebody acts";
+          case NEVER -> "will not start as it is";
+        };
+    String cause =
+        main.text().startsWith("QOS")
+            ? main.text()
+            : Character.toLowerCase(main.text().charAt(0)) + main.text().substring(1);
+    int end = cause.indexOf(". ");
+    String others =
+        conditions.size() == 1
+            ? ""
+            : " (and " + Words.count(conditions.size() - 1, "more condition") + ")";
+    return "%s %s: %s%s."
+        .formatted(
+            subject, verdict, cause.substring(0, end < 0 ? cause.length() - 1 : end), others);
+  }
+
+  private Explanation answer(
+      String summary, Outlook outlook, List<Condition> conditions, List<Explanation.Place> places) {
+    return new Explanation(
+        Words.id(job),
+        job.request().name(),
+        Words.owner(job),
+        Words.state(job),
+        ReasonText.of(job.reason()),
+        summary,
+        outlook,
+        List.copyOf(conditions),
+        List.copyOf(places),
+        null,
+        List.of(),
+        inquiry.now.getEpochSecond());
+  }
+}

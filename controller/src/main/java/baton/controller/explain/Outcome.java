@@ -1,0 +1,83 @@
+package baton.controller.explain;
+
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.rules.job.JobLifecycle;
+import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.time.Instant;
+
+/** What there is to say of a job that does not wait. */
+final class Outcome {
+  private static final int SIGNAL_MASK = 0x7f;
+  private static final int STATUS_MASK = 0xff;
+
+  private Outcome() {}
+
+  static String of(Inquiry inquiry, Job job) {
+    String subject = "Job " + Words.id(job);
+    Instant now = inquiry.now;
+    if (JobLifecycle.isFinished(job)) {
+      String when = job.endTime() == null ? "" : " " + Words.when(job.endTime(), now);
+      String cleanup = JobLifecycle.isCompleting(job) ? " Its nodes are still cleaning up." : "";
+      return subject + " ended" + when + ". " + end(job) + cleanup;
+    }
+    if (JobLifecycle.isSuspended(job)) {
+      return subject
+          + " is suspended: an administrator, preemption or gang scheduling has paused it.";
+    }
+    if (JobLifecycle.isConfiguring(job)) {
+      return subject + " has its nodes, and waits for them to boot or to be prepared.";
+    }
+    String since =
+        job.startTime() == null
+            ? ""
+            : " has been running for "
+                + Words.span(Duration.between(job.startTime(), now))
+                + " and";
+    return subject
+        + since
+        + (job.timeLimitMinutes() == NoVal.INFINITE || job.endTime() == null
+            ? " has no time limit."
+            : (job.endTime().isAfter(now) ? " reaches" : " reached")
+                + " its time limit "
+                + Words.when(job.endTime(), now)
+                + ".");
+  }
+
+  private static String end(Job job) {
+    return switch (job.state()) {
+      case COMPLETE -> "It succeeded.";
+      case CANCELLED ->
+          job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED
+              ? ReasonSentences.of(job.reason()).text()
+              : "It was cancelled.";
+      case PREEMPTED -> "It was preempted to make room for another job.";
+      case TIMEOUT ->
+          told(job.reason() == JobReason.INACTIVE_LIMIT ? job.reason() : JobReason.TIME_LIMIT);
+      case NODE_FAIL, BOOT_FAIL -> told(JobReason.FAIL_DOWN_NODE);
+      case DEADLINE -> told(JobReason.DEADLINE);
+      case OUT_OF_MEMORY -> told(JobReason.OUT_OF_MEMORY);
+      default -> failure(job);
+    };
+  }
+
+  private static String failure(Job job) {
+    return switch (job.reason()) {
+      case NONE, NON_ZERO_EXIT_CODE, RAISED_SIGNAL -> {
+        long signal = job.exitCode() & SIGNAL_MASK;
+        yield signal != 0
+            ? "Signal %d ended it. See its output.".formatted(signal)
+            : "It failed with exit code %d. See its output."
+                .formatted((job.exitCode() >> Byte.SIZE) & STATUS_MASK);
+      }
+      case LAUNCH_FAILURE, SYSTEM_FAILURE, SCHEDULING_DEFERRED -> told(job.reason());
+      default -> "It failed. " + ReasonSentences.of(job.reason()).text();
+    };
+  }
+
+  private static String told(JobReason reason) {
+    ReasonSentences.Sentence sentence = ReasonSentences.of(reason);
+    return sentence.text() + " " + sentence.remedy();
+  }
+}

@@ -1,0 +1,170 @@
+package baton.controller.explain;
+
+import static baton.controller.explain.Inquiry.condition;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.job.DependencyExpression;
+import baton.controller.model.job.DependencyTerm;
+import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.StartDeadline;
+import baton.controller.scheduler.queue.ArrayRun;
+import baton.controller.scheduler.queue.Eligibility;
+import baton.protocol.type.NoVal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What holds a job in every partition: holds, times, dependencies and the array's throttle. */
+final class OwnConditions {
+  private static final int MOST_DEPENDENCIES = 20;
+
+  private final Inquiry inquiry;
+  private final ClusterState state;
+  private final Job job;
+
+  OwnConditions(Inquiry inquiry, Job job) {
+    this.inquiry = inquiry;
+    this.state = inquiry.state;
+    this.job = job;
+  }
+
+  List<Condition> all() {
+    List<Condition> found = new ArrayList<>();
+    if (job.priority() == 0) {
+      found.add(hold());
+    }
+    if (JobLifecycle.isCompleting(job)) {
+      found.add(condition(JobReason.CLEANING));
+    }
+    found.addAll(dependencies());
+    if (Eligibility.isEarly(job, inquiry.now)) {
+      found.add(beginTime());
+    }
+    if (StartDeadline.isMissed(job, inquiry.now)) {
+      found.add(condition(JobReason.DEADLINE));
+    }
+    if (new ArrayRun(state).isFull(job)) {
+      String tasks = Words.count(job.arrayThrottle(), "task");
+      found.add(
+          condition(
+              JobReason.ARRAY_TASK_LIMIT, "The array may run " + tasks + " at once, and does."));
+    }
+    JobReason buffer = Eligibility.burstBuffer(state.config(), job.request());
+    if (buffer != null) {
+      found.add(condition(buffer));
+    }
+    return found;
+  }
+
+  private Condition hold() {
+    JobReason reason = Eligibility.reason(state.config(), job, inquiry.now);
+    if (reason == JobReason.BAD_CONSTRAINTS) {
+      // a change of nodes releases it; whether any nodes fit is another condition
+      return condition(reason, "The job was put on hold because no nodes could run it.")
+          .with(Outlook.WHEN_OTHERS_ACT)
+          .withRemedy("Correct its request, then: scontrol release " + ReasonSentences.JOB);
+    }
+    Condition held = condition(reason);
+    return job.stateDescription() == null ? held : held.with(List.of(job.stateDescription()));
+  }
+
+  private Condition beginTime() {
+    Instant begin = job.request().beginTime();
+    if (begin == null || !begin.isAfter(inquiry.now)) {
+      return condition(JobReason.BEGIN_TIME);
+    }
+    String text =
+        job.restartCount() > 0
+            ? "The job was requeued, and may start again %s."
+            : "The job's begin time is %s.";
+    return condition(JobReason.BEGIN_TIME, text.formatted(Words.when(begin, inquiry.now)));
+  }
+
+  private List<Condition> dependencies() {
+    Dependencies.Status standing = Dependencies.standing(job);
+    if (standing == Dependencies.Status.MET) {
+      return List.of();
+    }
+    JobReason reason =
+        standing == Dependencies.Status.NEVER
+            ? JobReason.DEPENDENCY_NEVER_SATISFIED
+            : JobReason.DEPENDENCY;
+    DependencyExpression expression = DependencyExpression.of(job.request().dependency());
+    List<DependencyTerm> terms = expression.terms();
+    if (terms.isEmpty()) {
+      return List.of(condition(reason));
+    }
+    if (terms.size() == 1 || (!expression.any() && terms.size() <= MOST_DEPENDENCIES)) {
+      return terms.stream().map(this::dependency).toList();
+    }
+    String text =
+        "The job waits for %s of %s."
+            .formatted(expression.any() ? "one" : "all", Words.count(terms.size(), "other job"));
+    Stream<String> lines =
+        terms.stream()
+            .sorted(Comparator.comparing(term -> !term.failed()))
+            .map(term -> dependency(term).text());
+    return List.of(condition(reason, text).with(Words.some(lines, terms.size())));
+  }
+
+  private Condition dependency(DependencyTerm term) {
+    if (term.kind() == DependencyTerm.Kind.SINGLETON) {
+      return singleton();
+    }
+    boolean isArray = term.arrayTask() == DependencyTerm.WHOLE_ARRAY;
+    String id =
+        term.jobId() + (isArray || term.arrayTask() == NoVal.NO_VAL ? "" : "_" + term.arrayTask());
+    String awaited = (isArray ? "array " : "job ") + id + " to " + event(term);
+    Job other = JobFinder.find(state, id).filter(inquiry.visibility::showsOwner).orElse(null);
+    String standing = other == null || isArray ? "" : "; that job is " + Words.state(other);
+    if (term.failed()) {
+      return condition(
+          JobReason.DEPENDENCY_NEVER_SATISFIED,
+          "The job needs %s, which can no longer happen%s.".formatted(awaited, standing));
+    }
+    Condition waits =
+        condition(JobReason.DEPENDENCY, "The job waits for %s%s.".formatted(awaited, standing));
+    if (other == null || !JobLifecycle.isPending(other)) {
+      return waits;
+    }
+    boolean isStuck =
+        other.priority() == 0 || Dependencies.standing(other) == Dependencies.Status.NEVER;
+    return waits
+        .with(isStuck ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
+        .withRemedy("See why that job waits: baton explain " + id);
+  }
+
+  private static String event(DependencyTerm term) {
+    return switch (term.kind()) {
+      case AFTER ->
+          term.minutes() == 0
+              ? "start"
+              : "have started " + Words.count(term.minutes(), "minute") + " ago";
+      case AFTER_ANY, AFTER_BURST_BUFFER, SINGLETON -> "end";
+      case AFTER_OK -> "succeed";
+      case AFTER_NOT_OK -> "fail";
+      case AFTER_CORRESPONDING -> "succeed in the task of the same number";
+      case EXPAND -> "run";
+    };
+  }
+
+  private Condition singleton() {
+    List<Job> namesakes =
+        state.index().named().of(job.request().userId(), job.request().name()).stream()
+            .map(state.jobs()::require)
+            .filter(other -> other.id().compareTo(job.id()) < 0 || !JobLifecycle.isPending(other))
+            .filter(inquiry.visibility::showsOwner)
+            .toList();
+    Stream<String> lines =
+        namesakes.stream().map(other -> "job " + Words.id(other) + " is " + Words.state(other));
+    return condition(
+            JobReason.DEPENDENCY,
+            "The job waits for its owner's other jobs of the same name to end.")
+        .with(Words.some(lines, namesakes.size()));
+  }
+}

@@ -1,0 +1,118 @@
+package baton.controller.explain;
+
+import baton.controller.fault.Failures;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.scheduler.queue.Eligibility;
+import baton.controller.scheduler.queue.JobQueue;
+import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** Where a job stands in the scheduler's order, among the jobs that compete for the same nodes. */
+final class QueuePlaces {
+  /** A job with another reason waits for something else than its turn. */
+  private static final Set<JobReason> COMPETING =
+      EnumSet.of(JobReason.NONE, JobReason.PRIORITY, JobReason.RESOURCES);
+
+  private final Inquiry inquiry;
+  private final Job job;
+  private List<JobQueue.Entry> queue;
+
+  /**
+   * A job's standing in one partition.
+   *
+   * @param place null if the viewer may not see others' jobs
+   * @param behind null if it is the first
+   */
+  record Standing(Explanation.Place place, Condition behind) {}
+
+  QueuePlaces(Inquiry inquiry, Job job) {
+    this.inquiry = inquiry;
+    this.job = job;
+  }
+
+  Standing in(PartitionName partition) {
+    Map<PartitionName, Boolean> overlaps = new HashMap<>();
+    Set<JobId> seen = new HashSet<>();
+    List<JobQueue.Entry> ahead = new ArrayList<>();
+    JobQueue.Entry own = null;
+    boolean behindHidden = false;
+    for (JobQueue.Entry entry : queue()) {
+      if (entry.job().id().equals(job.id())) {
+        own =
+            own == null && (entry.name().equals(partition) || HetGroups.isComponent(job))
+                ? entry
+                : own;
+      } else if (overlaps.computeIfAbsent(
+          entry.name(), name -> name.equals(partition) || inquiry.state.overlap(name, partition))) {
+        if (!inquiry.visibility.shows(entry.job())) {
+          behindHidden |= own == null;
+        } else if (seen.add(entry.job().id()) && own == null) {
+          ahead.add(entry);
+        }
+      }
+    }
+    boolean isPrivate = inquiry.hides(PrivateDataFlag.JOBS);
+    Explanation.Place place =
+        own == null || isPrivate
+            ? null
+            : new Explanation.Place(
+                partition.value(),
+                ahead.size() + 1,
+                seen.size() + 1,
+                own.priority(),
+                ahead.stream().limit(Words.MOST_LISTED).map(QueuePlaces::rival).toList());
+    if (ahead.isEmpty() || isPrivate) {
+      // of jobs that the viewer may not see, tell only what squeue's reason does
+      boolean isBehind = !ahead.isEmpty() || (behindHidden && job.reason() == JobReason.PRIORITY);
+      return new Standing(place, isBehind ? Inquiry.condition(JobReason.PRIORITY) : null);
+    }
+    String text =
+        Words.count(ahead.size(), "job")
+            + (ahead.size() == 1 ? " is" : " are")
+            + " ahead of it for the same nodes.";
+    return new Standing(place, Inquiry.condition(JobReason.PRIORITY, text));
+  }
+
+  private List<JobQueue.Entry> queue() {
+    if (queue == null) {
+      List<Job> rivals =
+          inquiry.state.pendingJobs().stream()
+              .filter(other -> other.id().equals(job.id()) || competes(other))
+              .toList();
+      queue =
+          JobQueue.of(inquiry.state, rivals, inquiry.now, new Failures()).stream()
+              .filter(entry -> entry.partition() != null)
+              .toList();
+    }
+    return queue;
+  }
+
+  private boolean competes(Job other) {
+    return COMPETING.contains(other.reason())
+        && Objects.equals(other.request().reservation(), job.request().reservation())
+        && !HetGroups.isFollower(other)
+        && !HetGroups.areTogether(job, other)
+        && Eligibility.reason(inquiry.state.config(), other, inquiry.now) == null;
+  }
+
+  private static Explanation.Rival rival(JobQueue.Entry entry) {
+    Job other = entry.job();
+    return new Explanation.Rival(
+        Words.id(other),
+        Words.owner(other),
+        entry.priority(),
+        other.request().minNodes(),
+        other.request().minCpus());
+  }
+}

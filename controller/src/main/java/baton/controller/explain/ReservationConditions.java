@@ -1,0 +1,116 @@
+package baton.controller.explain;
+
+import static baton.controller.explain.Inquiry.condition;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.fit.ReservationFit;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.scheduler.queue.RequestShape;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A job's own reservation that cannot take it, and those of others that are in its way. */
+final class ReservationConditions {
+  private final Inquiry inquiry;
+  private final ClusterState state;
+  private final Instant now;
+  private final Job job;
+  private final Partition partition;
+
+  ReservationConditions(Inquiry inquiry, Job job, Partition partition) {
+    this.inquiry = inquiry;
+    this.state = inquiry.state;
+    this.now = inquiry.now;
+    this.job = job;
+    this.partition = partition;
+  }
+
+  /** Empty unless the job names a reservation in which it cannot start now. */
+  Optional<Condition> own() {
+    JobRequest request = job.request();
+    if (Reservations.namesOf(request).isEmpty()) {
+      return Optional.empty();
+    }
+    if (!Reservations.haveBegun(state.reservations(), request, now)) {
+      return Optional.of(
+          Reservations.namedBy(state.reservations(), request)
+              .filter(one -> Reservations.span(one, now).start().isAfter(now))
+              .min(Comparator.comparing(one -> Reservations.span(one, now).start()))
+              .map(this::notBegun)
+              .orElseGet(() -> unusable("is over")));
+    }
+    if (new ReservationFit(state, now).reason(request, partition) != null) {
+      return Optional.of(unusable("has too few suitable nodes in this partition"));
+    }
+    return ReservedNodes.chosen(state, job, partition, now).isEmpty()
+        ? Optional.of(unusable("has no nodes, or is not open to the job"))
+        : Optional.empty();
+  }
+
+  private Condition notBegun(Reservation own) {
+    String when =
+        inquiry.shows(own)
+            ? "begins " + Words.when(Reservations.span(own, now).start(), now)
+            : "has not begun";
+    return condition(
+        JobReason.RESERVATION, "Its reservation %s %s.".formatted(own.name().value(), when));
+  }
+
+  private Condition unusable(String why) {
+    return condition(
+            JobReason.RESERVATION,
+            "Its reservation %s %s.".formatted(job.request().reservation(), why))
+        .with(Outlook.WHEN_OTHERS_ACT);
+  }
+
+  /** For a job that others' reservations keep from some of these nodes. */
+  Condition others(Set<NodeName> suitable) {
+    Duration time = RequestShape.time(job, partition);
+    List<Reservation> shown =
+        state.reservations().values().stream()
+            .filter(one -> !Reservations.isNamedBy(one, job.request()) && inquiry.shows(one))
+            .filter(one -> Reservations.span(one, now).overlaps(now, now.plus(time)))
+            .filter(one -> one.nodes().stream().anyMatch(suitable::contains))
+            .sorted(Comparator.comparing(one -> Reservations.span(one, now).start()))
+            .toList();
+    Condition found =
+        condition(JobReason.NODE_NOT_AVAILABLE, "Nodes that the job needs are reserved.")
+            .withRemedy("Wait for the reservation to end, or ask for other nodes.");
+    Instant first = shown.isEmpty() ? now : Reservations.span(shown.get(0), now).start();
+    if (first.isAfter(now)) {
+      found =
+          condition(
+                  JobReason.NODE_NOT_AVAILABLE,
+                  "With its time limit, the job would run into reservation %s, which begins %s."
+                      .formatted(shown.get(0).name().value(), Words.when(first, now)))
+              .withRemedy(
+                  "Wait for the reservation to end, or shorten the job so that it ends before.");
+    }
+    boolean floats = ReservedNodes.floatsInTheWay(state, job, partition, now, time);
+    return found
+        .with(floats ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
+        .with(Words.some(shown.stream().map(this::line), shown.size()));
+  }
+
+  private String line(Reservation one) {
+    Reservations.Span span = Reservations.span(one, now);
+    return "%s%s has %s and ends %s"
+        .formatted(
+            one.name().value(),
+            Reservations.has(one, ReservationFlag.MAINTENANCE) ? " (maintenance)" : "",
+            Words.count(one.nodes().size(), "node"),
+            Words.when(span.end(), now));
+  }
+}

@@ -1,0 +1,145 @@
+package baton.controller.rules.limit;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.limit.ExceededLimit.Relief;
+import baton.controller.rules.tres.JobTres;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * All limits that hold a job, where {@link StartLimits} names the first. What would lift each is
+ * found by checking again as if nothing ran, and as if nothing had ever run. Not for sharing.
+ */
+public final class ExceededLimits {
+  private final ClusterState state;
+  private final StartLimits scheduler;
+  private final StartLimits.Prospect prospect;
+  private final LimitLedger present;
+  private final LimitLedger idle;
+  private final LimitLedger unused;
+
+  public ExceededLimits(ClusterState state, Instant now, StartLimits.Prospect prospect) {
+    this.state = state;
+    this.scheduler = new StartLimits(state, now, prospect);
+    this.prospect = prospect;
+    this.present = LimitLedger.of(state, now);
+    this.idle = LimitLedger.ofNothing(state, now);
+    this.unused = LimitLedger.unused(state, now);
+  }
+
+  /**
+   * The limits that hold a job in a partition.
+   *
+   * @param free what it could have at once; null for nothing
+   */
+  public List<ExceededLimit> of(Job job, Partition partition, Allocation free) {
+    if (!AccountingSettings.enforcesLimits(state.config())) {
+      return List.of();
+    }
+    Allocation likely = prospect.of(job, partition).orElse(null);
+    Allocation given = free != null ? free : likely;
+    LimitedJob whole = LimitedJob.of(present, job, partition.name());
+    LimitedJob started = scheduler.asStarted(job, partition.name());
+    boolean mayShrink = StartLimits.mayShrink(job, partition);
+    LimitedJob asked = mayShrink ? started : whole;
+    long least = Math.max(1, job.request().timeMinMinutes());
+    LimitedJob shortest = mayShrink ? LimitedJob.of(present, job, partition.name(), least) : whole;
+
+    List<ExceededLimit> found = selected(present, started, partition, given, free != null);
+    for (ExceededLimit one : unselected(present, whole, asked, partition, likely)) {
+      if (!one.isAmong(found)) {
+        found.add(one);
+      }
+    }
+    if (found.isEmpty()) {
+      return found;
+    }
+    LimitedJob walled = job.request().timeMinMinutes() != 0 ? shortest : whole;
+    List<ExceededLimit> always = unselected(unused, walled, shortest, partition, likely);
+    List<ExceededLimit> alone = selected(unused, shortest, partition, likely, true);
+    List<ExceededLimit> spent = unselected(idle, walled, shortest, partition, likely);
+    spent.addAll(selected(idle, shortest, partition, likely, true));
+    Relief ofNodes = getsAlwaysAlike(job, partition) ? Relief.NONE : Relief.OTHER_NODES;
+    found.replaceAll(
+        one -> {
+          if (one.isAmong(always) || one.isAmong(alone)) {
+            return one.with(one.isAmong(always) ? Relief.NONE : ofNodes);
+          }
+          return one.isAmong(spent) ? one.with(Relief.USAGE_DECAYS) : one;
+        });
+    return found;
+  }
+
+  /** What is checked before nodes are selected. */
+  private List<ExceededLimit> unselected(
+      LimitLedger books,
+      LimitedJob counted,
+      LimitedJob limited,
+      Partition partition,
+      Allocation likely) {
+    LimitNotes counts = new LimitNotes(books, counted);
+    new CountLimits(books, counted).noteAll(counts);
+    JobRequest request = PartitionMemory.in(state, partition, limited.job().request());
+    List<ExceededLimit> asked =
+        check(books, limited, JobTres.asked(state, request, partition), null);
+    if (likely != null
+        && asked.stream().anyMatch(one -> scheduler.mayPass(request, one.reason()))) {
+      List<ExceededLimit> judged =
+          check(books, limited, JobTres.judged(state, limited.job(), partition, likely), null);
+      asked.removeIf(one -> !one.isAmong(judged));
+    }
+    counts.found().addAll(asked);
+    return counts.found();
+  }
+
+  /**
+   * What is checked of the job's nodes.
+   *
+   * @param known false if it will get other nodes, which then count as further ones
+   */
+  private List<ExceededLimit> selected(
+      LimitLedger books, LimitedJob limited, Partition partition, Allocation given, boolean known) {
+    if (given == null) {
+      return new ArrayList<>();
+    }
+    BitSet further = new BitSet();
+    further.set(state.order().size(), state.order().size() + given.nodes().size());
+    return check(
+        books,
+        limited,
+        JobTres.judged(state, limited.job(), partition, given),
+        known ? books.use().nodes(given) : further);
+  }
+
+  private static List<ExceededLimit> check(
+      LimitLedger books, LimitedJob limited, JobTres amounts, BitSet nodes) {
+    LimitNotes notes = new LimitNotes(books, limited);
+    new TresLimits(books, limited, Amounts.of(amounts), nodes).noteAll(notes);
+    return notes.found();
+  }
+
+  /** True if the job has a fixed number of whole nodes, or one node, and all nodes are alike. */
+  private boolean getsAlwaysAlike(Job job, Partition partition) {
+    JobRequest request = job.request();
+    boolean whole = partition.maxShare() == 0 || request.shareMode() == 0;
+    boolean fixed = request.maxNodes() == request.minNodes() || request.minCpus() == 1;
+    return (request.minCpus() == 1 || whole || request.maxNodes() == 1)
+        && fixed
+        && partition.members().stream()
+                .flatMap(name -> state.nodes().get(name).stream())
+                .map(NodeResources::offeredBy)
+                .distinct()
+                .limit(2)
+                .count()
+            == 1;
+  }
+}
