@@ -81,6 +81,7 @@ import baton.controller.startup.LoadedConfiguration;
 import baton.controller.startup.WebOptions;
 import baton.controller.web.Api;
 import baton.controller.web.events.EventHub;
+import baton.controller.web.jobs.JobsApi;
 import baton.protocol.auth.Audience;
 import baton.protocol.auth.Authenticator;
 import baton.protocol.auth.DigestType;
@@ -458,6 +459,7 @@ public final class Controller implements AutoCloseable {
     Api api = new WebStart(routes, context, replicator, toClose::push).start(login, handlers);
     views.start(api, context, toClose::push);
     events.register(api);
+    new JobsApi(context.time(), quarantine, events::finalStates).register(api);
     publishStatus(table);
   }
 

@@ -9,7 +9,6 @@ import baton.controller.replication.Replicator;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.web.Api;
 import baton.controller.web.action.JobActions;
-import baton.controller.web.jobs.JobsApi;
 import baton.controller.web.page.PageFiles;
 import baton.protocol.net.server.MessageHandler;
 import java.util.concurrent.ExecutorService;
@@ -44,7 +43,6 @@ final class WebStart {
     login.register(api);
     new JobActions(handlers).register(api);
     PageFiles.register(routes, readers);
-    new JobsApi(context.time(), context.quarantine()).register(api);
     return api;
   }
 }

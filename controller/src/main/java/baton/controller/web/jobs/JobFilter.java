@@ -58,7 +58,7 @@ record JobFilter(
         names(call, "node"),
         names(call, "reservation"),
         mine ? Optional.of(call.viewer().uid()) : Optional.empty(),
-        call.request().parameter("array").map(id -> JobAddress.parse(id).job()),
+        call.request().parameter("array").map(id -> NamedJobs.parse(id).job()),
         words);
   }
 

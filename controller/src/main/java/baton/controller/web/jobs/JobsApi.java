@@ -12,12 +12,15 @@ import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
 import baton.controller.web.ApiJson;
+import baton.controller.web.events.JobEvent;
+import baton.controller.web.events.JobSelector;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /** <code>GET /api/v1/jobs</code> and <code>GET /api/v1/jobs/{id}</code>. Thread-safe. */
 public final class JobsApi {
@@ -26,11 +29,20 @@ public final class JobsApi {
 
   private final TimeSource time;
   private final Quarantine quarantine;
+  private final BiFunction<ApiCall, JobSelector, List<JobEvent>> finalStates;
 
   /** Soft, because it keeps an old state alive after the last viewer has left. */
   private SoftReference<QueueSnapshot> latest = new SoftReference<>(null);
 
-  public JobsApi(TimeSource time, Quarantine quarantine) {
+  /**
+   * @param finalStates finds the visible jobs that an id selects among those that the state has
+   *     forgotten
+   */
+  public JobsApi(
+      TimeSource time,
+      Quarantine quarantine,
+      BiFunction<ApiCall, JobSelector, List<JobEvent>> finalStates) {
+    this.finalStates = finalStates;
     this.time = time;
     this.quarantine = quarantine;
   }
@@ -85,22 +97,28 @@ public final class JobsApi {
   }
 
   JobDetail detail(ApiCall call) {
-    String id = call.request().variable("id");
-    JobAddress address = JobAddress.parse(id);
+    JobSelector id = NamedJobs.parse(call.request().variable("id"));
     Visibility visibility = new Visibility(call.state(), call.requester());
     List<Job> records =
-        address.records(call.state()).stream().filter(visibility::showsOwner).toList();
+        NamedJobs.records(call.state(), id).stream().filter(visibility::showsOwner).toList();
     if (records.isEmpty()) {
-      // The same answer for a hidden job, so that its existence stays private.
-      throw new ApiError(
-          HttpAnswer.NOT_FOUND, "There is no job " + id + ". If it ended long ago, try sacct.");
+      return ForgottenJobs.row(call, id, finalStates.apply(call, id))
+          .map(row -> new JobDetail(now(call), row, null))
+          .orElseThrow(() -> unknown(id));
     }
     Job first = JobOrder.DEFAULT.sorted(records, now(call)).get(0);
+    boolean array = id.task() == null && id.job().equals(first.arrayJobId());
     JobRows maker = new JobRows(call.state(), call.requester());
     return new JobDetail(
-        now(call),
-        maker.row(first, address.isArray(call.state()) ? tasks(records) : null),
-        maker.submission(first));
+        now(call), maker.row(first, array ? tasks(records) : null), maker.submission(first));
+  }
+
+  /** A hidden job gets the same answer, so that its existence stays private. */
+  private static ApiError unknown(JobSelector id) {
+    return new ApiError(
+        HttpAnswer.NOT_FOUND,
+        "Job %s never existed, is not visible to you, or ended too long ago. Try sacct."
+            .formatted(id));
   }
 
   private static Map<String, Long> tasks(List<Job> records) {

@@ -1,0 +1,69 @@
+package baton.controller.web.jobs;
+
+import baton.controller.rules.job.JobArrays;
+import baton.controller.web.ApiCall;
+import baton.controller.web.events.JobEvent;
+import baton.controller.web.events.JobSelector;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Rows for jobs that have left the queue, made from their last events. These have no sizes. */
+final class ForgottenJobs {
+  private ForgottenJobs() {}
+
+  static Optional<JobRow> row(ApiCall call, JobSelector id, List<JobEvent> events) {
+    if (events.isEmpty()) {
+      return Optional.empty();
+    }
+    // An array counts as completed only if all its tasks have.
+    JobEvent job =
+        events.stream()
+            .filter(event -> !event.state().equals("COMPLETED"))
+            .findFirst()
+            .orElse(events.get(0));
+    boolean array = id.task() == null && Objects.equals(job.arrayJobId(), id.job().value());
+    boolean ran = job.startTime() != null && job.endTime() != null;
+    return Optional.of(
+        new JobRow(
+            array || id.task() != null ? id.toString() : job.id(),
+            Objects.requireNonNullElse(job.name(), ""),
+            Objects.requireNonNullElse(job.user(), Long.toString(job.uid())),
+            job.uid() == call.viewer().uid().value(),
+            job.account(),
+            job.partition(),
+            /* qos= */ null,
+            job.state(),
+            job.reason(),
+            /* priority= */ 0,
+            /* nodes= */ 0,
+            /* cpus= */ 0,
+            /* memoryMib= */ 0,
+            /* gres= */ null,
+            job.nodes(),
+            Objects.requireNonNullElse(job.submitTime(), 0L),
+            job.startTime(),
+            /* expectedStart= */ null,
+            job.endTime(),
+            ran ? Math.max(0, job.endTime() - job.startTime()) : 0,
+            /* timeLimitSeconds= */ null,
+            job.exitCode(),
+            job.signal(),
+            array ? tasks(events) : null));
+  }
+
+  private static Map<String, Long> tasks(List<JobEvent> events) {
+    Map<String, Long> tasks = new TreeMap<>();
+    for (JobEvent event : events) {
+      BitSet several =
+          event.arrayTasks() == null
+              ? null
+              : JobArrays.tasks(event.arrayTasks(), Integer.MAX_VALUE);
+      tasks.merge(event.state(), several == null ? 1L : several.cardinality(), Long::sum);
+    }
+    return tasks;
+  }
+}
