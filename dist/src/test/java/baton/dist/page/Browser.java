@@ -100,6 +100,10 @@ final class Browser implements AutoCloseable {
     driver.get(PAGE + fragment);
   }
 
+  void forgetCookies() {
+    devTools.executeCdpCommand("Network.clearBrowserCookies", Map.of());
+  }
+
   void resize(int width, int height) {
     devTools.executeCdpCommand(
         "Emulation.setDeviceMetricsOverride",

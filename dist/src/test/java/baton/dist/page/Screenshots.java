@@ -39,7 +39,7 @@ final class Screenshots {
   public static void main(String[] words) throws IOException {
     try (Browser browser = new Browser(words[0], Path.of(words[1]))) {
       browser.beforeEachPage(STOPWATCH);
-      browser.open(words[3].isEmpty() ? "" : "#token=" + words[3]);
+      browser.open("#token=" + words[3]);
       Screenshots screenshots = new Screenshots(browser, words[2]);
       Map<String, String> views = screenshots.navigation();
       for (String named : List.of(words).subList(5, words.length)) {
@@ -67,6 +67,9 @@ final class Screenshots {
 
   private void take(String name, String fragment) throws IOException {
     browser.resize(WIDE, SHORTEST);
+    if (fragment.equals("#/login")) {
+      browser.forgetCookies();
+    }
     browser.open(fragment);
     browser.await("data of " + name, () -> browser.holds("window.allMs"));
     System.out.printf(

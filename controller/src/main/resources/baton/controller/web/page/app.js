@@ -1,46 +1,70 @@
 /** The shell: navigation, the state of the connection, and the current view. */
 import { Badge, Card, Empty, Notice, Page } from './lib/components.js';
-import { connection } from './lib/live.js';
-import { match, route } from './lib/router.js';
+import { listen, reachable, streaming } from './lib/live.js';
+import { href, match, route } from './lib/router.js';
+import { logOut, session, startSession } from './lib/session.js';
 import { useStore } from './lib/store.js';
-import { html, render, useEffect, useErrorBoundary, useRef } from './lib/ui.js';
+import { html, render, useEffect, useErrorBoundary, useRef, useState } from './lib/ui.js';
 import { VIEWS } from './views/index.js';
+import { Login } from './views/login.js';
 
-const CONNECTION = {
-  connecting: ['idle', 'Connecting'],
-  live: ['good', 'Live'],
-  lost: ['bad', 'Offline'],
-};
+const LOGIN = '/login';
 
 function App() {
   const { path, query } = useStore(route);
-  const status = useStore(connection);
-  const [tone, word] = CONNECTION[status];
+  const viewer = useStore(session);
+  const lost = useStore(reachable) === false;
   const view = VIEWS.find((candidate) => match(candidate.path, path));
   const main = useRef();
-  const shown = useRef(path);
-  useEffect(() => {
-    // As after loading a page, reading starts at the top of the new view.
-    if (shown.current === path) return;
-    shown.current = path;
-    scrollTo(0, 0);
-    if (!main.current.contains(document.activeElement)) main.current.focus({ preventScroll: true });
-  }, [path]);
+  useFocusOnArrival(main, path);
+  useEffect(() => (viewer?.may_read ? listen() : undefined), [viewer?.may_read, viewer?.user]);
   return html`
     <button class="skip" onClick=${() => main.current.focus()}>Skip to content</button>
     <header class="top">
       <a class="brand" href="#/"><img src="page/icon.svg" alt="" width="22" height="22" />Baton</a>
-      <${Navigation} current=${view?.under ?? view?.path} />
+      ${viewer?.may_read && html`<${Navigation} current=${view?.under ?? view?.path} />`}
       <div class="actions">
-        <span id="connection" role="status"><${Badge} tone=${tone}>${word}<//></span>
+        ${viewer?.may_read && html`<${Connection} lost=${lost} />`}
+        ${viewer && html`<${Account} viewer=${viewer} path=${path} />`}
       </div>
     </header>
     <main ref=${main} tabindex="-1">
-      ${status === 'lost' && html`<${Notice} tone="bad">
+      ${lost && html`<${Notice} tone="bad">
         The controller does not answer, so what you see may be out of date. Reconnecting…
       <//>`}
-      <${Content} key=${path} view=${view} path=${path} query=${query} />
+      ${viewer
+        ? html`<${Content} key="${viewer.user} ${path}" ...${{ view, viewer, path, query }} />`
+        : html`<div class="loading" role="status">Waiting for the controller…</div>`}
     </main>`;
+}
+
+/** As after loading a page, reading starts at the top of a new view. */
+function useFocusOnArrival(main, path) {
+  const shown = useRef(path);
+  useEffect(() => {
+    if (shown.current === path) return;
+    shown.current = path;
+    scrollTo(0, 0);
+    main.current.focus({ preventScroll: true });
+  }, [path]);
+}
+
+function Connection({ lost }) {
+  const live = useStore(streaming);
+  const [tone, word] = lost ? ['bad', 'Offline'] : live ? ['good', 'Live'] : ['idle', 'Polling'];
+  return html`<span id="connection" role="status"><${Badge} tone=${tone}>${word}<//></span>`;
+}
+
+function Account({ viewer, path }) {
+  const [failure, setFailure] = useState('');
+  if (viewer.authenticated) {
+    const leave = () => logOut().then(() => setFailure(''), (error) => setFailure(error.message));
+    return html`<span id="viewer" title=${viewer.role}>${viewer.user}</span>
+      <button onClick=${leave}>Log out</button>
+      ${failure && html`<${Notice} tone="bad">You are still logged in. ${failure}<//>`}`;
+  }
+  const address = href(['login'], { next: location.hash.slice(1) });
+  return viewer.may_read && path !== LOGIN && html`<a class="button" href=${address}>Log in</a>`;
 }
 
 function Navigation({ current }) {
@@ -51,8 +75,14 @@ function Navigation({ current }) {
 }
 
 /** A bug in one view leaves the navigation working. */
-function Content({ view, path, query }) {
+function Content({ view, viewer, path, query }) {
   const [bug] = useErrorBoundary((error) => console.error(error));
+  const loggedIn = path === LOGIN && viewer.authenticated;
+  useEffect(() => {
+    if (loggedIn) location.replace(`#${query.next?.startsWith('/') ? query.next : '/'}`);
+  }, [loggedIn]);
+  if (loggedIn || path.startsWith('token=')) return null;
+  if (path === LOGIN || !viewer.may_read) return html`<${Login} viewer=${viewer} />`;
   if (bug) {
     return html`<${Page} title="Error" />
       <${Card}><${Empty} title="This view failed">Reload the page. The cause: ${bug.message}<//><//>`;
@@ -83,4 +113,5 @@ function onKey(event) {
 }
 
 addEventListener('keydown', onKey);
+startSession();
 render(html`<${App} />`, document.getElementById('app'));

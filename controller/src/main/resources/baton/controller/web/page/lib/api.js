@@ -1,6 +1,7 @@
 /** Requests to `/api/v1`. Addresses are relative, so the page works below a proxy's prefix. */
-import { changes, connection } from './live.js';
+import { changes, reachable } from './live.js';
 import { withQuery } from './router.js';
+import { Store } from './store.js';
 import { useEffect, useState } from './ui.js';
 
 const TIMEOUT_MS = 15_000;
@@ -9,6 +10,11 @@ const SHORTEST_PAUSE_MS = 1000;
 /** A slow answer means a busy controller, so the pause grows with the time that it took. */
 const PAUSE_PER_WAIT = 4;
 const UNREACHABLE = 0;
+/** Other sites cannot make a browser send the second header, so the controller demands it. */
+const WRITE_HEADERS = { 'Content-Type': 'application/json', 'X-Requested-With': 'page' };
+
+/** Counts the answers that asked for a login. */
+export const refusals = new Store(0);
 
 /** A refusal with the controller's sentence. The status is 0 if there was no answer. */
 export class ApiError extends Error {
@@ -47,14 +53,16 @@ export async function request(method, url, body) {
   try {
     response = await fetch(url, {
       method,
-      headers: method === 'GET' ? {} : { 'Content-Type': 'application/json' },
+      headers: method === 'GET' ? {} : WRITE_HEADERS,
       body: body && JSON.stringify(body),
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
     text = await response.text();
   } catch {
+    reachable.set(false);
     throw new ApiError(UNREACHABLE, 'The controller does not answer.');
   }
+  reachable.set(true);
   const isJson = text && response.headers.get('Content-Type')?.startsWith('application/json');
   const json = isJson ? JSON.parse(text) : null;
   if (response.ok) return json;
@@ -121,7 +129,7 @@ function follow(url, everyMs, pauseMs, deliver) {
     }
     busy = false;
     if (stopped) return;
-    connection.set(error?.status === UNREACHABLE ? 'lost' : 'live');
+    if (error?.status === 401) refusals.set(refusals.value + 1);
     deliver(data, error);
     const tookMs = performance.now() - began;
     earliest = began + Math.max(pauseMs, Math.min(everyMs, tookMs * PAUSE_PER_WAIT));

@@ -93,6 +93,11 @@ export function Notice({ tone, children }) {
   return html`<p class="notice ${tone}" role=${tone === 'bad' ? 'alert' : 'status'}>${children}</p>`;
 }
 
+/** @param {{ text: string }} props a command for a shell, which one click selects */
+export function Command({ text }) {
+  return html`<pre class="command" tabindex="0"><code>${text}</code></pre>`;
+}
+
 const REFUSALS = { 401: 'Log in to see this', 403: 'You may not see this', 404: 'Not found' };
 
 /**

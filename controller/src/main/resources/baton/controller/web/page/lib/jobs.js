@@ -68,12 +68,12 @@ function Elapsed({ job }) {
   return html`${used}${limit > 0 && html`<span class="muted"> / ${duration(limit)}</span>`}`;
 }
 
-/** An array's pending tasks, such as `7_[4-9]`, share the array's page. */
-const link = (job) => html`<a href=${href(['jobs', job.id.replace(/_\[.*/, '')])}>${job.id}</a>`;
+/** @param {string} id an array's pending tasks, such as `7_[4-9]`, share the array's page */
+export const jobLink = (id) => html`<a href=${href(['jobs', id.replace(/_\[.*/, '')])}>${id}</a>`;
 
 /** @type {(now: number) => import('./components.js').Column[]} */
 const columns = (now) => [
-  { title: 'Job', sort: 'id', cell: (job) => html`<span class="clip">${link(job)}</span>` },
+  { title: 'Job', sort: 'id', cell: (job) => html`<span class="clip">${jobLink(job.id)}</span>` },
   {
     title: 'Name',
     sort: 'name',

@@ -5,6 +5,8 @@ import { count, duration, memory, plural } from '../lib/format.js';
 import { exitText, inPhase, JobTable, TasksBar, tasksText, total } from '../lib/jobs.js';
 import { href, setQuery } from '../lib/router.js';
 import { html } from '../lib/ui.js';
+import { JobActions } from './job-actions.js';
+import { Explanation } from './job-explanation.js';
 
 const TASK_ROWS = 20;
 
@@ -15,13 +17,16 @@ export function Job({ params: { id }, query }) {
   const job = answer.data?.job;
   const subtitle = job && html`<${JobState} state=${job.state} /> <bdi id="name">${job.name}</bdi>`;
   return html`
-    <${Page} title="${job?.tasks ? 'Array' : 'Job'} ${id}" subtitle=${subtitle} />
+    <${Page} title="${job?.tasks ? 'Array' : 'Job'} ${id}" subtitle=${subtitle}>
+      ${job && html`<${JobActions} job=${job} />`}
+    <//>
     <${Loaded} answer=${answer}>${({ now, submission }) => html`
       <${Figures} job=${job} now=${now} />
-      ${job.tasks && html`<${Tasks} id=${id} query=${query} />`}
+      ${inPhase(job, 'pending') > 0 && html`<${Explanation} key="why ${job.reason}" id=${id} />`}
+      ${job.tasks && submission && html`<${Tasks} id=${id} query=${query} />`}
       <div class="columns">
         <${Standing} job=${job} restarts=${submission?.restarts} />
-        ${submission && html`<${Submission} submission=${submission} />`}
+        <${Submission} submission=${submission} />
       </div>`}
     <//>`;
 }
@@ -34,8 +39,9 @@ function Figures({ job, now }) {
           <${TasksBar} tasks=${job.tasks} />
         <//>`
       : html`<${Clock} job=${job} now=${now} />`}
-    <${Stat} label="Nodes${each}" value=${count(job.nodes)} />
-    <${Stat} label="CPUs${each}" value=${count(job.cpus)} detail=${job.gres} />
+    ${job.nodes > 0 && html`<${Stat} label="Nodes${each}" value=${count(job.nodes)} />`}
+    ${job.cpus > 0 && html`<${Stat} label="CPUs${each}" value=${count(job.cpus)} />`}
+    ${job.gres && html`<${Stat} label="GRES${each}" value=${job.gres} />`}
     ${job.memory_mib > 0 && html`<${Stat} label="Memory${each}" value=${memory(job.memory_mib)} />`}
   </div>`;
 }
@@ -96,6 +102,11 @@ function Standing({ job, restarts }) {
 }
 
 function Submission({ submission }) {
+  if (!submission) {
+    return html`<${Card} title="Submission">
+      <p class="muted">This job has left the queue. <code>sacct</code> may know more.</p>
+    <//>`;
+  }
   return html`<${Card} title="Submission"><${Facts} facts=${[
     ['Command', code(submission.command)],
     ['Directory', code(submission.work_dir)],

@@ -1,9 +1,10 @@
 /** The queue: every job that the viewer may see, with each array as one row. */
 import { apiUrl, useApi } from '../lib/api.js';
 import { Card, Choice, Empty, Loaded, Page, Pager, Search } from '../lib/components.js';
-import { count } from '../lib/format.js';
+import { count, plural } from '../lib/format.js';
 import { JobTable, PHASES, total } from '../lib/jobs.js';
 import { setQuery } from '../lib/router.js';
+import { session } from '../lib/session.js';
 import { html } from '../lib/ui.js';
 
 const ROWS = 50;
@@ -34,8 +35,12 @@ export function Queue({ query }) {
     <div class="toolbar">
       <${Choice} label="Phase" options=${tabs} value=${phase}
         onChange=${(value) => filterBy({ phase: value })} />
-      <${Search} label="Search id, name, user, account, partition" value=${query.q}
+      <${Search} label="Search by id, name or user" value=${query.q}
         onChange=${(q) => filterBy({ q })} />
+      ${session.value.authenticated && html`<label class="check">
+        <input type="checkbox" checked=${Boolean(query.mine)}
+          onChange=${({ target }) => filterBy({ mine: target.checked })} />Only mine
+      </label>`}
       ${LINKED.filter((name) => query[name]).map((name) => html`
         <button class="chip" aria-label="Remove the filter ${name} ${query[name]}"
           onClick=${() => filterBy({ [name]: '' })}>
@@ -51,6 +56,7 @@ function Jobs({ page, query }) {
     scrollTo(0, 0);
   };
   return html`<${Card} flush>
+    <p class="unseen" role="status">${query.q && `${plural(page.total, 'row')} found`}</p>
     ${page.jobs.length
       ? html`<${JobTable} page=${page} sort=${query.sort} onSort=${(sort) => filterBy({ sort })} />`
       : html`<${Nothing} filtered=${Object.keys(query).some((name) => name !== 'sort')} />`}
