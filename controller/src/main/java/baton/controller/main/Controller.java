@@ -47,6 +47,7 @@ import baton.controller.model.Ownership;
 import baton.controller.monitoring.ControllerMetrics;
 import baton.controller.monitoring.ControllerPages;
 import baton.controller.monitoring.MemoryWatch;
+import baton.controller.query.tally.Tallies;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.group.GroupView;
 import baton.controller.replication.identity.MemberName;
@@ -157,7 +158,7 @@ public final class Controller implements AutoCloseable {
   private AuthStart auth;
   private volatile Optional<MungeWatch> mungeWatch = Optional.empty();
   private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
-  private final HttpRoutes routes = HttpRoutes.of(pages.byPath());
+  private final HttpRoutes routes = pages.routes();
   private final ViewsStart views = new ViewsStart();
   private volatile Optional<String> rival = Optional.empty();
   private volatile boolean removed;
@@ -453,6 +454,15 @@ public final class Controller implements AutoCloseable {
     }
     replicator.follow(ports);
     watchMunge();
+    publishStatus(table, serveWeb(context, jwt, handlers, statistics));
+  }
+
+  private Tallies serveWeb(
+      RpcContext context,
+      JwtAuthenticator jwt,
+      HandlerTable handlers,
+      StatisticsHandlers statistics)
+      throws IOException {
     LoginStart login =
         new LoginStart(
             options, web, context, auth.authentication(), jwt, membership, toClose::push);
@@ -460,10 +470,12 @@ public final class Controller implements AutoCloseable {
     views.start(api, context, toClose::push);
     events.register(api);
     new JobsApi(context.time(), quarantine, events::finalStates).register(api);
-    publishStatus(table);
+    MetricsStart figures = new MetricsStart(replicator, statistics);
+    toClose.push(figures);
+    return figures.start(routes, pages, context, login.login());
   }
 
-  private void publishStatus(HandlerTable.Builder table) {
+  private void publishStatus(HandlerTable.Builder table, Tallies tallies) {
     ControllerMetrics metrics =
         new ControllerMetrics(
             replicator,
@@ -479,7 +491,7 @@ public final class Controller implements AutoCloseable {
         new ControllerPages.Serving(
             this::isReady,
             () -> mungeWatch.map(MungeWatch::standing).orElse("") + groupStanding(),
-            metrics::text));
+            () -> metrics.text(tallies)));
   }
 
   private JwtAuthenticator serveTokens(RpcContext context, HandlerTable.Builder table) {

@@ -4,12 +4,14 @@ import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
 import baton.controller.dispatch.Dispatcher;
 import baton.controller.dispatch.jobcomp.JobCompAgent;
+import baton.controller.fault.Failures;
 import baton.controller.fault.Quarantine;
 import baton.controller.leader.SchedulerWorker;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
-import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.query.tally.JobTotals;
+import baton.controller.query.tally.Tallies;
 import baton.controller.replication.Replicator;
 import baton.controller.rpc.handler.RpcCounters;
 import baton.protocol.message.MessageType;
@@ -114,8 +116,8 @@ public final class ControllerMetrics {
   }
 
   /** The answer to one scrape. */
-  public synchronized String text() {
-    quarantine.attempt(TASK, "jobs", null, this::countJobs);
+  public synchronized String text(Tallies tallies) {
+    quarantine.attempt(TASK, "jobs", null, () -> countJobs(tallies));
     aside = quarantine.counts();
     for (String task : aside.keySet()) {
       if (tasks.add(task)) {
@@ -154,11 +156,13 @@ public final class ControllerMetrics {
     return counters.read().types().getOrDefault(type, new RpcCounters.Count(0, 0));
   }
 
-  private void countJobs() {
+  private void countJobs(Tallies tallies) {
     Map<JobState, Integer> counted = new EnumMap<>(JobState.class);
-    for (Job job : replicator.state().jobs().values()) {
-      counted.merge(job.state(), 1, Integer::sum);
+    Failures failures = new Failures();
+    for (JobTotals.Row row : tallies.jobs(replicator.state(), failures).rows()) {
+      counted.merge(row.group().state(), (int) row.sum().records(), Integer::sum);
     }
+    quarantine.failed(failures.all());
     jobs = counted;
   }
 

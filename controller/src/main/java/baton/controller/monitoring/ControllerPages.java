@@ -2,11 +2,17 @@ package baton.controller.monitoring;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.http.HttpAnswer;
+import baton.controller.http.HttpRequest;
+import baton.controller.http.HttpRoutes;
 import baton.controller.http.HttpRoutes.Page;
 import baton.controller.report.SystemdNotifier;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -15,6 +21,8 @@ import java.util.function.Supplier;
  * Until it serves, {@code /readyz} says what it waits for. Thread-safe.
  */
 public final class ControllerPages {
+  private static final String METRICS = "/metrics";
+
   /** Until the meters are there; the sum over all controllers says whether one leads. */
   private static final String NO_METERS = "# TYPE baton_leader gauge\nbaton_leader 0\n";
 
@@ -25,6 +33,8 @@ public final class ControllerPages {
   private final Supplier<String> warnings;
   private volatile Supplier<String> waitsFor = () -> "this controller is starting";
   private volatile Serving serving;
+  private volatile Function<HttpRequest, CompletionStage<String>> moreMetrics =
+      request -> CompletableFuture.completedStage("");
 
   /** Since when other controllers are waited for; null while they are not. */
   private volatile Long othersSince;
@@ -85,6 +95,25 @@ public final class ControllerPages {
     serving = now;
   }
 
+  /** Appends more samples to each answer of {@code /metrics}. The stage must not fail. */
+  public void addToMetrics(Function<HttpRequest, CompletionStage<String>> samples) {
+    moreMetrics = samples;
+  }
+
+  /** The pages as routes. */
+  public HttpRoutes routes() {
+    Map<String, Page> plain = new HashMap<>(byPath());
+    plain.remove(METRICS);
+    HttpRoutes routes = HttpRoutes.of(plain);
+    routes.get(
+        METRICS,
+        request -> {
+          String own = metrics();
+          return moreMetrics.apply(request).thenApply(more -> HttpAnswer.metrics(own + more));
+        });
+    return routes;
+  }
+
   /** The pages by path. */
   public Map<String, Page> byPath() {
     return Map.of(
@@ -92,11 +121,13 @@ public final class ControllerPages {
         () -> HttpAnswer.text("ok\n"),
         "/readyz",
         this::readiness,
-        "/metrics",
-        () -> {
-          Serving now = serving;
-          return HttpAnswer.metrics(now == null ? NO_METERS : now.metrics().get());
-        });
+        METRICS,
+        () -> HttpAnswer.metrics(metrics()));
+  }
+
+  private String metrics() {
+    Serving now = serving;
+    return now == null ? NO_METERS : now.metrics().get();
   }
 
   private HttpAnswer readiness() {

@@ -19,6 +19,7 @@ import baton.controller.leader.SchedulerWorker;
 import baton.controller.lua.LuaHost;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.query.tally.Tallies;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.controller.replication.state.StateAt;
@@ -131,10 +132,10 @@ final class ControllerMetricsTest extends DispatcherScene {
   /** Followers are told by a thread of their own. */
   private static String text(ControllerMetrics metrics, String task) throws InterruptedException {
     long end = System.nanoTime() + PATIENCE.toNanos();
-    String text = metrics.text();
+    String text = metrics.text(new Tallies());
     while (!text.contains(task) && System.nanoTime() < end) {
       Thread.sleep(20);
-      text = metrics.text();
+      text = metrics.text(new Tallies());
     }
     assertHas(text, "baton_set_aside{task=\"" + task + "\"} 1.0");
     return text;

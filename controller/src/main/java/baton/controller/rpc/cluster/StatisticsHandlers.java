@@ -11,6 +11,7 @@ import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.scheduler.SchedulerStatistics;
+import baton.protocol.buffer.WireReader;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
@@ -24,6 +25,7 @@ import baton.protocol.type.Bytes;
 import baton.protocol.type.Ints;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import baton.protocol.type.WireTimes;
 import baton.protocol.wire.StatisticsResponseCodec;
 import io.netty.buffer.ByteBuf;
@@ -35,6 +37,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * sdiag: the counters of the cluster's jobs and of the controller's messages. Only the one that
@@ -43,6 +46,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class StatisticsHandlers {
   private static final int RESET = 0;
+  private static final int READ = 1;
 
   /** Reasons for a cycle's end that slurm.h of 23.11 and newer has. */
   private static final int SCHEDULE_EXITS = 6;
@@ -85,6 +89,23 @@ public final class StatisticsHandlers {
                     .thenApply(StatisticsHandlers::passedOn)
                     .exceptionally(silent -> passedOn(own(question))))
         .orElseGet(() -> CompletableFuture.completedStage(passedOn(own(question))));
+  }
+
+  /** The figures that sdiag of that release would get. */
+  public CompletionStage<StatisticsResponse> read(Release release) {
+    Supplier<StatisticsResponse> own = () -> response(context.snapshots().current(), release);
+    return context
+        .administration()
+        .askLeader(new StatisticsQuestion(release, Uid.ROOT, READ).encode())
+        .map(
+            answer ->
+                answer.thenApply(bytes -> decoded(bytes, release)).exceptionally(any -> own.get()))
+        .orElseGet(() -> CompletableFuture.completedStage(own.get()));
+  }
+
+  private static StatisticsResponse decoded(byte[] answer, Release release) {
+    ByteBuf body = Unpooled.wrappedBuffer(answer, 1, answer.length - 1);
+    return StatisticsResponseCodec.decode(new WireReader(body), release);
   }
 
   /**

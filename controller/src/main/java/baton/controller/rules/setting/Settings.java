@@ -133,6 +133,10 @@ public final class Settings {
       Setting.optionFlag("TopologyParam", "SwitchAsNodeRank");
   public static final Setting<Boolean> BLOCK_AS_NODE_RANK =
       Setting.optionFlag("TopologyParam", "BlockAsNodeRank");
+  public static final Setting<String> METRICS_TYPE = Setting.text("MetricsType");
+  public static final Setting<List<String>> METRICS_AUTH_USERS = Setting.items("MetricsAuthUsers");
+  public static final Setting<Boolean> METRICS_IGNORE_PRIVATE_DATA =
+      Setting.optionFlag("MetricsParameters", "ignore_private_data");
 
   private Settings() {}
 
