@@ -25,8 +25,8 @@ import java.util.Map;
 public final class ApiClient {
   private static final Duration URL_PATIENCE = Duration.ofSeconds(10);
 
-  /** A stream has heartbeats, so one that is silent for this long has lost its controller. */
-  private static final Duration STREAM_SILENCE = Duration.ofSeconds(45);
+  /** A stream has a bookmark every 5 s, so one this silent has lost its controller. */
+  private static final Duration STREAM_SILENCE = Duration.ofSeconds(20);
 
   private static final Map<String, String> JSON =
       Map.of("Accept", "application/json", "Content-Type", "application/json");
