@@ -37,6 +37,7 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <jackson.version>2.22.4</jackson.version>
     <java-jwt.version>4.6.2</java-jwt.version>
+    <jline.version>4.6.0</jline.version>
     <jna.version>5.19.1</jna.version>
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>6.1.3</junit.version>
@@ -126,6 +127,16 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-terminal</artifactId>
+        <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-terminal-jni</artifactId>
+        <version>${jline.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

@@ -2,6 +2,7 @@ package baton.dist;
 
 import baton.controller.replication.group.FailureText;
 import baton.dist.console.ExitCode;
+import baton.dist.top.TopCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.LocalDate;
@@ -47,6 +48,7 @@ public final class Baton implements Runnable {
     COMMANDS.put("backup", BackupCommand.class);
     COMMANDS.put("restore", RestoreCommand.class);
     COMMANDS.put("shadow", ShadowCommand.class);
+    COMMANDS.put("top", TopCommand.class);
   }
 
   @Spec private CommandSpec spec;

@@ -1,0 +1,35 @@
+package baton.dist.top;
+
+import baton.controller.web.jobs.JobRow;
+
+/** A change of a job. It keeps the row that the user saw, so a refresh cannot redirect it. */
+record Action(Verb verb, JobRow job) {
+  enum Verb {
+    CANCEL("Cancel", "Cancelled"),
+    HOLD("Hold", "Held"),
+    RELEASE("Release", "Released");
+
+    private final String imperative;
+    private final String past;
+
+    Verb(String imperative, String past) {
+      this.imperative = imperative;
+      this.past = past;
+    }
+  }
+
+  String question() {
+    return verb.imperative + " " + subject() + " of " + job.user() + " (" + job.name() + ")?";
+  }
+
+  String done() {
+    return verb.past + " " + subject() + ".";
+  }
+
+  private String subject() {
+    if (job.tasks() != null) {
+      return "all tasks of array " + job.id();
+    }
+    return (job.id().contains("[") ? "tasks " : "job ") + job.id();
+  }
+}

@@ -1,0 +1,86 @@
+package baton.dist.top;
+
+import baton.controller.explain.Explanation;
+import baton.controller.web.action.ActionResult;
+import baton.controller.web.cluster.ClusterSummary;
+import baton.controller.web.cluster.NodeList;
+import baton.controller.web.jobs.JobDetail;
+import baton.controller.web.jobs.JobPage;
+import baton.dist.client.ApiClient;
+import baton.dist.client.ApiFailure;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The requests that {@code baton top} makes. Calls block. */
+record TopApi(ApiClient client) {
+  ClusterSummary cluster() throws ApiFailure {
+    return client.get("/api/v1/cluster", ClusterSummary.class);
+  }
+
+  /** A refusal, as for a job that has left the queue, is content too. */
+  Content content(Query query) throws ApiFailure {
+    try {
+      return fetch(query.view(), "?offset=" + query.offset() + "&limit=" + query.limit());
+    } catch (ApiFailure failure) {
+      if (failure.status().isEmpty()) {
+        throw failure;
+      }
+      return new Content.Notice(failure.getMessage());
+    }
+  }
+
+  private Content fetch(View view, String page) throws ApiFailure {
+    if (view instanceof View.Job job) {
+      return new Content.Job(client.get(path(job.id()), JobDetail.class), explanation(job.id()));
+    }
+    if (view instanceof View.Nodes) {
+      return new Content.Nodes(client.get("/api/v1/nodes" + page, NodeList.class));
+    }
+    return new Content.Jobs(client.get("/api/v1/jobs" + page + filter(view), JobPage.class));
+  }
+
+  private static String filter(View view) {
+    if (view instanceof View.Tasks tasks) {
+      return "&array=" + ApiClient.encode(tasks.array());
+    }
+    if (view instanceof View.NodeJobs jobs) {
+      return "&state=RUNNING,SUSPENDED,COMPLETING&node=" + ApiClient.encode(jobs.node());
+    }
+    return view.equals(new View.Queue(true)) ? "&mine=true" : "";
+  }
+
+  /** A job that has left the queue can have details and no explanation. */
+  private Optional<Explanation> explanation(String id) throws ApiFailure {
+    try {
+      return Optional.of(client.get(path(id) + "/explanation", Explanation.class));
+    } catch (ApiFailure failure) {
+      if (failure.status().isEmpty()) {
+        throw failure;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Returns what to tell the user. */
+  String perform(Action action) {
+    String target = path(action.job().id()) + "/" + action.verb().name().toLowerCase(Locale.ROOT);
+    try {
+      ActionResult result = ApiClient.parse(client.post(target), ActionResult.class);
+      if (result.refused().isEmpty()) {
+        return action.done();
+      }
+      ActionResult.Refusal first = result.refused().get(0);
+      return "Done for some tasks only. " + first.job() + ": " + first.error();
+    } catch (ApiFailure failure) {
+      return "Job " + action.job().id() + ": " + oneLine(failure);
+    }
+  }
+
+  static String oneLine(ApiFailure failure) {
+    return failure.getMessage().replaceAll("\\n *", " ");
+  }
+
+  private static String path(String id) {
+    return "/api/v1/jobs/" + ApiClient.encode(id);
+  }
+}
