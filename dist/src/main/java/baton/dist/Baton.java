@@ -3,6 +3,7 @@ package baton.dist;
 import baton.controller.replication.group.FailureText;
 import baton.dist.console.ExitCode;
 import baton.dist.top.TopCommand;
+import baton.dist.watch.WatchCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.LocalDate;
@@ -40,6 +41,7 @@ public final class Baton implements Runnable {
     COMMANDS.put("agent", AgentCommand.class);
     COMMANDS.put("status", StatusCommand.class);
     COMMANDS.put("token", TokenCommand.class);
+    COMMANDS.put("watch", WatchCommand.class);
     COMMANDS.put("preflight", PreflightCommand.class);
     COMMANDS.put("takeover", TakeoverCommand.class);
     COMMANDS.put("handback", HandbackCommand.class);

@@ -1,0 +1,54 @@
+package baton.dist.watch;
+
+import baton.controller.web.events.JobEvent;
+import baton.controller.web.events.JobSelector;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The records of the jobs that {@code --wait} names, as far as the stream has shown them. */
+final class AwaitedJobs {
+  private final Map<JobSelector, Map<String, JobEvent>> records = new HashMap<>();
+
+  AwaitedJobs(List<JobSelector> named) {
+    named.forEach(id -> records.put(id, new HashMap<>()));
+  }
+
+  void add(JobEvent job) {
+    records.forEach(
+        (id, known) -> {
+          if (id.selects(job)) {
+            known.put(job.key(), job);
+          } else {
+            known.remove(job.key()); // the task has left its array's record
+          }
+        });
+  }
+
+  /** Before a new snapshot. It may lack a job that had not ended, whose result is then unknown. */
+  void forgetUnfinished() {
+    records.values().stream()
+        .filter(known -> !known.values().stream().allMatch(JobEvent::isFinal))
+        .forEach(Map::clear);
+  }
+
+  boolean hasSeen(String id) {
+    return JobSelector.parse(id).map(records::get).filter(known -> !known.isEmpty()).isPresent();
+  }
+
+  boolean haveEnded() {
+    return records.values().stream()
+        .allMatch(known -> !known.isEmpty() && known.values().stream().allMatch(JobEvent::isFinal));
+  }
+
+  boolean haveSucceeded() {
+    return records.entrySet().stream()
+        .allMatch(
+            one -> one.getValue().values().stream().allMatch(job -> succeeded(one.getKey(), job)));
+  }
+
+  private static boolean succeeded(JobSelector id, JobEvent job) {
+    boolean otherTaskFailed = id.task() == null && Boolean.TRUE.equals(job.arrayFailed());
+    return job.state().equals("COMPLETED") && !otherTaskFailed;
+  }
+}

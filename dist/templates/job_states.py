@@ -1,0 +1,60 @@
+#!/usr/bin/env python3
+"""Keeps the states of your jobs in a directory, from one `baton watch`.
+
+It prints the directory and runs until it is terminated, as Snakemake expects of a sidecar.
+snakemake-status.py and nextflow-run.py read the directory instead of asking the controller.
+"""
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+# Exists while the directory is complete and kept up to date.
+SYNCED = ".synced"
+
+
+def read(directory, job_id):
+    """The last event of a job, or None."""
+    try:
+        return json.loads(Path(directory, job_id).read_text())
+    except FileNotFoundError:
+        return None
+
+
+def read_all(directory):
+    return [read(directory, name) for name in os.listdir(directory) if name[0] != "."]
+
+
+def is_synced(directory):
+    return bool(directory) and Path(directory, SYNCED).exists()
+
+
+def follow(directory, events):
+    for line in events:
+        event = json.loads(line)
+        if event["event"] == "synced":
+            Path(directory, SYNCED).touch()
+        elif event["event"] == "job":
+            # A reader must never see half of a file.
+            Path(directory, ".new").write_text(json.dumps(event))
+            Path(directory, ".new").replace(Path(directory, str(event.get("job_id", event["id"]))))
+
+
+def main():
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    with tempfile.TemporaryDirectory(prefix="job-states-") as directory:
+        print(directory, flush=True)
+        command = ["baton", "watch", "--me", "--json"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, encoding="utf-8") as watch:
+            try:
+                follow(directory, watch.stdout)
+            finally:
+                watch.terminate()
+    return watch.returncode
+
+
+if __name__ == "__main__":
+    sys.exit(main())
