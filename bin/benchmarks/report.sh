@@ -26,6 +26,9 @@ summary() {
      squeue: (of("squeue") | sides(.jobs) | map({jobs: .key} + del(.key))),
      query: (of("query") | sides(.jobs) | map({jobs: .key} + del(.key))),
      polled: (of("polled") | map({side, perSecond, squeuesPerSecond})),
+     watch: (of("watch") | group_by([.side, .beside]) | map({side: .[0].side, beside: .[0].beside, rounds: map(.perSecond),
+       perSecond: each(.perSecond), squeuesPerSecond: each(.squeuesPerSecond), events: (map(.events) | max), missed: (map(.missed) | add)})
+       | sort_by(.side, ({nothing: 0, watchers: 1, squeue: 2, both: 3}[.beside]))),
      large: (of("large") | . as $all | map(select(.side == "baton") | .what as $what
        | {what, nodes, jobs, baton: .value, slurmctld: ($all[] | select(.side == "slurmctld" and .what == $what) | .value)})),
      start: (of("start") | map(del(.case))),
@@ -62,6 +65,7 @@ report() {
       "Baton acknowledges when the job is in its log on disk; slurmctld saves its state some seconds after it has acknowledged."' "$1"
   fi
   [ "$(jq '.throughput | length' "$1")" = 0 ] || throughput_rows "$1" "$numbers"
+  [ "$(jq '.watch | length' "$1")" = 0 ] || watch_rows "$1" "$numbers"
   [ "$(jq '.start | length' "$1")" = 0 ] || start_rows "$1"
   [ "$(jq '.large | length' "$1")" = 0 ] || large_rows "$1" "$numbers"
   [ "$(jq '.plan | length' "$1")" = 0 ] || plan_rows "$1"

@@ -24,7 +24,7 @@ bring_up() {
   done
 }
 
-# start_side SIDE: the controller of a cluster that was created; returns when it answers.
+# start_side SIDE [BATON-OPTION...]: the controller of a cluster that was created; returns when it answers.
 start_side() {
   local name dir
   name=$(cluster_of "$1")
@@ -33,7 +33,7 @@ start_side() {
     cluster start "$name" controller 22.05
   else
     cluster start "$name" controller -- "$top/bin/baton" controller \
-      --slurm-conf "$dir/conf/slurm.conf" --data "$dir/baton"
+      --slurm-conf "$dir/conf/slurm.conf" --data "$dir/baton" "${@:2}"
   fi
   await_answers "$1"
 }
