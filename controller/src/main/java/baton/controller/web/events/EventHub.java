@@ -175,12 +175,13 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
       if (sameHistory && position.commands() <= log.head().commands()) {
         continue; // the feed may repeat itself
       }
-      if (!sameHistory || log.head().commands() == 0) {
+      boolean follows = sameHistory && log.head().commands() > 0;
+      if (!follows) {
         unsaved.clear();
         ended = new EndedJobs(EndedJobs.MOST_BYTES);
         file.read(position.history(), ended::add);
       }
-      if (sameHistory && !news.deltas().isEmpty() && log.state().facts().ownership().runs()) {
+      if (follows && !news.deltas().isEmpty() && log.state().facts().ownership().runs()) {
         StateDifference difference =
             new StateDifference(log.state(), news.state(), news.deltas(), quarantine);
         log.append(news.state(), difference);

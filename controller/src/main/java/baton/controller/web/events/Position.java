@@ -20,7 +20,7 @@ record Position(long history, long commands) {
 
   static Position of(ClusterState state) {
     ClusterFacts facts = state.facts();
-    long history = (seconds(facts.bootTime()) * PRIME + facts.importId()) * PRIME;
+    long history = facts.importId() * PRIME; // not the boot time: each restart changes it
     return new Position(
         (history + seconds(facts.restoredAt())) & HISTORY_BITS, facts.commandsApplied());
   }

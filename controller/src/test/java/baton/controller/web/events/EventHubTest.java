@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.Configure;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
@@ -224,6 +225,12 @@ class EventHubTest {
     first.tick();
     Files.writeString(
         directory.resolve("ended-jobs.jsonl"), "\n{\"history\":", StandardOpenOption.APPEND);
+    cluster.apply(
+        Configure.builder()
+            .time(cluster.now())
+            .config(cluster.state().config())
+            .start(true)
+            .build());
     WatchedCluster restarted = controller(EventLog.MOST_BYTES);
 
     assertEquals(List.of("1 FAILED!"), restarted.watch(ALICE, "id=1").jobs());
