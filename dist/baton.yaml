@@ -14,7 +14,3 @@ standby: true
 
 # Address for health checks and Prometheus metrics.
 http: 127.0.0.1:8080
-
-# Users on other hosts can log in to the page at that address only with TLS.
-#http-cert: /etc/baton/cert.pem
-#http-key: /etc/baton/key.pem

@@ -29,15 +29,17 @@ public final class WebFlags {
       description = "PEM key of --http-cert, readable by SlurmUser and not by others.")
   private Path key;
 
+  // Without a fallback, picocli would make the flag negate a "true" in baton.yaml.
   @Option(
       names = "--http-behind-proxy",
+      fallbackValue = "true",
       description = "A TLS proxy on this host forwards to --http. Everybody must log in.")
   private boolean behindProxy;
 
   @Option(
       names = "--http-url",
       paramLabel = "URL",
-      description = "Where browsers reach the page, for baton token --url and OpenID Connect.")
+      description = "Where browsers reach the page, for baton token --link and OpenID Connect.")
   private URI url;
 
   @Option(
@@ -66,6 +68,7 @@ public final class WebFlags {
 
   @Option(
       names = "--oidc-allow-root",
+      fallbackValue = "true",
       description = "Let the provider log in root and SlurmUser too.")
   private boolean allowRoot;
 

@@ -1,0 +1,73 @@
+package baton.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.startup.WebOptions;
+import baton.dist.console.WebFlags;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+class WebFlagsTest {
+  private static final String OIDC =
+      """
+      http-url: https://baton.example/
+      oidc-client-id: baton
+      oidc-user-claim: login
+      """;
+
+  @TempDir Path directory;
+
+  @Test
+  void aProxyNamedInTheFileAndOnTheCommandLineStillCounts() throws IOException {
+    assertFalse(flags("").options().behindProxy());
+    assertTrue(flags("http-behind-proxy: true").options().behindProxy());
+    assertTrue(flags("", "--http-behind-proxy").options().behindProxy());
+    assertTrue(flags("http-behind-proxy: true", "--http-behind-proxy").options().behindProxy());
+  }
+
+  @Test
+  void theFileConfiguresSingleSignOn() throws IOException {
+    WebOptions options = flags(OIDC + "oidc-issuer: https://login.example").options();
+    URI issuer = URI.create("https://login.example");
+    assertEquals(Optional.of(URI.create("https://baton.example")), options.url());
+    assertEquals(
+        Optional.of(new WebOptions.Oidc(issuer, "baton", Optional.empty(), "login", false)),
+        options.oidc());
+  }
+
+  @Test
+  void theCheckSaysWhatIsMissing() throws IOException {
+    Path missing = directory.resolve("missing.pem");
+    assertRefused("http-cert: " + missing, "need each other");
+    assertRefused("http-cert: " + missing + "\nhttp-key: " + missing, "missing.pem does not exist");
+    assertRefused(OIDC, "needs --oidc-issuer");
+    assertRefused(OIDC + "oidc-issuer: http://login.example", "must be an https URL");
+  }
+
+  private void assertRefused(String yaml, String why) throws IOException {
+    String said = assertThrows(ParameterException.class, flags(yaml)::check).getMessage();
+    assertTrue(said.contains(why), said);
+  }
+
+  private WebFlags flags(String yaml, String... arguments) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("baton.yaml"), "data: " + directory.resolve("data") + "\n" + yaml);
+    CommandLine baton = Baton.commandLine("controller");
+    ServiceConf.apply(baton, Optional.of(file.toString()));
+    baton.parseArgs(
+        Stream.concat(Stream.of("controller"), Stream.of(arguments)).toArray(String[]::new));
+    return (WebFlags) baton.getSubcommands().get("controller").getMixins().get("web");
+  }
+}
