@@ -42,6 +42,7 @@ public final class Baton implements Runnable {
     COMMANDS.put("status", StatusCommand.class);
     COMMANDS.put("token", TokenCommand.class);
     COMMANDS.put("watch", WatchCommand.class);
+    COMMANDS.put("explain", ExplainCommand.class);
     COMMANDS.put("preflight", PreflightCommand.class);
     COMMANDS.put("takeover", TakeoverCommand.class);
     COMMANDS.put("handback", HandbackCommand.class);

@@ -8,6 +8,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,6 +21,14 @@ public final class JobFinder {
 
   public static boolean isId(String text) {
     return ID.matcher(text).matches();
+  }
+
+  /** The task of an id such as 7_3. */
+  public static OptionalLong task(String text) {
+    Matcher parts = ID.matcher(text);
+    return parts.matches() && "_".equals(parts.group(2))
+        ? OptionalLong.of(Long.parseLong(parts.group(3)))
+        : OptionalLong.empty();
   }
 
   /** An array's id stands for its waiting tasks, or else for one that runs. */

@@ -9,6 +9,7 @@ import baton.controller.replication.Replicator;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.web.Api;
 import baton.controller.web.action.JobActions;
+import baton.controller.web.explain.ExplanationEndpoint;
 import baton.controller.web.page.PageFiles;
 import baton.protocol.net.server.MessageHandler;
 import java.util.concurrent.ExecutorService;
@@ -43,6 +44,7 @@ final class WebStart {
     login.register(api);
     new JobActions(handlers).register(api);
     PageFiles.register(routes, readers);
+    toClose.accept(new ExplanationEndpoint(context).register(api));
     return api;
   }
 }

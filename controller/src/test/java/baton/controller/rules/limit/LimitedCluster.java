@@ -63,7 +63,7 @@ public final class LimitedCluster {
     apply();
   }
 
-  LimitedCluster account(UnaryOperator<Association.Builder> limits) {
+  public LimitedCluster account(UnaryOperator<Association.Builder> limits) {
     account = limits.apply(account);
     return apply();
   }
@@ -73,7 +73,7 @@ public final class LimitedCluster {
     return apply();
   }
 
-  LimitedCluster qos(UnaryOperator<Qos.Builder> limits) {
+  public LimitedCluster qos(UnaryOperator<Qos.Builder> limits) {
     qos = limits.apply(qos);
     return apply();
   }

@@ -1,0 +1,77 @@
+package baton.controller.explain;
+
+import baton.controller.forecast.Forecast;
+import baton.controller.forecast.Suggestion;
+import baton.controller.model.ClusterState;
+import baton.controller.query.Visibility;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Puts a forecast and its suggestions into the words of an explanation. */
+public final class ForecastWords {
+  private ForecastWords() {}
+
+  public static Explanation.ExpectedStart of(
+      Forecast forecast, ClusterState state, Visibility visibility, Instant now) {
+    return switch (forecast.certainty()) {
+      case NEXT_CYCLE -> expected(forecast, "high", "The scheduler starts it in its next cycle.");
+      case IF_LIMITS_ARE_USED ->
+          expected(
+              forecast,
+              "medium",
+              "This holds if jobs run to their time limits. Jobs that end early usually bring it forward; new jobs of higher priority delay it.");
+      case BACKFILL_PLAN ->
+          expected(
+              forecast,
+              "low",
+              "This is the backfill scheduler's plan, which does not foresee limits that lift or dependencies that end.");
+      case DEPENDS_ON_UNLIMITED_JOB -> {
+        String other =
+            Optional.ofNullable(forecast.unlimitedJob())
+                .flatMap(state.jobs()::get)
+                .filter(visibility::shows)
+                .map(job -> "job " + Words.id(job))
+                .orElse("another job");
+        yield expected(
+            forecast, "none", "It must wait for " + other + ", which has no time limit.");
+      }
+      case BEYOND_BOUND -> {
+        Instant until = forecast.computedUntil();
+        yield expected(
+            forecast,
+            "none",
+            until == null || !until.isAfter(now)
+                ? "The queue is too long to compute its start."
+                : "It is not expected within "
+                    + Words.span(Duration.between(now, until))
+                    + ". The queue is too long to look further.");
+      }
+      case UNKNOWN ->
+          expected(forecast, "none", "No start can be foreseen from the passing of time alone.");
+    };
+  }
+
+  public static Explanation.Suggestion of(Suggestion change) {
+    String text =
+        switch (change.kind()) {
+          case RELEASE -> "Release the job.";
+          case DROP_DEAD_DEPENDENCY -> "Drop the dependency that cannot be met.";
+          case SHORTER_TIME_LIMIT ->
+              "Shorten the time limit to " + change.value() + ", if that is enough for the job.";
+          case FEWER_NODES -> "Ask for fewer nodes: " + change.value() + ".";
+          case OTHER_PARTITION -> "Use partition " + change.value() + ".";
+          case OTHER_QOS -> "Use QOS " + change.value() + ".";
+        };
+    return new Explanation.Suggestion(text, change.command(), seconds(change.forecast()));
+  }
+
+  private static Explanation.ExpectedStart expected(
+      Forecast forecast, String confidence, String text) {
+    return new Explanation.ExpectedStart(seconds(forecast), confidence, text);
+  }
+
+  private static Long seconds(Forecast forecast) {
+    return forecast.start() == null ? null : forecast.start().getEpochSecond();
+  }
+}
