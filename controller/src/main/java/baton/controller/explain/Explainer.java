@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Explains one job. A pure function of the state and of who asks when; any thread may call it. */
@@ -66,13 +67,21 @@ public final class Explainer {
       places.addAll(obstacles.places());
       outlook = outlook.and(obstacles.outlook());
     }
+    if (parts.size() > 1 && outlook != Outlook.NEVER) {
+      Optional<Condition> together = LimitConditions.together(inquiry, parts);
+      together.ifPresent(conditions::add);
+      outlook = together.map(Condition::waitingHelps).orElse(Outlook.YES).and(outlook);
+    }
     if (conditions.isEmpty()
         && (FROM_PLANS.contains(job.reason()) || job.reason().limit() != null)) {
       conditions.add(
           addressed(Inquiry.condition(job.reason()).with(Outlook.YES), job)
               .with(List.of("The scheduler found this in its last cycle. It may no longer hold.")));
     }
-    conditions.sort(Comparator.comparing(Condition::waitingHelps).reversed());
+    conditions.sort(
+        Comparator.comparing(Condition::waitingHelps)
+            .reversed()
+            .thenComparing(one -> !one.reason().equals(ReasonText.of(job.reason()))));
     return answer(summary(outlook, conditions), outlook, conditions, places);
   }
 
@@ -110,10 +119,7 @@ public final class Explainer {
             ? main.text()
             : Character.toLowerCase(main.text().charAt(0)) + main.text().substring(1);
     int end = cause.indexOf(". ");
-    String others =
-        conditions.size() == 1
-            ? ""
-            : " (and " + Words.count(conditions.size() - 1, "more condition") + ")";
+    String others = conditions.size() == 1 ? "" : " (1 of " + conditions.size() + " conditions)";
     return "%s %s: %s%s."
         .formatted(
             subject, verdict, cause.substring(0, end < 0 ? cause.length() - 1 : end), others);

@@ -66,7 +66,7 @@ public final class ExplanationText {
     paragraph(out, 4, PLAIN, one.text());
     one.details().forEach(detail -> paragraph(out, 6, PLAIN, "- " + detail));
     // not wrapped, as it may end in a command
-    line(out, 4, CYAN, one.remedy());
+    line(out, 4, CYAN, "> " + one.remedy());
   }
 
   private void place(StringBuilder out, Explanation.Place place) {

@@ -45,7 +45,11 @@ record Obstacles(List<Condition> conditions, Outlook outlook, List<Explanation.P
           && worst(own).and(worst(found)) == Outlook.YES
           && Eligibility.reason(inquiry.state.config(), job, inquiry.now) == null) {
         QueuePlaces.Standing standing = queue.in(turn.name());
-        Optional.ofNullable(standing.place()).ifPresent(places::add);
+        // to be first means nothing while a limit holds it
+        boolean isLimited = found.stream().anyMatch(one -> one.limit() != null);
+        Optional.ofNullable(standing.place())
+            .filter(place -> !isLimited || place.position() > 1)
+            .ifPresent(places::add);
         Optional.ofNullable(standing.behind()).ifPresent(found::add);
       }
       byPartition.computeIfAbsent(turn.name(), name -> new LinkedHashSet<>()).addAll(found);

@@ -124,7 +124,7 @@ class ExplainerTest {
 
     Explanation last = explain(ids.get(2), OWNER);
     assertEquals(
-        List.of("Resources", "Priority"),
+        List.of("Priority", "Resources"),
         last.conditions().stream().map(Condition::reason).toList());
     assertEquals(2, last.queue().get(0).position());
     assertEquals(ids.get(1).toString(), last.queue().get(0).ahead().get(0).job());

@@ -66,10 +66,19 @@ public final class StartLimits {
   private final Map<Alike, JobReason> full = new HashMap<>();
 
   public StartLimits(ClusterState state, Instant now, Prospect prospect) {
+    this(state, LimitLedger.of(state, now), prospect);
+  }
+
+  /** The limits as if nothing had ever run. */
+  public static StartLimits unused(ClusterState state, Instant now, Prospect prospect) {
+    return new StartLimits(state, LimitLedger.unused(state, now), prospect);
+  }
+
+  private StartLimits(ClusterState state, LimitLedger books, Prospect prospect) {
     this.prospect = prospect;
     this.state = state;
     this.accounting = state.accounting();
-    this.books = LimitLedger.of(state, now);
+    this.books = books;
     this.on = AccountingSettings.enforcesLimits(state.config());
     this.known = AccountingSettings.enforcesAssociations(state.config());
     this.allowed = AccountingSettings.enforcesQos(state.config());

@@ -92,7 +92,11 @@ public final class ExplanationEndpoint implements AutoCloseable {
                         HttpAnswer.NOT_FOUND,
                         "There is no such job that you may see. For a job that has ended, try sacct."));
     OptionalLong task = JobArrays.isUnsplit(job) ? JobFinder.task(id) : OptionalLong.empty();
-    Explanation explanation = Explainer.of(state, requester, userName, job);
+    Job named =
+        task.isEmpty()
+            ? job
+            : job.toBuilder().arrayPendingTasks(null).arrayTaskId(task.getAsLong()).build();
+    Explanation explanation = Explainer.of(state, requester, userName, named);
     if (explanation.waitingHelps() == null) {
       return explanation;
     }
