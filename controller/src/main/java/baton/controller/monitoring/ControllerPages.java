@@ -100,17 +100,19 @@ public final class ControllerPages {
     moreMetrics = samples;
   }
 
-  /** The pages as routes. */
+  /** The pages as routes of {@code --http}. They ask for no credential. */
   public HttpRoutes routes() {
     Map<String, Page> plain = new HashMap<>(byPath());
     plain.remove(METRICS);
     HttpRoutes routes = HttpRoutes.of(plain);
-    routes.get(
-        METRICS,
-        request -> {
-          String own = metrics();
-          return moreMetrics.apply(request).thenApply(more -> HttpAnswer.metrics(own + more));
-        });
+    routes
+        .only(HttpRequest.Port.HTTP)
+        .get(
+            METRICS,
+            request -> {
+              String own = metrics();
+              return moreMetrics.apply(request).thenApply(more -> HttpAnswer.metrics(own + more));
+            });
     return routes;
   }
 
