@@ -2,6 +2,7 @@ package baton.dist;
 
 import baton.controller.replication.group.FailureText;
 import baton.dist.console.ExitCode;
+import baton.dist.explain.ExplainCommand;
 import baton.dist.top.TopCommand;
 import baton.dist.watch.WatchCommand;
 import java.io.IOException;

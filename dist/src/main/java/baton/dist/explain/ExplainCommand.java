@@ -1,4 +1,4 @@
-package baton.dist;
+package baton.dist.explain;
 
 import baton.controller.explain.Explanation;
 import baton.controller.explain.ExplanationText;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
       "",
       "Exit codes: 0 explained, 1 no such job or no answer, 2 wrong usage, 3 the job will not start unless it is released or changed."
     })
-final class ExplainCommand implements Callable<Integer> {
+public final class ExplainCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Mixin private ClientOptions controllers;

@@ -1,0 +1,2 @@
+/** {@code baton explain}: why a job waits. */
+package baton.dist.explain;
