@@ -13,6 +13,7 @@ import baton.controller.replication.membership.GroupOptions;
 import baton.controller.startup.ControllerOptions;
 import baton.controller.startup.SeenController;
 import baton.controller.startup.SlurmVersion;
+import baton.controller.web.migration.ShadowFindings;
 import baton.dist.console.ExitCode;
 import baton.dist.console.HostPort;
 import baton.dist.console.Journal;
@@ -22,6 +23,7 @@ import baton.dist.console.WebFlags;
 import baton.dist.host.InstalledSlurm;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Release;
+import baton.shadow.CockpitReport;
 import baton.shadow.running.RunningController;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,6 +130,15 @@ final class ControllerCommand implements Callable<Integer> {
   private boolean standby;
 
   @Option(
+      names = "--shadow-data",
+      paramLabel = "DIR",
+      description = {
+        "Data directory of baton shadow on this host. The live page shows its report.",
+        "Default: " + ShadowFindings.Source.DEFAULT_DIRECTORY + "."
+      })
+  private Path shadowData = Path.of(ShadowFindings.Source.DEFAULT_DIRECTORY);
+
+  @Option(
       names = "--snapshot-every",
       paramLabel = "CHANGES",
       description = {
@@ -184,7 +195,7 @@ final class ControllerCommand implements Callable<Integer> {
     Signals.onUsr2(
         () -> Optional.ofNullable(started.getNow(null)).ifPresent(Controller::reopenLogs));
     try (Controller controller =
-        Controller.start(options(), web.options(), new ProcessFaultHandler(), stopped::countDown)) {
+        Controller.start(options(), web.options(), new CockpitReport(shadowData.toAbsolutePath()), new ProcessFaultHandler(), stopped::countDown)) {
       Signals.on("TERM", stopped::countDown);
       Signals.on("INT", stopped::countDown);
       started.complete(controller);

@@ -2,8 +2,11 @@ package baton.shadow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import baton.controller.web.migration.ShadowFindings;
 import baton.shadow.compare.Classification;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
@@ -17,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +73,20 @@ final class ReportTest {
         0,
         List.of("secret-job_state"),
         List.of());
+  }
+
+  @Test
+  void theCockpitSeesAnAcceptanceBeforeTheShadowWritesAgain(@TempDir Path data) throws IOException {
+    CockpitReport cockpit = new CockpitReport(data);
+    assertEquals(Optional.empty(), cockpit.read());
+    new ReportFile(data).write(report());
+    ShadowFindings found = cockpit.read().orElseThrow();
+    assertEquals("not_ready", found.readiness());
+    assertEquals("secret-theirs", found.differences().get(0).slurmctld());
+    assertNull(found.differences().get(0).reason());
+
+    new AcceptedDifferences(data).add("JobInfo.comment", report());
+    assertNotNull(cockpit.read().orElseThrow().differences().get(0).reason());
   }
 
   @Test

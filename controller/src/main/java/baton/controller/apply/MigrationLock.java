@@ -5,8 +5,8 @@ import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.HoldMove;
 import baton.controller.model.ClusterFacts;
+import baton.controller.rules.MoveLease;
 import baton.protocol.error.SlurmError;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -15,8 +15,6 @@ import java.util.Optional;
  * heard of any more has died, and the next may go on.
  */
 final class MigrationLock {
-  private static final Duration HEARD_WITHIN = Duration.ofSeconds(30);
-
   private MigrationLock() {}
 
   static Reply hold(Change change, HoldMove command) {
@@ -59,8 +57,7 @@ final class MigrationLock {
   }
 
   private static boolean isHeld(Change change) {
-    ClusterFacts facts = change.facts();
-    return facts.move() != 0 && facts.moverHeard().plus(HEARD_WITHIN).isAfter(change.now());
+    return MoveLease.isHeld(change.facts(), change.now());
   }
 
   private static String told(ClusterFacts facts) {

@@ -83,6 +83,7 @@ import baton.controller.startup.WebOptions;
 import baton.controller.web.Api;
 import baton.controller.web.events.EventHub;
 import baton.controller.web.jobs.JobsApi;
+import baton.controller.web.migration.ShadowFindings;
 import baton.protocol.auth.Audience;
 import baton.protocol.auth.Authenticator;
 import baton.protocol.auth.DigestType;
@@ -159,7 +160,7 @@ public final class Controller implements AutoCloseable {
   private volatile Optional<MungeWatch> mungeWatch = Optional.empty();
   private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
   private final HttpRoutes routes = pages.routes();
-  private final ViewsStart views = new ViewsStart();
+  private ShadowFindings.Source shadow;
   private volatile Optional<String> rival = Optional.empty();
   private volatile boolean removed;
 
@@ -180,14 +181,15 @@ public final class Controller implements AutoCloseable {
    */
   public static Controller start(ControllerOptions options, FaultHandler faults, Runnable stop)
       throws StartRefused, InterruptedException {
-    return start(options, WebOptions.DEFAULT, faults, stop);
+    return start(options, WebOptions.DEFAULT, ShadowFindings.Source.NONE, faults, stop);
   }
 
-  /** The same with TLS, a proxy or single sign-on for {@code --http}. */
+  /** The same with TLS, a proxy or single sign-on for {@code --http}, and a shadow's report. */
   public static Controller start(
-      ControllerOptions options, WebOptions web, FaultHandler faults, Runnable stop)
+      ControllerOptions options, WebOptions web, ShadowFindings.Source shadow, FaultHandler faults, Runnable stop)
       throws StartRefused, InterruptedException {
     Controller controller = new Controller(options, web, faults, stop);
+    controller.shadow = shadow;
     boolean started = false;
     try {
       controller.start();
@@ -467,7 +469,8 @@ public final class Controller implements AutoCloseable {
         new LoginStart(
             options, web, context, auth.authentication(), jwt, membership, toClose::push);
     Api api = new WebStart(routes, context, replicator, toClose::push).start(login, handlers);
-    views.start(api, context, toClose::push);
+    new ViewsStart(api, context, replicator, toClose::push)
+        .start(options.data(), membership, shadow);
     events.register(api);
     new JobsApi(context.time(), quarantine, events::finalStates).register(api);
     MetricsStart figures = new MetricsStart(replicator, statistics);

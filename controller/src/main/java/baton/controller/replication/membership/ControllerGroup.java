@@ -558,6 +558,26 @@ public final class ControllerGroup implements AutoCloseable {
     return all;
   }
 
+  /**
+   * As {@link #status()}, from the leader, which alone knows every member's lag. If the leader does
+   * not answer within a second, this member's own. Blocks.
+   */
+  public Map<String, String> leaderStatus() {
+    GroupView view = running.replicator().group().view();
+    if (view.leads() || view.leader().isEmpty()) {
+      return status();
+    }
+    try {
+      Map<String, String> question = Map.of(ControlField.OPERATION, ControlField.STATUS);
+      ControlMessage answer = network.ask(view.leader().get(), question, QUESTION_WITHIN);
+      return answer.get(ControlField.OUTCOME).equals(ControlField.DONE)
+          ? answer.fields()
+          : status();
+    } catch (IOException silent) {
+      return status();
+    }
+  }
+
   /** What is asked about machines is answered by that. */
   public void answerMachines(MachineHost host) {
     machines = host;

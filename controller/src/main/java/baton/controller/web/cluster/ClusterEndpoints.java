@@ -52,7 +52,7 @@ public final class ClusterEndpoints {
 
   NodeGrid grid(ApiCall call) {
     requireNodes(call);
-    return seen(call).grid();
+    return seen(call).grid(filter(call.request()));
   }
 
   NodeDetail node(ApiCall call) {

@@ -22,8 +22,6 @@ import java.util.Map;
 
 /** The rows of all nodes in one state, as an operator sees them. Immutable. */
 final class NodeCensus {
-  private static final String GPU = "gpu";
-
   static final NodeCensus NONE = new NodeCensus(null, List.of());
 
   /** Null for {@link #NONE}. */
@@ -83,7 +81,7 @@ final class NodeCensus {
         Capacity.of(offered.memoryMiB(), info.allocatedMemory(), takesJobs),
         Capacity.of(gpus(offered.gres()), gpus(held), takesJobs),
         offered.gres().amounts().keySet().stream()
-            .filter(kind -> kind.name().equals(GPU) && kind.type() != null)
+            .filter(kind -> GresKind.isGpu(kind.name()) && kind.type() != null)
             .map(GresKind::type)
             .toList(),
         info.reason());
@@ -91,7 +89,7 @@ final class NodeCensus {
 
   static long gpus(Gres gres) {
     return GresCounts.of(gres).entrySet().stream()
-        .filter(count -> count.getKey().name().equals(GPU))
+        .filter(count -> GresKind.isGpu(count.getKey().name()))
         .mapToLong(Map.Entry::getValue)
         .sum();
   }

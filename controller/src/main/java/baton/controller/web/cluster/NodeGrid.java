@@ -3,8 +3,8 @@ package baton.controller.web.cluster;
 import java.util.List;
 
 /**
- * The answer of {@code GET /api/v1/node-grid}: all nodes in parallel lists, which take a tenth of
- * the bytes of {@link NodeList}.
+ * The answer of {@code GET /api/v1/node-grid}: all matching nodes in parallel lists, which take a
+ * tenth of the bytes of {@link NodeList}.
  *
  * @param partitions the last has no name if some nodes are in none that the viewer may see
  */

@@ -84,12 +84,13 @@ public final class VisibleCluster {
             .toList());
   }
 
-  NodeGrid grid() {
+  NodeGrid grid(Predicate<NodeRow> filter) {
     List<NodeRow> nodes = new ArrayList<>();
     int[] indexOfPlace = new int[rows.size()];
     for (int place = 0; place < rows.size(); place++) {
-      indexOfPlace[place] = rows.get(place) == null ? -1 : nodes.size();
-      if (rows.get(place) != null) {
+      boolean shown = rows.get(place) != null && filter.test(rows.get(place));
+      indexOfPlace[place] = shown ? nodes.size() : -1;
+      if (shown) {
         nodes.add(rows.get(place));
       }
     }

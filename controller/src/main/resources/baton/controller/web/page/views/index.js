@@ -1,6 +1,12 @@
 /** The list of views. The first whose path matches is shown. */
+import { Controllers } from './controllers.js';
 import { Job } from './job.js';
+import { Migration } from './migration.js';
+import { Node } from './node.js';
+import { Nodes } from './nodes.js';
+import { Overview } from './overview.js';
 import { Queue } from './queue.js';
+import { Reservations } from './reservations.js';
 
 /**
  * @typedef {object} View
@@ -14,4 +20,10 @@ import { Queue } from './queue.js';
 export const VIEWS = [
   { path: '/', title: 'Queue', component: Queue },
   { path: '/jobs/:id', under: '/', component: Job },
+  { path: '/overview', title: 'Overview', component: Overview },
+  { path: '/nodes', title: 'Nodes', component: Nodes },
+  { path: '/nodes/:name', under: '/nodes', component: Node },
+  { path: '/reservations', title: 'Reservations', component: Reservations },
+  { path: '/controllers', title: 'Controllers', component: Controllers },
+  { path: '/migration', title: 'Migration', component: Migration },
 ];
