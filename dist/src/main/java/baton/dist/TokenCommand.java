@@ -54,6 +54,12 @@ final class TokenCommand implements Callable<Integer> {
       description = "Seconds, or a time such as 30m, 8h or 7d; default: 12h, or the site's limit.")
   private String lifespan;
 
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description = "Ask at this address of --http. Controllers on standby have no Slurm port.")
+  private String url;
+
   @Option(names = "--link", description = "Print a link that opens the page, logged in.")
   private boolean link;
 
@@ -70,7 +76,10 @@ final class TokenCommand implements Callable<Integer> {
   public Integer call() {
     Long seconds = lifespan == null ? null : seconds();
     try {
-      ApiClient client = ApiClient.ofCluster(slurmConf.file(), System.getenv());
+      ApiClient client =
+          url == null
+              ? ApiClient.ofCluster(slurmConf.file(), System.getenv())
+              : ApiClient.ofStandby(url, slurmConf.file(), System.getenv());
       TokenEnvelope envelope = new TokenEnvelope();
       TokenOrder order = new TokenOrder(envelope.publicKey(), seconds);
       IssuedToken issued = client.post(TokenEndpoint.PATH, order, IssuedToken.class);

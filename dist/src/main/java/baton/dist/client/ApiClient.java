@@ -76,6 +76,21 @@ public final class ApiClient {
     return new ApiClient(addresses, true, Credentials.of(conf, environment), patience);
   }
 
+  /**
+   * For an address of {@code --http}, with credentials of the cluster's AuthType. A controller on
+   * standby has no Slurm port.
+   */
+  public static ApiClient ofStandby(String url, Path slurmConf, Map<String, String> environment)
+      throws ApiFailure {
+    try {
+      Credentials credentials = Credentials.of(ClientConf.read(slurmConf), environment);
+      return new ApiClient(List.of(base(url)), false, credentials, URL_PATIENCE);
+    } catch (IOException e) {
+      throw ApiFailure.misconfigured(
+          e.getMessage() + "\nName the cluster's slurm.conf in SLURM_CONF.");
+    }
+  }
+
   /** For addresses of {@code --http}, with the token in BATON_TOKEN or SLURM_JWT, if any. */
   public static ApiClient ofUrls(List<String> urls, Map<String, String> environment)
       throws ApiFailure {
