@@ -195,7 +195,12 @@ final class ControllerCommand implements Callable<Integer> {
     Signals.onUsr2(
         () -> Optional.ofNullable(started.getNow(null)).ifPresent(Controller::reopenLogs));
     try (Controller controller =
-        Controller.start(options(), web.options(), new CockpitReport(shadowData.toAbsolutePath()), new ProcessFaultHandler(), stopped::countDown)) {
+        Controller.start(
+            options(),
+            web.options(),
+            new CockpitReport(shadowData.toAbsolutePath()),
+            new ProcessFaultHandler(),
+            stopped::countDown)) {
       Signals.on("TERM", stopped::countDown);
       Signals.on("INT", stopped::countDown);
       started.complete(controller);

@@ -61,6 +61,7 @@ final class ServiceConf {
           ID,
           PEERS,
           "standby",
+          "shadow-data",
           "slurm-version",
           "snapshot-every",
           "election");

@@ -186,7 +186,11 @@ public final class Controller implements AutoCloseable {
 
   /** The same with TLS, a proxy or single sign-on for {@code --http}, and a shadow's report. */
   public static Controller start(
-      ControllerOptions options, WebOptions web, ShadowFindings.Source shadow, FaultHandler faults, Runnable stop)
+      ControllerOptions options,
+      WebOptions web,
+      ShadowFindings.Source shadow,
+      FaultHandler faults,
+      Runnable stop)
       throws StartRefused, InterruptedException {
     Controller controller = new Controller(options, web, faults, stop);
     controller.shadow = shadow;
