@@ -150,8 +150,32 @@ class LivePageIT {
   }
 
   @Test
-  void everyViewLoadsAndFitsAPhone() {
-    browser.open("");
+  void theKeyboardOpensANodeFromTheGrid() {
+    browser.open("#/nodes");
+    browser.find(By.cssSelector("[role=listbox] svg"));
+    browser.find(By.cssSelector("[role=listbox]")).sendKeys(Keys.HOME);
+    browser.awaitText("[role=option]", "n1: ");
+    new Actions(browser.driver()).sendKeys(Keys.ENTER).perform();
+    browser.awaitText("h1", "n1");
+    browser.awaitText(".stats", "Free CPUs");
+  }
+
+  @Test
+  void anOperatorSeesASingleControllerAndTheWayBack() throws Exception {
+    browser.open("#token=" + token("root"));
+    browser.awaitText("#viewer", "root");
+    browser.click("Controllers");
+    browser.awaitText(".stats", "1 of 1");
+    browser.click("Migration");
+    browser.awaitText(".standing", "Baton runs the cluster");
+    browser.awaitText(".steps", "baton handback");
+  }
+
+  @Test
+  void everyViewLoadsAndFitsAPhone() throws Exception {
+    // The migration is only for operators.
+    browser.open("#token=" + token("root"));
+    browser.awaitText("#viewer", "root");
     browser.resize(390, 800);
     browser.awaitText("header nav", "Queue");
     for (String view : browser.text("header nav a").split("\n", -1)) {
