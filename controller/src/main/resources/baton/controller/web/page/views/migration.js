@@ -14,7 +14,7 @@ const OWNERS = {
 const READINESS = { ready: 'good', not_known: 'wait', not_ready: 'bad' };
 const PROGRESS = {
   done: ['good', 'Done'],
-  passed: ['idle', 'No record'],
+  passed: ['idle', 'Unconfirmed'],
   running: ['busy', 'Running'],
   next: ['wait', 'Next'],
 };
@@ -28,7 +28,7 @@ export function Migration() {
       <//>`}
       <${Standing} ...${status} />
       <div class="columns">
-        ${status.takeover.length > 0 && html`<${Steps} title="Takeover" steps=${status.takeover} />`}
+        ${status.takeover.length > 0 && html`<${Steps} title="Takeover" steps=${status.takeover} over=${status.phase === 'active'} />`}
         <${Steps} title="Handback (rollback)" steps=${status.handback} />
       </div>
       ${status.shadow
@@ -53,7 +53,8 @@ function Commands({ commands }) {
   return commands.length > 0 && html`<pre class="commands">${commands.map((line) => html`<code>${line}</code>`)}</pre>`;
 }
 
-function Steps({ title, steps }) {
+/** Once the steps are `over`, only one that needs attention shows its commands. */
+function Steps({ title, steps, over }) {
   return html`<${Card} title=${title}><ol class="steps">
     ${steps.map((step) => {
       const [tone, word] = PROGRESS[step.progress] ?? [];
@@ -61,7 +62,7 @@ function Steps({ title, steps }) {
       return html`<li key=${step.title} class=${tone} aria-current=${current ? 'step' : undefined}>
         <div class="actions"><h3>${step.title}</h3>${word && html`<${Badge} tone=${tone}>${word}<//>`}</div>
         <p class="muted">${step.detail}</p>
-        ${step.progress !== 'done' && html`<${Commands} commands=${step.commands} />`}
+        ${(over ? current : step.progress !== 'done') && html`<${Commands} commands=${step.commands} />`}
       </li>`;
     })}
   </ol><//>`;

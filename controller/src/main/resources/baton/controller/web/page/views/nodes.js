@@ -3,7 +3,7 @@ import { Free } from '../cluster/capacity.js';
 import { NodeGrid, NodeState, STATES } from '../cluster/grid.js';
 import { useApi } from '../lib/api.js';
 import { Card, Choice, Empty, Loaded, Page, Pager, Search, Table } from '../lib/components.js';
-import { count, memory, plural } from '../lib/format.js';
+import { count, memory, NONE, plural } from '../lib/format.js';
 import { href, setQuery } from '../lib/router.js';
 import { html, useMemo } from '../lib/ui.js';
 
@@ -68,7 +68,7 @@ const COLUMNS = [
   { title: 'State', cell: (node) => html`<${NodeState} state=${node.state} />` },
   { title: 'Free CPUs', cell: (node) => html`<${Free} of=${node.cpus} />` },
   { title: 'Free GPUs', cell: (node) => html`<${Free} of=${node.gpus} />` },
-  { title: 'GPU type', class: 'wide', cell: (node) => node.gpu_types.join(', ') },
+  { title: 'GPU type', class: 'wide', cell: (node) => node.gpu_types.join(', ') || NONE },
   { title: 'Free memory', class: 'wide', cell: (node) => html`<${Free} of=${node.memory_mib} format=${memory} />` },
   { title: 'Partitions', class: 'wide', cell: (node) => html`<span class="clip">${node.partitions.join(', ')}</span>` },
   { title: 'Reason', class: 'wide grow', cell: (node) => node.reason },

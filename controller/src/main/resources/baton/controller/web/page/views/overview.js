@@ -41,7 +41,7 @@ function Totals({ nodes, jobs, time }) {
       detail=${out ? `${count(out)} out of service` : 'all in service'} />`}
     <${Stat} label="Running jobs" value=${count(jobs.running)} />
     <${Stat} label="Pending jobs" value=${count(jobs.pending)}
-      detail=${waited(jobs, time) && `longest wait ${waited(jobs, time)}`} />
+      detail=${waited(jobs, time) && `oldest ${waited(jobs, time)}`} />
   </div>`;
 }
 

@@ -28,7 +28,9 @@ export function Reservations({ query }) {
         <div class="timeline-head"><${TimeAxis} ...${span} /></div>
         ${reservations.map((one) => html`<${Row} key=${one.name} reservation=${one} ...${span} />`)}
         <${Pager} total=${total} offset=${offset} limit=${PAGE_SIZE} onOffset=${(to) => setQuery({ offset: to || '' })} />
-      <//>`;
+      <//>
+      ${range.value === 'month' && reservations.some((one) => one.repeats.length) && html`
+        <p class="muted">Repeats are drawn for the next week only.</p>`}`;
     }}<//>`;
 }
 
