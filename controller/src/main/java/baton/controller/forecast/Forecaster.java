@@ -32,7 +32,7 @@ public final class Forecaster {
   private static final String TASK = "forecasting job";
 
   /** See {@link Work}. */
-  private static final long WORK_UNITS = 1_200_000;
+  private static final long WORK_UNITS = 1_500_000;
 
   /** A smaller gain is not worth a change. */
   private static final Duration LEAST_GAIN = Duration.ofMinutes(2);
@@ -79,7 +79,7 @@ public final class Forecaster {
     List<Suggestion> suggestions = new ArrayList<>();
     try {
       if (JobLifecycle.isPending(job) && state.facts().ownership().runs()) {
-        plain = new Rehearsal(state, target, now, zone, work.half()).until(Instant.MAX);
+        plain = new Rehearsal(state, target, now, zone, work.share(state)).until(Instant.MAX);
         Candidates candidates = new Candidates(state, job, visible);
         for (Kind kind : Kind.values()) {
           best(candidates.of(kind), latestUseful(plain)).ifPresent(suggestions::add);
@@ -131,7 +131,8 @@ public final class Forecaster {
     if (!isAccepted(outcome.reply())) {
       return Optional.empty();
     }
-    Forecast forecast = new Rehearsal(outcome.next(), target, now, zone, work.half()).until(latest);
+    Forecast forecast =
+        new Rehearsal(outcome.next(), target, now, zone, work.share(state)).until(latest);
     boolean helps =
         switch (forecast.certainty()) {
           case NEXT_CYCLE, IF_LIMITS_ARE_USED -> true;

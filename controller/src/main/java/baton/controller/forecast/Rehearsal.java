@@ -7,6 +7,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -85,9 +86,15 @@ final class Rehearsal {
       return Cycle.OUT_OF_WORK;
     }
     boolean changed = false;
-    Plan part = Scheduler.plan(before, cluster.now(), Budget.ofJobs(TURNS_PER_PART));
+    Plan part =
+        PreemptionPolicy.of(before).isEnabled()
+            ? Scheduler.plan(before, cluster.now(), Budget.ofJobs(TURNS_PER_PART))
+            : Scheduler.planOfStarts(before, cluster.now());
     while (true) {
       work.planned(part, before);
+      if (!work.affords(part)) {
+        return Cycle.OUT_OF_WORK;
+      }
       if (!part.isEmpty()) {
         cluster.apply(part.toCommand(cluster.now()));
       }

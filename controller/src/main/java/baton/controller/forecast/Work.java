@@ -28,9 +28,12 @@ final class Work {
     this.left = units;
   }
 
-  /** Half of what is left. What the half spends, this spends too. */
-  Work half() {
-    return new Work(this, left / 2);
+  /**
+   * For one rehearsal: a third of what is left, or enough for one cycle if that is left. What the
+   * share spends, this spends too.
+   */
+  Work share(ClusterState state) {
+    return new Work(this, Math.min(left, Math.max(left / 3, ofCycle(state) * 3 / 2)));
   }
 
   boolean isSpent() {
@@ -39,12 +42,21 @@ final class Work {
 
   /** Pays for the start of a cycle, which cannot be interrupted; false if that is too much. */
   boolean beginCycle(ClusterState state) {
-    long units = PER_CYCLE + PER_JOB * state.jobs().size() + PER_NODE * state.nodes().size();
+    long units = ofCycle(state);
     boolean affordable = units <= left;
     if (affordable) {
       spend(units);
     }
     return affordable;
+  }
+
+  private static long ofCycle(ClusterState state) {
+    return PER_CYCLE + PER_JOB * state.jobs().size() + PER_NODE * state.nodes().size();
+  }
+
+  /** False for a plan that starts too many jobs to be applied. */
+  boolean affords(Plan part) {
+    return PER_RECORD * part.starts().size() <= Math.max(0, left);
   }
 
   void planned(Plan part, ClusterState state) {

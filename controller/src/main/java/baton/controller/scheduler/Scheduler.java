@@ -43,4 +43,9 @@ public final class Scheduler {
   public static List<JobStart> starts(ClusterState snapshot, Instant now, Budget budget) {
     return new SchedulingCycle(snapshot, now).starts(budget);
   }
+
+  /** All of {@link #starts} as a complete plan. It may lack preemptions that {@link #plan} has. */
+  public static Plan planOfStarts(ClusterState snapshot, Instant now) {
+    return new SchedulingCycle(snapshot, now).planOfStarts();
+  }
 }

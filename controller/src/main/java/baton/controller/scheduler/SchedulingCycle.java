@@ -71,6 +71,21 @@ final class SchedulingCycle implements Plan.Sequel {
     return cycle.starts.take();
   }
 
+  Plan planOfStarts() {
+    List<JobStart> starts = starts(Budget.unlimited());
+    return new Plan(
+        takeReplacements(),
+        starts,
+        cycle.preemptions.take(),
+        List.of(),
+        settled,
+        looks(),
+        true,
+        cycle.places.started(),
+        this,
+        cycle.failures.take());
+  }
+
   /** The next part of a plan that has only the first turns. */
   Plan inOrder(Budget budget) {
     isQuick = true;

@@ -115,6 +115,21 @@ public final class PlanBench {
     System.out.println(Json.line(bench.run(jobs, bound, waiting)));
   }
 
+  /** Every node is busy, so many jobs wait, and a plan has looked at them. */
+  static ClusterState fullCluster(int nodes, int jobs) {
+    PlanBench bench = new PlanBench(0, false);
+    bench.begin(nodes, "bf_window=4320", Topology.FLAT);
+    bench.start(FILLING, nodes / NODES_OF_A_FILLING_JOB);
+    bench.submit(WAITING, jobs, 0);
+    Plan part = Scheduler.plan(bench.state, bench.now, Budget.unlimited());
+    bench.carryOut(part);
+    while (!part.complete()) {
+      part = part.sequel().goOn(Budget.unlimited());
+      bench.carryOut(part);
+    }
+    return bench.state;
+  }
+
   private void start(JobShapes shapes, int count) {
     submit(shapes, count, 0);
     carryOut(Scheduler.plan(state, now, Budget.unlimited()));

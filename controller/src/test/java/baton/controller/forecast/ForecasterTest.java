@@ -1,0 +1,140 @@
+package baton.controller.forecast;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
+import baton.controller.command.UpdateJob;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** What the simulation's random clusters do not reach: see {@code ForecastSimulationTest}. */
+class ForecasterTest {
+  private static final long PLENTY = 1_000_000;
+
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  ForecasterTest() {
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(
+        config ->
+            config
+                .schedulerType("sched/backfill")
+                .partitions(
+                    List.of(
+                        main.toBuilder().nodes("n1").members(main.members().subList(0, 1)).build(),
+                        main.toBuilder().name(PartitionName.of("it's")).flags(0).build())));
+  }
+
+  private static JobRequest.Builder wholeNode(long minutes) {
+    return Fixture.batch().minCpus(4).timeLimitMinutes(minutes);
+  }
+
+  private JobId queued(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return id;
+  }
+
+  private Prospects ask(JobId id, OptionalLong task, long units, Predicate<Partition> visible) {
+    Prospects prospects =
+        new Forecaster(
+                cluster.state(),
+                cluster.job(id),
+                task,
+                cluster.now(),
+                ZoneOffset.UTC,
+                new Work(units))
+            .prospects(visible);
+    assertEquals(List.of(), prospects.failures());
+    return prospects;
+  }
+
+  private Prospects ask(JobId id) {
+    return ask(id, OptionalLong.empty(), PLENTY, partition -> true);
+  }
+
+  private static List<String> commands(Prospects prospects) {
+    return prospects.suggestions().stream().map(Suggestion::command).toList();
+  }
+
+  @Test
+  void aJobWithRoomStartsInTheNextCycle() {
+    Prospects prospects = ask(cluster.accepted(wholeNode(10)));
+    assertEquals(Forecast.at(Certainty.NEXT_CYCLE, cluster.now()), prospects.forecast());
+    assertEquals(List.of(), commands(prospects));
+  }
+
+  @Test
+  void aJobWithoutALimitIsNamedAndGivesNoTime() {
+    JobId endless = queued(wholeNode(NoVal.INFINITE));
+    assertEquals(
+        new Forecast(Certainty.DEPENDS_ON_UNLIMITED_JOB, null, endless, null),
+        ask(queued(wholeNode(10))).forecast());
+  }
+
+  @Test
+  void aPartitionIsSuggestedOnlyToWhoSeesIt() {
+    queued(wholeNode(60));
+    JobId waits = queued(wholeNode(10));
+    assertEquals(
+        List.of("scontrol update JobId=" + waits.value() + " 'Partition=it'\\''s'"),
+        commands(ask(waits)));
+    assertEquals(List.of(), commands(ask(waits, OptionalLong.empty(), PLENTY, one -> false)));
+  }
+
+  @Test
+  void onlyTheOwnersHoldIsReleased() {
+    JobId own = queued(wholeNode(10).priorityAsked(0));
+    assertEquals(Forecast.UNKNOWN, ask(own).forecast());
+    assertEquals(List.of("scontrol release " + own.value()), commands(ask(own)));
+    JobId other = cluster.accepted(wholeNode(10));
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(other)
+            .changes(JobChanges.builder().priority(0).build())
+            .build());
+    assertEquals(List.of(), commands(ask(other)));
+  }
+
+  @Test
+  void aTaskWaitsForThoseBeforeItAndRunningOnesAreNotChanged() {
+    JobId array = queued(wholeNode(10).arrayIndexes("1-4"));
+    Prospects last = ask(array, OptionalLong.of(4), PLENTY, one -> true);
+    assertEquals(cluster.now().plusSeconds(600), ask(array).forecast().start());
+    assertEquals(cluster.now().plusSeconds(1800), last.forecast().start());
+    assertTrue(commands(ask(array)).get(0).contains("'JobId=" + array.value() + "_[2-4]' "));
+    assertTrue(commands(last).get(0).contains(" JobId=" + array.value() + "_4 "));
+  }
+
+  @Test
+  void theBoundIsTold() {
+    JobId last = queued(wholeNode(10));
+    for (int i = 0; i < 30; i++) {
+      last = queued(wholeNode(10));
+    }
+    JobId dependent = queued(wholeNode(10).dependency("afterok:" + last.value()));
+    Prospects beyond = ask(dependent, OptionalLong.empty(), 5_000, one -> true);
+    assertEquals(Certainty.BEYOND_BOUND, beyond.forecast().certainty());
+    assertTrue(beyond.forecast().hitBound());
+    assertFalse(beyond.triedAll());
+    Forecast planned = ask(last, OptionalLong.empty(), 5_000, one -> true).forecast();
+    assertEquals(Certainty.BACKFILL_PLAN, planned.certainty());
+    assertTrue(planned.hitBound());
+    assertEquals(
+        Forecast.at(Certainty.IF_LIMITS_ARE_USED, cluster.now().plusSeconds(31 * 600)),
+        ask(dependent).forecast());
+  }
+}
