@@ -1,6 +1,6 @@
 /**
- * Nodes as a grid of cells. All cells of one state are one SVG path, so 10,000 nodes cost a few
- * elements. For the keyboard and screen readers a grid is one list box.
+ * Nodes as a grid of cells. A row's cells of one state are one SVG path, so 10,000 nodes cost
+ * few elements. For the keyboard and screen readers a grid is one list box.
  */
 import { plural, words } from '../lib/format.js';
 import { href } from '../lib/router.js';
@@ -60,11 +60,15 @@ function useWidth() {
 
 const origin = (place, columns) => [(place % columns) * PITCH + 1, Math.floor(place / columns) * PITCH + 1];
 
+/** Row by row: a browser paints a path again for every tile of the screen that it touches. */
 function drawStates(grid, nodes, columns, plain) {
-  const byState = {};
-  nodes.forEach((node, place) => (byState[grid.states[node]] ??= []).push(`M${origin(place, columns)}`));
-  return Object.entries(byState).map(([state, origins]) =>
-    html`<${Cells} key=${state} state=${state} origins=${origins} plain=${plain} />`);
+  const rows = [];
+  nodes.forEach((node, place) => {
+    const byState = (rows[Math.floor(place / columns)] ??= {});
+    (byState[grid.states[node]] ??= []).push(`M${origin(place, columns)}`);
+  });
+  return rows.map((byState) => Object.entries(byState).map(([state, origins]) =>
+    html`<${Cells} key=${state} state=${state} origins=${origins} plain=${plain} />`));
 }
 
 /** One text for each row, with one character for each cell. */
