@@ -60,11 +60,16 @@ record JobOrder(Key key, boolean descending) {
   List<Job> sorted(Collection<Job> jobs, long now) {
     Comparator<Keyed> ascending =
         (one, other) -> {
-          int byText = one.text().compareToIgnoreCase(other.text());
+          int byText = one.text().compareTo(other.text());
           return byText != 0 ? byText : Long.compare(one.number(), other.number());
         };
     return jobs.stream()
-        .map(job -> new Keyed(Objects.requireNonNullElse(text(job), ""), number(job, now), job))
+        .map(
+            job ->
+                new Keyed(
+                    Objects.requireNonNullElse(text(job), "").toLowerCase(Locale.ROOT),
+                    number(job, now),
+                    job))
         .sorted(descending ? ascending.reversed() : ascending)
         .map(Keyed::job)
         .toList();
