@@ -123,6 +123,7 @@ final class ControllerCommand implements Callable<Integer> {
 
   @Option(
       names = "--standby",
+      fallbackValue = "true", // or the switch would invert "standby: true" of baton.yaml
       description = {
         "Start in standby next to a running slurmctld. Serve no requests until baton takeover.",
         "Applies to the first start only. Later starts use the saved state."

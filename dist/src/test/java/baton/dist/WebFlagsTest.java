@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,22 @@ class WebFlagsTest {
       """;
 
   @TempDir Path directory;
+
+  /** By default, picocli lets a switch invert the value from the file. */
+  @Test
+  void aSwitchInTheFileAndOnTheCommandLineIsOn() throws IOException {
+    for (String key : List.of("standby", "http-behind-proxy", "oidc-allow-root")) {
+      String flag = "--" + key;
+      assertFalse(isOn(controller(""), flag), key);
+      assertTrue(isOn(controller(key + ": true"), flag), key);
+      assertTrue(isOn(controller(key + ": false", flag), flag), key);
+      assertTrue(isOn(controller(key + ": true", flag), flag), key + " in both");
+    }
+  }
+
+  private static boolean isOn(CommandLine command, String flag) {
+    return command.getCommandSpec().findOption(flag).<Boolean>getValue();
+  }
 
   @Test
   void aProxyNamedInTheFileAndOnTheCommandLineStillCounts() throws IOException {
@@ -61,6 +78,10 @@ class WebFlagsTest {
   }
 
   private WebFlags flags(String yaml, String... arguments) throws IOException {
+    return (WebFlags) controller(yaml, arguments).getMixins().get("web");
+  }
+
+  private CommandLine controller(String yaml, String... arguments) throws IOException {
     Path file =
         Files.writeString(
             directory.resolve("baton.yaml"), "data: " + directory.resolve("data") + "\n" + yaml);
@@ -68,6 +89,6 @@ class WebFlagsTest {
     ServiceConf.apply(baton, Optional.of(file.toString()));
     baton.parseArgs(
         Stream.concat(Stream.of("controller"), Stream.of(arguments)).toArray(String[]::new));
-    return (WebFlags) baton.getSubcommands().get("controller").getMixins().get("web");
+    return baton.getSubcommands().get("controller");
   }
 }
