@@ -39,14 +39,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   private static final int CHUNK_BYTES = 32 * 1024;
 
   private final HttpService service;
+  private final PipelineLimit limit;
   private Future<?> deadline = CompletableFuture.completedFuture(null);
   private boolean busy;
   private boolean keepAlive;
   private boolean headOnly;
   private HttpVersion version = HttpVersion.HTTP_1_1;
 
-  HttpConnection(HttpService service) {
+  HttpConnection(HttpService service, PipelineLimit limit) {
     this.service = service;
+    this.limit = limit;
   }
 
   @Override
@@ -56,6 +58,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   private void awaitRequest(ChannelHandlerContext context) {
     busy = false;
+    limit.answered();
     service.setIdle(context.channel(), true);
     restartDeadline(context);
   }

@@ -76,13 +76,15 @@ public final class HttpService implements AutoCloseable {
       return;
     }
     channel.closeFuture().addListener(closed -> forget(channel));
+    PipelineLimit limit = new PipelineLimit();
     channel
         .pipeline()
         .addLast(
             new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES),
+            limit,
             new HttpObjectAggregator(MAX_BODY_BYTES, true),
             new ChunkedWriteHandler(),
-            new HttpConnection(this));
+            new HttpConnection(this, limit));
   }
 
   private synchronized boolean admit(Channel channel) {

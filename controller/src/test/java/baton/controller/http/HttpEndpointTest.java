@@ -6,6 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.protocol.net.server.ListenFailure;
 import baton.protocol.type.Bytes;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -181,6 +188,57 @@ final class HttpEndpointTest {
       assertEquals(false, closed.isDone());
     }
     assertEquals(false, closed.get());
+  }
+
+  /** Netty answers Expect by itself, and queues that answer whether or not the client reads. */
+  @Test
+  void requestsThatAreSentAheadCannotQueueAnswersWithoutBound() {
+    for (String expected : List.of("100-continue", "anything")) {
+      try (HttpService service = new HttpService(request -> new CompletableFuture<>())) {
+        AtomicInteger queued = new AtomicInteger();
+        EmbeddedChannel channel = neverReading(queued);
+        service.adopt(channel);
+        String request = "GET / HTTP/1.1\r\nExpect: " + expected + "\r\n\r\n";
+        channel.writeInbound(Unpooled.copiedBuffer(request.repeat(1000), StandardCharsets.UTF_8));
+        assertTrue(queued.get() < 300, expected + ": " + queued + " answers wait");
+        assertEquals(false, channel.isOpen(), expected);
+      }
+    }
+  }
+
+  private EmbeddedChannel neverReading(AtomicInteger queued) {
+    return new EmbeddedChannel(
+        new ChannelOutboundHandlerAdapter() {
+          @Override
+          public void write(ChannelHandlerContext context, Object bytes, ChannelPromise promise) {
+            ReferenceCountUtil.release(bytes);
+            queued.incrementAndGet();
+          }
+        }) {
+      @Override
+      public InetSocketAddress remoteAddress() {
+        return endpoint.address();
+      }
+
+      @Override
+      public InetSocketAddress localAddress() {
+        return endpoint.address();
+      }
+    };
+  }
+
+  @Test
+  void aConnectionServesAnyNumberOfRequestsInTurn() throws IOException {
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), endpoint.address().getPort())) {
+      for (int i = 0; i < 50; i++) {
+        socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        // 0xa4 is the page's last byte
+        for (int next = 0; next != 0xa4; next = socket.getInputStream().read()) {
+          assertTrue(next >= 0, "closed at request " + i);
+        }
+      }
+    }
   }
 
   @Test
