@@ -2,16 +2,23 @@ package baton.controller.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.dispatch.HandTime;
 import baton.controller.host.StartRefused;
 import baton.controller.http.HttpAnswer;
+import baton.controller.http.HttpRequest;
 import baton.controller.report.SystemdNotifier.Status;
+import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +43,22 @@ final class ControllerPagesTest {
     assertEquals("not ready\nwaiting for b (no host answers there)\n", body(get("/readyz")));
     assertEquals(200, get("/metrics").status());
     assertTrue(body(get("/metrics")).endsWith("\nbaton_leader 0\n"));
+  }
+
+  @Test
+  void theSlurmPortHasNoneOfThePages() throws IOException {
+    for (String path : List.of("/metrics", "/healthz", "/readyz")) {
+      assertNotEquals(404, status(path, HttpRequest.Port.HTTP), path);
+      assertEquals(404, status(path, HttpRequest.Port.SLURM), path);
+    }
+  }
+
+  private int status(String path, HttpRequest.Port port) throws IOException {
+    InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    HttpRequest.Origin origin = new HttpRequest.Origin(here, here, false, port);
+    HttpRequest request =
+        new HttpRequest("GET", path, path, Map.of(), Map.of(), Bytes.EMPTY, origin, Map.of());
+    return pages.routes().handle(request).toCompletableFuture().join().status();
   }
 
   @Test

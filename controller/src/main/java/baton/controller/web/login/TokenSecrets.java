@@ -1,12 +1,11 @@
 package baton.controller.web.login;
 
 import baton.controller.replication.identity.CertificateAuthority;
+import baton.controller.snapshot.DurableFile;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.security.interfaces.ECPrivateKey;
 import java.util.List;
@@ -32,10 +31,7 @@ public final class TokenSecrets {
     if (!Files.exists(file) || Files.size(file) != BYTES) {
       byte[] secret = new byte[BYTES];
       new SecureRandom().nextBytes(secret);
-      // Synced before the rename, so that a power failure cannot leave a key of zeros.
-      Path temporary = dataDirectory.resolve(FILE + ".tmp");
-      Files.write(temporary, secret, StandardOpenOption.CREATE, StandardOpenOption.SYNC);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      DurableFile.write(file, secret);
     }
     return Bytes.owning(Files.readAllBytes(file));
   }

@@ -149,6 +149,9 @@ class LoginTest {
   void aSingleControllerKeepsItsSecret() throws IOException {
     Bytes secret = TokenSecrets.in(directory);
     assertEquals(secret, TokenSecrets.in(directory));
+    assertEquals(
+        PosixFilePermissions.fromString("rw-------"),
+        Files.getPosixFilePermissions(directory.resolve("token.key")));
     Files.writeString(directory.resolve("token.key"), "");
     assertNotEquals(secret, TokenSecrets.in(directory));
     assertEquals(secret.length(), TokenSecrets.in(directory).length());
