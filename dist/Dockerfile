@@ -4,7 +4,7 @@ FROM debian:bookworm-slim AS build
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-17-jdk-headless \
  && jlink --output /opt/baton/runtime --strip-java-debug-attributes --no-header-files --no-man-pages --compress=2 \
-      --add-modules java.desktop,java.logging,java.management,java.naming,java.sql,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.net,jdk.security.auth,jdk.unsupported
+      --add-modules java.desktop,java.logging,java.management,java.naming,java.net.http,java.sql,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.net,jdk.security.auth,jdk.unsupported
 COPY . /src
 RUN [ -d /src/dist/target/baton/lib ] || { \
       DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends maven \
