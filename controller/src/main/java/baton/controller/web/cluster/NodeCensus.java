@@ -9,12 +9,11 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresKind;
 import baton.controller.model.resource.Resources;
-import baton.controller.query.NodeAnswers;
 import baton.controller.query.Requester;
+import baton.controller.query.tally.NodeCache;
 import baton.controller.rules.gres.GresCounts;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.NodeInfo;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -22,43 +21,24 @@ import java.util.Map;
 
 /** The rows of all nodes in one state, as an operator sees them. Immutable. */
 final class NodeCensus {
-  static final NodeCensus NONE = new NodeCensus(null, List.of());
+  static final NodeCensus NONE = new NodeCensus(NodeCache.empty());
 
-  /** Null for {@link #NONE}. */
-  private final NodeAnswers.Shared shared;
+  private final NodeCache<NodeRow> rows;
 
-  /** By place in the node order. */
-  private final List<Entry> entries;
-
-  /** The row is null where sinfo shows no node. */
-  private record Entry(NodeAnswers.Source source, NodeRow row) {}
-
-  private NodeCensus(NodeAnswers.Shared shared, List<Entry> entries) {
-    this.shared = shared;
-    this.entries = entries;
+  private NodeCensus(NodeCache<NodeRow> rows) {
+    this.rows = rows;
   }
 
   /** The census of another state. It keeps the rows of nodes that have not changed. */
   NodeCensus next(ClusterState state, Requester operator, Failures failures) {
-    NodeAnswers.Shared now = NodeAnswers.Shared.of(state);
-    List<Entry> known = now.equals(shared) ? entries : List.of();
-    NodeAnswers.Rows rows = new NodeAnswers.Rows(state, operator, failures);
-    List<Entry> next = new ArrayList<>(state.order().size());
-    for (int place = 0; place < state.order().size(); place++) {
-      NodeAnswers.Source source = rows.source(place);
-      if (place < known.size() && known.get(place).source().equals(source)) {
-        next.add(known.get(place));
-      } else {
-        NodeRow row = source.node() == null ? null : row(state, source.node(), rows.info(place));
-        next.add(new Entry(source, row));
-      }
-    }
-    return new NodeCensus(now, next);
+    return new NodeCensus(
+        rows.next(
+            state, operator, failures, (place, source, info) -> row(state, source.node(), info)));
   }
 
-  /** The row at a place, without its partitions; null if there is none. */
+  /** The row at a place, without its partitions; null where sinfo shows no node. */
   NodeRow at(int place) {
-    return entries.get(place).row();
+    return rows.at(place);
   }
 
   static NodeRow row(ClusterState state, Node node, NodeInfo info) {
