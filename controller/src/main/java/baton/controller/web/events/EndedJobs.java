@@ -12,7 +12,6 @@ import java.util.Map;
  * thread, but what {@link #all} returns is immutable.
  */
 final class EndedJobs {
-  static final long MOST_BYTES = 64L << 20;
   private static final Duration KEPT_FOR = Duration.ofHours(24);
 
   private final long mostBytes;

@@ -46,14 +46,14 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
   private final Quarantine quarantine;
   private final EndedJobsFile file;
   private final Watchers watchers;
-  private final long mostLogBytes;
+  private final Room room;
 
   // guarded by this
   private List<News> waiting = new ArrayList<>();
 
   // confined to the thread
   private EventLog log;
-  private EndedJobs ended = new EndedJobs(EndedJobs.MOST_BYTES);
+  private EndedJobs ended;
 
   private volatile Known known = new Known(ClusterState.empty(), List.of());
 
@@ -63,12 +63,13 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
       TimeSource time,
       Quarantine quarantine,
       ScheduledExecutorService thread,
-      long mostLogBytes) {
+      Room room) {
     this.thread = thread;
     this.quarantine = quarantine;
     this.file = new EndedJobsFile(directory);
-    this.mostLogBytes = mostLogBytes;
-    this.log = new EventLog(ClusterState.empty(), mostLogBytes);
+    this.room = room;
+    this.ended = new EndedJobs(room.endedBytes());
+    this.log = new EventLog(ClusterState.empty(), room.logBytes());
     this.watchers = new Watchers(() -> log, current, time, quarantine, this::later);
   }
 
@@ -81,9 +82,8 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
   public static EventHub start(
       Path directory, Function<Duration, CompletionStage<Boolean>> current, Quarantine quarantine) {
     ScheduledExecutorService thread = Background.timer("events");
-    EventHub hub =
-        new EventHub(
-            directory, current, TimeSource.system(), quarantine, thread, EventLog.MOST_BYTES);
+    Room room = Room.inHeap(Runtime.getRuntime().maxMemory());
+    EventHub hub = new EventHub(directory, current, TimeSource.system(), quarantine, thread, room);
     Future<?> unused =
         thread.scheduleWithFixedDelay(
             () -> hub.guarded(hub::tick), 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
@@ -178,7 +178,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
       boolean follows = sameHistory && log.head().commands() > 0;
       if (!follows) {
         unsaved.clear();
-        ended = new EndedJobs(EndedJobs.MOST_BYTES);
+        ended = new EndedJobs(room.endedBytes());
         file.read(position.history(), ended::add);
       }
       if (follows && !news.deltas().isEmpty() && log.state().facts().ownership().runs()) {
@@ -187,7 +187,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
         log.append(news.state(), difference);
         difference.forgotten().stream().filter(ended::add).forEach(unsaved::add);
       } else {
-        log = new EventLog(news.state(), mostLogBytes);
+        log = new EventLog(news.state(), room.logBytes());
       }
     }
     if (!unsaved.isEmpty()) {
@@ -213,7 +213,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
     } catch (RuntimeException | StackOverflowError cause) {
       quarantine.failed("serving", "/events", null, cause);
       // Deltas may be lost. Watchers start again rather than miss a change.
-      log = new EventLog(ClusterState.empty(), mostLogBytes);
+      log = new EventLog(ClusterState.empty(), room.logBytes());
     }
   }
 

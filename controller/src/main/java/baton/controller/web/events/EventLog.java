@@ -10,7 +10,6 @@ import java.util.TreeMap;
 
 /** The newest state, and the recent updates that led to it. Confined to the hub's thread. */
 final class EventLog {
-  static final long MOST_BYTES = 32L << 20;
   private static final Duration KEPT_FOR = Duration.ofHours(1);
   private static final int BATCH_BYTES = 150;
 

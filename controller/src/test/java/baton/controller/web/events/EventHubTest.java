@@ -44,7 +44,7 @@ class EventHubTest {
 
   @BeforeEach
   void start() {
-    first = controller(EventLog.MOST_BYTES);
+    first = controller(Room.MOST);
   }
 
   @AfterEach
@@ -52,8 +52,8 @@ class EventHubTest {
     controllers.forEach(WatchedCluster::close);
   }
 
-  private WatchedCluster controller(long mostLogBytes) {
-    controllers.add(new WatchedCluster(cluster, directory, mostLogBytes));
+  private WatchedCluster controller(Room room) {
+    controllers.add(new WatchedCluster(cluster, directory, room));
     return controllers.get(controllers.size() - 1);
   }
 
@@ -181,7 +181,7 @@ class EventHubTest {
   @Test
   void aClientResumesInsideAnotherControllersBatch() {
     JobId id = submit();
-    WatchedCluster second = controller(EventLog.MOST_BYTES);
+    WatchedCluster second = controller(Room.MOST);
     Client before = first.watch(ALICE, "kind=job");
     Client steady = second.watch(ALICE, "kind=job");
     cluster.update(id, JobChanges.builder().name("other"));
@@ -197,7 +197,7 @@ class EventHubTest {
 
   @Test
   void aSlowReaderLosesNothingOrIsToldSo() {
-    WatchedCluster small = controller(20_000);
+    WatchedCluster small = controller(new Room(20_000, Room.MOST.endedBytes()));
     Client patient = first.watch(ALICE, "kind=job");
     Client lost = small.watch(ALICE, "kind=job");
     patient.reads = false;
@@ -231,7 +231,7 @@ class EventHubTest {
             .config(cluster.state().config())
             .start(true)
             .build());
-    WatchedCluster restarted = controller(EventLog.MOST_BYTES);
+    WatchedCluster restarted = controller(Room.MOST);
 
     assertEquals(List.of("1 FAILED!"), restarted.watch(ALICE, "id=1").jobs());
     assertEquals(List.of("1 FAILED!"), restarted.watch(ALICE, "ended=true").jobs());
@@ -250,7 +250,7 @@ class EventHubTest {
     forgetEndedJobs();
     String position = first.watch(ALICE, "id=1").position();
     cluster.show(state -> state.with(state.facts().toBuilder().restoredAt(cluster.now()).build()));
-    WatchedCluster restored = controller(EventLog.MOST_BYTES);
+    WatchedCluster restored = controller(Room.MOST);
 
     assertEquals(404, refusal(restored, ALICE, "id=1"));
     assertEquals(410, refusal(restored, ALICE, "after=" + position));
@@ -265,6 +265,24 @@ class EventHubTest {
     ended.add(two);
 
     assertEquals(List.of(two), List.copyOf(ended.all()));
+  }
+
+  @Test
+  void aSmallHeapKeepsFewerFinalStatesAndChanges() {
+    WatchedCluster small = controller(Room.inHeap(16 * 3 * 1_000));
+    String position = small.watch(ALICE, "").position();
+    for (int job = 0; job < 10; job++) {
+      run(0);
+    }
+    forgetEndedJobs();
+    small.tick();
+
+    assertEquals(
+        List.of("8 COMPLETED!", "9 COMPLETED!", "10 COMPLETED!"),
+        small.watch(ALICE, "ended=true").jobs());
+    assertEquals(410, refusal(small, ALICE, "after=" + position));
+    assertEquals(Room.MOST, Room.inHeap(1536L << 20));
+    assertEquals(Room.MOST, Room.inHeap(Long.MAX_VALUE));
   }
 
   @Test

@@ -47,7 +47,7 @@ final class WatchedCluster implements AutoCloseable, TimeSource, FaultHandler {
   private final List<Throwable> faults = new CopyOnWriteArrayList<>();
   private final AtomicLong nanos = new AtomicLong();
 
-  WatchedCluster(Fixture cluster, Path directory, long mostLogBytes) {
+  WatchedCluster(Fixture cluster, Path directory, Room room) {
     this.cluster = cluster;
     hub =
         new EventHub(
@@ -56,7 +56,7 @@ final class WatchedCluster implements AutoCloseable, TimeSource, FaultHandler {
             this,
             new Quarantine(this, this::monotonicNanos),
             thread,
-            mostLogBytes);
+            room);
     hub.loaded(at(cluster.state()));
     cluster.onDelta(deltas::add);
   }

@@ -1,0 +1,18 @@
+package baton.controller.web.events;
+
+/**
+ * How much memory events may take. Every site pays it, also without watchers, and a controller
+ * whose heap is full exits. A small heap therefore keeps less.
+ *
+ * @param logBytes for the {@link EventLog}
+ * @param endedBytes for the {@link EndedJobs}
+ */
+record Room(long logBytes, long endedBytes) {
+  static final Room MOST = new Room(32L << 20, 64L << 20);
+  private static final long PARTS_OF_HEAP = 16;
+
+  static Room inHeap(long heapBytes) {
+    long third = heapBytes / PARTS_OF_HEAP / 3;
+    return third < MOST.logBytes ? new Room(third, 2 * third) : MOST;
+  }
+}
