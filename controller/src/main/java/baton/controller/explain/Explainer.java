@@ -8,6 +8,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;
@@ -130,8 +131,8 @@ public final class Explainer {
     return new Explanation(
         Words.id(job),
         job.request().name(),
-        Words.owner(job),
-        Words.state(job),
+        JobWords.user(job),
+        JobWords.state(job),
         ReasonText.of(job.reason()),
         summary,
         outlook,

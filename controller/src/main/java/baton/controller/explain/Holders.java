@@ -2,6 +2,7 @@ package baton.controller.explain;
 
 import baton.controller.model.Job;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.job.JobWords;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +27,7 @@ record Holders(List<Condition.Share> largest, List<String> lines) {
     Map<String, List<Job>> byUser =
         inquiry.running().stream()
             .filter(job -> (!onlyOwn || inquiry.isOwn(job)) && amount.applyAsLong(job) > 0)
-            .collect(Collectors.groupingBy(Words::owner, TreeMap::new, Collectors.toList()));
+            .collect(Collectors.groupingBy(JobWords::user, TreeMap::new, Collectors.toList()));
     List<Condition.Share> shares = new ArrayList<>();
     byUser.forEach(
         (user, jobs) ->

@@ -22,6 +22,7 @@ import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PoweredNodes;
 import baton.controller.rules.reservation.ReservedNodes;
@@ -301,7 +302,7 @@ final class NodeConditions {
                 "job %s of %s reaches its time limit %s"
                     .formatted(
                         Words.id(other),
-                        Words.owner(other),
+                        JobWords.user(other),
                         Words.when(other.endTime(), inquiry.now)));
   }
 }

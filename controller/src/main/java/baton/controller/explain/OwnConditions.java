@@ -9,6 +9,7 @@ import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.Eligibility;
@@ -121,7 +122,7 @@ final class OwnConditions {
         term.jobId() + (isArray || term.arrayTask() == NoVal.NO_VAL ? "" : "_" + term.arrayTask());
     String awaited = (isArray ? "array " : "job ") + id + " to " + event(term);
     Job other = JobFinder.find(state, id).filter(inquiry.visibility::showsOwner).orElse(null);
-    String standing = other == null || isArray ? "" : "; that job is " + Words.state(other);
+    String standing = other == null || isArray ? "" : "; that job is " + JobWords.state(other);
     if (term.failed()) {
       return condition(
           JobReason.DEPENDENCY_NEVER_SATISFIED,
@@ -161,7 +162,7 @@ final class OwnConditions {
             .filter(inquiry.visibility::showsOwner)
             .toList();
     Stream<String> lines =
-        namesakes.stream().map(other -> "job " + Words.id(other) + " is " + Words.state(other));
+        namesakes.stream().map(other -> "job " + Words.id(other) + " is " + JobWords.state(other));
     return condition(
             JobReason.DEPENDENCY,
             "The job waits for its owner's other jobs of the same name to end.")

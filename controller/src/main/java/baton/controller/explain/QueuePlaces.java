@@ -6,6 +6,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobWords;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.type.JobId;
@@ -110,7 +111,7 @@ final class QueuePlaces {
     Job other = entry.job();
     return new Explanation.Rival(
         Words.id(other),
-        Words.owner(other),
+        JobWords.user(other),
         entry.priority(),
         other.request().minNodes(),
         other.request().minCpus());

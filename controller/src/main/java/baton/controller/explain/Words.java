@@ -1,10 +1,8 @@
 package baton.controller.explain;
 
 import baton.controller.model.Job;
-import baton.controller.model.JobState;
-import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
-import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,21 +64,6 @@ final class Words {
 
   /** A job's id as squeue prints it; waiting tasks of an array go by the array's id. */
   static String id(Job job) {
-    if (HetGroups.isComponent(job)) {
-      return HetGroups.leaderOf(job) + "+" + job.hetOffset();
-    }
-    return JobArrays.isTask(job) ? job.arrayJobId() + "_" + job.arrayTaskId() : job.id().toString();
-  }
-
-  static String owner(Job job) {
-    String name = job.request().userName();
-    return name != null ? name : job.request().userId().toString();
-  }
-
-  static String state(Job job) {
-    if (JobLifecycle.isCompleting(job)) {
-      return "COMPLETING";
-    }
-    return job.state() == JobState.COMPLETE ? "COMPLETED" : job.state().name();
+    return JobArrays.isUnsplit(job) ? job.id().toString() : JobWords.id(job);
   }
 }

@@ -9,6 +9,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,7 @@ final class ArrayMail {
     String how;
     if (signal(lowest) == 0 && signal(highest) == 0) {
       boolean mixed = exitCode(lowest) == 0 && exitCode(highest) > 0;
-      String state = mixed ? "Mixed" : MailMessage.stateName(head.state());
+      String state = mixed ? "Mixed" : JobWords.state(head.state());
       how = state + ", ExitCode [" + exitCode(lowest) + "-" + exitCode(highest) + "]";
       environment.add("SLURM_JOB_EXIT_CODE_MIN=" + exitCode(lowest));
       environment.add("SLURM_JOB_EXIT_CODE_MAX=" + exitCode(highest));

@@ -4,7 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
-import baton.controller.model.JobState;
+import baton.controller.rules.job.JobWords;
 import baton.controller.rules.job.MailAddress;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class MailMessage {
   static List<String> environment(Change change, Job job, Type type, boolean ended) {
     List<String> environment = new ArrayList<>(ScriptEnvironment.of(change, job, ended));
     environment.add("SLURM_JOB_MAIL_TYPE=" + type.words);
-    environment.add("SLURM_JOB_STATE=" + stateName(job.state()));
+    environment.add("SLURM_JOB_STATE=" + JobWords.state(job.state()));
     return environment;
   }
 
@@ -69,10 +69,6 @@ final class MailMessage {
             .restartCount(job.restartCount())
             .arguments(List.of("-s", subject, MailAddress.of(change.config(), job.request())))
             .environment(environment));
-  }
-
-  static String stateName(JobState state) {
-    return state == JobState.COMPLETE ? "COMPLETED" : state.name();
   }
 
   /** Subject and environment have it. */
@@ -97,7 +93,7 @@ final class MailMessage {
     boolean exited = (job.exitCode() & 0x7f) == 0;
     long exitCode = exited ? (job.exitCode() >> 8) & 0xff : 0;
     environment.add("SLURM_JOB_EXIT_CODE_MAX=" + exitCode);
-    return ", " + stateName(job.state()) + (exited ? ", ExitCode " + exitCode : "");
+    return ", " + JobWords.state(job.state()) + (exited ? ", ExitCode " + exitCode : "");
   }
 
   /** As Slurm writes a time: {@code 1-02:03:04}, days only if there are any. */

@@ -7,6 +7,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.List;
@@ -85,6 +86,6 @@ public record JobGroup(
     if (JobFlag.CONFIGURING.isIn(flags)) {
       return "CONFIGURING";
     }
-    return state == JobState.COMPLETE ? "COMPLETED" : state.name();
+    return JobWords.state(state);
   }
 }

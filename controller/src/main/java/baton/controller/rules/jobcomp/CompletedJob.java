@@ -3,7 +3,7 @@ package baton.controller.rules.jobcomp;
 import baton.controller.model.Job;
 import baton.controller.model.JobCompRecord;
 import baton.controller.model.JobRequest;
-import baton.controller.model.JobState;
+import baton.controller.rules.job.JobWords;
 import baton.protocol.buffer.WireText;
 import baton.protocol.type.NoVal;
 
@@ -48,7 +48,7 @@ public record CompletedJob(JobCompRecord record, String userName, String groupNa
     if (record.resized()) {
       return "RESIZING";
     }
-    return record.state() == JobState.COMPLETE ? "COMPLETED" : record.state().name();
+    return JobWords.state(record.state());
   }
 
   /** In minutes, or UNLIMITED. */

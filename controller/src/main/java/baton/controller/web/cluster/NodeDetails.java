@@ -11,14 +11,11 @@ import baton.controller.model.resource.Resources;
 import baton.controller.query.NodeAnswers;
 import baton.controller.query.Requester;
 import baton.controller.query.Visibility;
-import baton.controller.rules.job.HetGroups;
-import baton.controller.rules.job.JobArrays;
-import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Builds a node's page from the current state. */
@@ -64,22 +61,13 @@ final class NodeDetails {
     JobRequest request = job.request();
     boolean ends = job.endTime() != null && job.timeLimitMinutes() < NoVal.NO_VAL;
     return new NodeDetail.JobOnNode(
-        id(job),
+        JobWords.id(job),
         request.name(),
-        Objects.requireNonNullElse(request.userName(), Long.toString(request.userId().value())),
-        JobLifecycle.isCompleting(job) ? "COMPLETING" : job.state().name(),
+        JobWords.user(job),
+        JobWords.state(job),
         held.cpus(),
         held.memoryMiB(),
         NodeCensus.gpus(held.gres()),
         ends ? job.endTime().getEpochSecond() : null);
-  }
-
-  private static String id(Job job) {
-    if (JobArrays.isTask(job)) {
-      return job.arrayJobId().value() + "_" + job.arrayTaskId();
-    }
-    return HetGroups.isComponent(job)
-        ? job.hetJobId().value() + "+" + job.hetOffset()
-        : Long.toString(job.id().value());
   }
 }

@@ -7,6 +7,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobWords;
 import baton.controller.web.ApiError;
 import baton.protocol.type.JobId;
 import java.util.Collection;
@@ -25,7 +26,7 @@ final class EventFilter {
       Set.of("id", "name", "user", "partition", "state", "kind", "ended", "mode", "after");
   private static final Set<String> STATES =
       Stream.of(
-              Stream.of(JobState.values()).map(JobEvents::stateName),
+              Stream.of(JobState.values()).map(JobWords::state),
               Stream.of(JobFlag.values()).map(Enum::name),
               Stream.of(NodeState.values()).map(Enum::name),
               Stream.of(NodeFlag.values()).map(Enum::name),

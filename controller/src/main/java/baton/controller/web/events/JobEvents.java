@@ -8,6 +8,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
@@ -77,7 +78,7 @@ final class JobEvents {
         job.request().userId().value(),
         job.request().account(),
         partition(job),
-        stateName(job.state()),
+        JobWords.state(job.state()),
         flags(job),
         JobLifecycle.isCompleted(job),
         job.reason() == JobReason.NONE ? null : ReasonText.of(job.reason()),
@@ -89,10 +90,6 @@ final class JobEvents {
         ran ? seconds(job.startTime()) : null,
         finished ? seconds(job.endTime()) : null,
         ran ? nodes(job) : null);
-  }
-
-  static String stateName(JobState state) {
-    return state == JobState.COMPLETE ? "COMPLETED" : state.name();
   }
 
   /** Whether two records give the same event. Most changes of a record are of no interest here. */

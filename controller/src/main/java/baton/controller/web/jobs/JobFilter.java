@@ -8,6 +8,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
 import baton.protocol.type.JobId;

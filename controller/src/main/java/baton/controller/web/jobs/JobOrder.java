@@ -4,6 +4,7 @@ import baton.controller.http.HttpAnswer;
 import baton.controller.model.Job;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.controller.web.ApiError;
 import baton.protocol.type.WireTimes;
 import java.util.Arrays;

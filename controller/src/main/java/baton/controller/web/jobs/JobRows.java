@@ -7,6 +7,7 @@ import baton.controller.query.JobView;
 import baton.controller.query.LargestNodes;
 import baton.controller.query.Requester;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;

@@ -8,6 +8,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.query.Visibility;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobWords;
 import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;

@@ -2,6 +2,7 @@ package baton.controller.web.jobs;
 
 import baton.controller.model.Job;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobWords;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;

@@ -1,15 +1,13 @@
-package baton.controller.web.jobs;
+package baton.controller.rules.job;
 
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
-import baton.controller.rules.job.HetGroups;
-import baton.controller.rules.job.JobArrays;
 import java.util.List;
 import java.util.Map;
 
 /** A job's id, state and owner as squeue prints them. */
-final class JobWords {
+public final class JobWords {
   private static final int LONGEST_TASK_LIST = 64;
 
   /** The first of these flags that is set hides the base state. */
@@ -28,7 +26,7 @@ final class JobWords {
 
   private JobWords() {}
 
-  static String id(Job job) {
+  public static String id(Job job) {
     if (JobArrays.isUnsplit(job)) {
       String tasks = JobArrays.text(job.arrayPendingTasks().toBitSet(), LONGEST_TASK_LIST);
       return job.arrayJobId() + "_[" + tasks + "]";
@@ -41,7 +39,7 @@ final class JobWords {
         : job.id().toString();
   }
 
-  static String state(Job job) {
+  public static String state(Job job) {
     if (job.stateFlags() != 0) {
       for (Map.Entry<JobFlag, String> flag : FLAGS) {
         if (flag.getKey().isIn(job.stateFlags())) {
@@ -49,11 +47,16 @@ final class JobWords {
         }
       }
     }
-    return job.state() == JobState.COMPLETE ? "COMPLETED" : job.state().name();
+    return state(job.state());
+  }
+
+  /** A base state's name, whatever the job's flags. */
+  public static String state(JobState state) {
+    return state == JobState.COMPLETE ? "COMPLETED" : state.name();
   }
 
   /** The name was looked up at submission, so showing it never waits for the name service. */
-  static String user(Job job) {
+  public static String user(Job job) {
     String name = job.request().userName();
     return name == null ? Long.toString(job.request().userId().value()) : name;
   }
