@@ -36,6 +36,7 @@ public record HttpAnswer(
   public static final int TOO_MANY_REQUESTS = 429;
   public static final int FAULT = 500;
   public static final int UNAVAILABLE = 503;
+  public static final int UNCONFIRMED = 504;
 
   public static HttpAnswer of(int status, String type, Bytes body) {
     return new HttpAnswer(status, type, body, List.of(), Optional.empty());

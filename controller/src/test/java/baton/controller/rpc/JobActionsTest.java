@@ -24,6 +24,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobDescriptionList;
 import baton.protocol.message.MessageType;
+import baton.protocol.net.server.Answer;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -31,6 +32,7 @@ import baton.protocol.type.Uid;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +94,17 @@ class JobActionsTest {
     assertEquals(200, act(OWNER, "1/cancel").status());
     assertTrue(JobLifecycle.isFinished(stored(1)));
     assertEquals("409 Job/step already completing or completed", refusal(OWNER, "1/cancel"));
+  }
+
+  @Test
+  void anUnconfirmedChangeDoesNotInviteARepetition() throws IOException {
+    try (LoginSite silent = new LoginSite(new Entrances(true, false), controller::state)) {
+      new JobActions(request -> CompletableFuture.completedStage(Answer.none()))
+          .register(silent.api);
+      String credential = "Authorization: Bearer " + silent.token(OWNER);
+      assertEquals(
+          504, silent.ask(LoginSite.TLS, "POST /api/v1/jobs/1/cancel", credential).status());
+    }
   }
 
   @Test

@@ -100,8 +100,9 @@ public final class JobActions {
 
   private static List<Outcome> outcomes(String job, Answer answer) {
     if (answer.messages().isEmpty()) {
+      // Not 503, after which a client repeats the request on another controller.
       throw new ApiError(
-          HttpAnswer.UNAVAILABLE,
+          HttpAnswer.UNCONFIRMED,
           "The controllers did not confirm the change. Check the job, then try again.");
     }
     Object body = answer.messages().get(0).body();
