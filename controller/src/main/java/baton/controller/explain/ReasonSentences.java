@@ -29,7 +29,8 @@ final class ReasonSentences {
   private static final String AGAIN =
       "Submit it again. If it happens again, tell an administrator.";
   private static final String WAIT = "Nothing needs to be done.";
-  private static final String SHARED = "Wait for these jobs to end, or use another account or QOS.";
+  private static final String SHARED =
+      "Wait for running jobs to end, or use another account or QOS.";
   private static final Pattern RESOURCE =
       Pattern.compile("_(CPU|MEM|ENERGY|NODE|BILLING|GRES|LIC|BB|UNK)(_|$)");
 
