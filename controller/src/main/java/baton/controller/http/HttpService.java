@@ -24,8 +24,6 @@ import org.slf4j.LoggerFactory;
 // what fails on a channel closes it
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpService implements AutoCloseable {
-  static final int MAX_CONNECTIONS = 2048;
-
   private static final Logger LOG = LoggerFactory.getLogger(HttpService.class);
   private static final int THREADS = 8;
   private static final int MAX_LINE_BYTES = 16 * 1024;
@@ -47,7 +45,7 @@ public final class HttpService implements AutoCloseable {
   private long unsentBytes;
 
   public HttpService(HttpHandler handler) {
-    this(handler, MAX_CONNECTIONS);
+    this(handler, ConnectionLimit.ofThisProcess());
   }
 
   HttpService(HttpHandler handler, int maxConnections) {
@@ -55,7 +53,7 @@ public final class HttpService implements AutoCloseable {
   }
 
   HttpService(HttpHandler handler, HttpRequest.Port port) {
-    this(handler, MAX_CONNECTIONS, port);
+    this(handler, ConnectionLimit.ofThisProcess(), port);
   }
 
   private HttpService(HttpHandler handler, int maxConnections, HttpRequest.Port port) {

@@ -5,6 +5,7 @@ import baton.protocol.net.server.OtherProtocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -20,6 +21,9 @@ public final class SharedPort implements OtherProtocol, AutoCloseable {
   private final EventLoops loops = new EventLoops(1);
   private final HttpService service;
   private final BooleanSupplier enabled;
+
+  /** For connections that wait for the HTTP thread, which the service does not count yet. */
+  private final Semaphore moving = new Semaphore(ConnectionLimit.ofThisProcess());
 
   /**
    * @param enabled asked for each new HTTP connection, on a network thread
@@ -37,6 +41,11 @@ public final class SharedPort implements OtherProtocol, AutoCloseable {
 
   @Override
   public void adopt(Channel channel, ByteBuf received) {
+    if (!moving.tryAcquire()) {
+      received.release();
+      channel.close();
+      return;
+    }
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
     channel
         .deregister()
@@ -49,6 +58,7 @@ public final class SharedPort implements OtherProtocol, AutoCloseable {
   }
 
   private void serve(Channel channel, ByteBuf received, boolean moved) {
+    moving.release();
     if (!moved) {
       // Netty has closed the channel.
       received.release();
