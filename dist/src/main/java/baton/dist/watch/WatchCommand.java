@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "watch",
     description = {
-      "Show jobs and nodes as they change, or wait for jobs to end.",
+      "Shows jobs and nodes as they change, or waits for jobs to end.",
       "Prints the current state first. Follows the cluster through failovers."
     },
     footer = {

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the queries of Grafana dashboards on Prometheus servers, and counts those that return data.
 
-usage: dashboard-queries NAME=URL... DASHBOARD.json...
+usage: dashboard-queries.py NAME=URL... DASHBOARD.json...
 
 Each server holds one family of metrics. A dashboard is judged on the server that suits it best.
 Queries that name no slurm_ or baton_ metric are left out. Variables match everything.
