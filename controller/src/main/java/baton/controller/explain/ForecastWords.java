@@ -1,5 +1,6 @@
 package baton.controller.explain;
 
+import baton.controller.forecast.Certainty;
 import baton.controller.forecast.Forecast;
 import baton.controller.forecast.Suggestion;
 import baton.controller.model.ClusterState;
@@ -21,6 +22,11 @@ public final class ForecastWords {
               forecast,
               "medium",
               "This holds if jobs run to their time limits. Jobs that end early usually bring it forward; new jobs of higher priority delay it.");
+      case OPEN ->
+          expected(
+              forecast,
+              "low",
+              "Even if jobs run to their time limits, a few seconds or a node that returns may change which job starts first.");
       case BACKFILL_PLAN ->
           expected(
               forecast,
@@ -63,7 +69,8 @@ public final class ForecastWords {
           case OTHER_PARTITION -> "Use partition " + change.value() + ".";
           case OTHER_QOS -> "Use QOS " + change.value() + ".";
         };
-    return new Explanation.Suggestion(text, change.command(), seconds(change.forecast()));
+    String doubt = change.forecast().certainty() == Certainty.OPEN ? " The gain is not sure." : "";
+    return new Explanation.Suggestion(text + doubt, change.command(), seconds(change.forecast()));
   }
 
   private static Explanation.ExpectedStart expected(

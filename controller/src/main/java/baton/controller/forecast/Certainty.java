@@ -7,6 +7,11 @@ public enum Certainty {
   /** Holds if jobs end well at their time limits, and nothing with a higher priority arrives. */
   IF_LIMITS_ARE_USED,
   /**
+   * One of several futures, even if jobs use their limits: a few seconds, or the moment at which a
+   * node returns, may lead to another. Also if there was no work left to rule that out.
+   */
+  OPEN,
+  /**
    * The future could not be played up to the start, so this is the time that backfill plans. That
    * plan knows less: it does not see limits lift or dependencies end.
    */

@@ -37,6 +37,12 @@ public final class Forecaster {
   /** A smaller gain is not worth a change. */
   private static final Duration LEAST_GAIN = Duration.ofMinutes(2);
 
+  /** A start that moves by more when jobs end a few seconds off is {@link Certainty#OPEN}. */
+  private static final Duration MOST_SHIFT = Duration.ofSeconds(45);
+
+  /** A change that helps, and the state after it. */
+  private record Found(Suggestion suggestion, ClusterState changed) {}
+
   private final ClusterState state;
   private final Job job;
   private final Target target;
@@ -79,10 +85,17 @@ public final class Forecaster {
     List<Suggestion> suggestions = new ArrayList<>();
     try {
       if (JobLifecycle.isPending(job) && state.facts().ownership().runs()) {
-        plain = new Rehearsal(state, target, now, zone, work.share(state)).until(Instant.MAX);
+        plain = crossChecked(rehearse(state, Timing.EXACT, Instant.MAX), state);
+        List<Found> helpful = new ArrayList<>();
         Candidates candidates = new Candidates(state, job, visible);
         for (Kind kind : Kind.values()) {
-          best(candidates.of(kind), latestUseful(plain)).ifPresent(suggestions::add);
+          best(candidates.of(kind), latestUseful(plain)).ifPresent(helpful::add);
+        }
+        // last, so that a short bound costs certainty and not suggestions
+        for (Found found : helpful) {
+          Suggestion one = found.suggestion();
+          Forecast checked = crossChecked(one.forecast(), found.changed());
+          suggestions.add(new Suggestion(one.kind(), one.value(), one.command(), checked));
         }
       }
     } catch (RuntimeException | StackOverflowError cause) {
@@ -95,6 +108,25 @@ public final class Forecaster {
     return new Prospects(plain, suggestions, triedAll, failures.take());
   }
 
+  private Forecast rehearse(ClusterState from, Timing timing, Instant latest) {
+    return new Rehearsal(from, target, now, zone, work.share(state), timing).until(latest);
+  }
+
+  /** Takes certainty from a start that does not survive jobs that end a little early or late. */
+  private Forecast crossChecked(Forecast exact, ClusterState from) {
+    if (exact.certainty() != Certainty.IF_LIMITS_ARE_USED) {
+      return exact;
+    }
+    for (Timing timing : List.of(Timing.EARLY, Timing.LATE)) {
+      Forecast other = rehearse(from, timing, exact.start().plus(MOST_SHIFT));
+      if (other.certainty() != Certainty.IF_LIMITS_ARE_USED
+          || Duration.between(exact.start(), other.start()).abs().compareTo(MOST_SHIFT) > 0) {
+        return Forecast.at(Certainty.OPEN, exact.start());
+      }
+    }
+    return exact;
+  }
+
   /** The last start that is known to be better than the plain forecast. */
   private Instant latestUseful(Forecast plain) {
     if (plain.start() != null) {
@@ -104,26 +136,26 @@ public final class Forecaster {
   }
 
   /** Of limits and sizes the mildest that helps; of partitions and QOS the earliest. */
-  private Optional<Suggestion> best(List<Candidate> candidates, Instant latestUseful) {
-    Suggestion best = null;
+  private Optional<Found> best(List<Candidate> candidates, Instant latestUseful) {
+    Found best = null;
     Instant latest = latestUseful;
     for (Candidate candidate : candidates) {
       if (latest.isBefore(now)) {
         break;
       }
-      Suggestion found = attempt(candidate, latest).orElse(null);
+      Found found = attempt(candidate, latest).orElse(null);
       if (found != null) {
         best = found;
-        if (found.kind() != Kind.OTHER_PARTITION && found.kind() != Kind.OTHER_QOS) {
+        if (candidate.kind() != Kind.OTHER_PARTITION && candidate.kind() != Kind.OTHER_QOS) {
           break;
         }
-        latest = latestUseful(found.forecast());
+        latest = latestUseful(found.suggestion().forecast());
       }
     }
     return Optional.ofNullable(best);
   }
 
-  private Optional<Suggestion> attempt(Candidate candidate, Instant latest) {
+  private Optional<Found> attempt(Candidate candidate, Instant latest) {
     UpdateJob update =
         target.update().time(now).caller(owner()).changes(candidate.changes()).build();
     Outcome outcome = StateMachine.apply(state, update);
@@ -131,11 +163,10 @@ public final class Forecaster {
     if (!isAccepted(outcome.reply())) {
       return Optional.empty();
     }
-    Forecast forecast =
-        new Rehearsal(outcome.next(), target, now, zone, work.share(state)).until(latest);
+    Forecast forecast = rehearse(outcome.next(), Timing.EXACT, latest);
     boolean helps =
         switch (forecast.certainty()) {
-          case NEXT_CYCLE, IF_LIMITS_ARE_USED -> true;
+          case NEXT_CYCLE, IF_LIMITS_ARE_USED, OPEN -> true;
           // nothing else can start a job that is stuck, so its time need not be known
           default ->
               Rehearsal.isStuck(job)
@@ -145,8 +176,10 @@ public final class Forecaster {
     triedAll &= helps || !forecast.hitBound();
     return helps
         ? Optional.of(
-            new Suggestion(
-                candidate.kind(), candidate.value(), candidate.command(target), forecast))
+            new Found(
+                new Suggestion(
+                    candidate.kind(), candidate.value(), candidate.command(target), forecast),
+                outcome.next()))
         : Optional.empty();
   }
 

@@ -11,6 +11,8 @@ import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobAllocationCompleted;
 import baton.controller.command.LaunchesSending;
+import baton.controller.command.NodeResponse;
+import baton.controller.command.NodesResponded;
 import baton.controller.command.Occurrence;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RepeatReservations;
@@ -21,7 +23,9 @@ import baton.controller.model.Effect;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -37,6 +41,15 @@ import java.util.List;
 final class IdealCluster {
   private static final Caller ROOT =
       Caller.builder().uid(Uid.ROOT).operator(true).superUser(true).build();
+
+  /** With one of these, a node that is down does not answer, or takes no jobs if it does. */
+  private static final List<NodeFlag> STAYS_OUT =
+      List.of(
+          NodeFlag.NO_RESPOND,
+          NodeFlag.POWERED_DOWN,
+          NodeFlag.POWERING_DOWN,
+          NodeFlag.DRAIN,
+          NodeFlag.FAIL);
 
   private final Instant origin;
   private final ZoneId zone;
@@ -73,11 +86,44 @@ final class IdealCluster {
       if (work.isSpent()) {
         return;
       }
-      apply(JobAllocationCompleted.builder().time(now).caller(ROOT).jobId(job.id()).build());
+      end(job.id());
     }
     keepClientsAlive();
     repeatReservations();
     apply(TimePassed.builder().time(now).listeningSince(origin).build());
+  }
+
+  /** Keeps the timer from ending these jobs, up to that time. */
+  void spare(List<Job> jobs, Instant time) {
+    for (Job job : jobs) {
+      if (job.endTime() != null && !job.endTime().isAfter(time)) {
+        state = state.with(job.toBuilder().endTime(time.plusSeconds(1)).build());
+        work.changed(0);
+      }
+    }
+  }
+
+  /** The job ends well now, unless it has ended. */
+  void end(JobId id) {
+    if (state.jobs().get(id).filter(JobLifecycle::isRunning).isPresent()) {
+      apply(JobAllocationCompleted.builder().time(now).caller(ROOT).jobId(id).build());
+    }
+  }
+
+  /** Nodes that are down but alive answer a ping. True if ReturnToService has brought one back. */
+  boolean pingDownNodes() {
+    List<NodeResponse> answers =
+        state.nodes().values().stream()
+            .filter(NodeLifecycle::isDown)
+            .filter(node -> STAYS_OUT.stream().noneMatch(flag -> NodeLifecycle.has(node, flag)))
+            .map(node -> NodeResponse.builder().node(node.name()).build())
+            .toList();
+    if (answers.isEmpty() || state.config().returnToService() == 0) {
+      return false;
+    }
+    apply(NodesResponded.builder().time(now).nodes(answers).build());
+    return answers.stream()
+        .anyMatch(answer -> !NodeLifecycle.isDown(state.nodes().require(answer.node())));
   }
 
   /** Carries out what is owed, and what follows from that. True if it has freed anything. */

@@ -14,6 +14,8 @@ import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 
 /** Plays one future, cycle by cycle, until a job starts. Used once. */
@@ -32,6 +34,13 @@ final class Rehearsal {
   private final Target target;
   private final Instant origin;
   private final Work work;
+  private final Timing timing;
+
+  /** Jobs that end at this moment, with a cycle after each. */
+  private final Deque<JobId> leaving = new ArrayDeque<>();
+
+  private boolean pinged;
+  private boolean nodeReturned;
   private Instant lastProgress;
   private Instant nextPreemption = Instant.MAX;
 
@@ -41,7 +50,8 @@ final class Rehearsal {
   /** The last job without a time limit that had to end; null if none had to. */
   private JobId unlimited;
 
-  Rehearsal(ClusterState state, Target target, Instant now, ZoneId zone, Work work) {
+  Rehearsal(ClusterState state, Target target, Instant now, ZoneId zone, Work work, Timing timing) {
+    this.timing = timing;
     this.cluster = new IdealCluster(state, now, zone, work);
     this.target = target;
     this.origin = now;
@@ -72,7 +82,7 @@ final class Rehearsal {
         if (awaitsBoot()) {
           return unfinished(null);
         }
-        if (!advance(latest)) {
+        if (!pingDownNodes() && !endNext() && !advance(latest)) {
           break;
         }
       }
@@ -114,6 +124,26 @@ final class Rehearsal {
     }
   }
 
+  /** True if a node has returned. It really does at its next ping, whose time is not known. */
+  private boolean pingDownNodes() {
+    if (pinged) {
+      return false;
+    }
+    pinged = true;
+    nodeReturned = cluster.pingDownNodes();
+    return nodeReturned;
+  }
+
+  /** False if no more jobs end at this moment. */
+  private boolean endNext() {
+    if (leaving.isEmpty()) {
+      return false;
+    }
+    cluster.end(leaving.remove());
+    cluster.settle();
+    return true;
+  }
+
   /** False if nothing more happens in time. */
   private boolean advance(Instant latest) {
     Agenda agenda = new Agenda(cluster.state(), origin, cluster.now());
@@ -121,7 +151,7 @@ final class Rehearsal {
     if (next.equals(Instant.MAX) || next.isAfter(latest)) {
       return false;
     }
-    List<Job> ending = agenda.endingBy(next);
+    List<Job> ending = agenda.endingBy(timing == Timing.EXACT ? next : next.plus(Timing.CLOSE));
     for (Job job : ending) {
       lastProgress = next;
       if (agenda.isUnlimited(job)) {
@@ -130,7 +160,16 @@ final class Rehearsal {
       }
     }
     assumes = true;
-    cluster.advance(next, ending);
+    if (timing == Timing.EXACT || ending.isEmpty()) {
+      cluster.advance(next, ending);
+    } else {
+      Instant shifted = next.plus(timing.shift());
+      Instant time = shifted.isBefore(cluster.now()) ? cluster.now() : shifted;
+      ending.stream().sorted(timing.order()).map(Job::id).forEach(leaving::add);
+      cluster.spare(ending, time);
+      cluster.advance(time, List.of());
+      endNext();
+    }
     cluster.settle();
     return true;
   }
@@ -145,6 +184,9 @@ final class Rehearsal {
   private Forecast started() {
     if (unlimited != null) {
       return new Forecast(Certainty.DEPENDS_ON_UNLIMITED_JOB, null, unlimited, null);
+    }
+    if (nodeReturned) {
+      return Forecast.at(Certainty.OPEN, cluster.now());
     }
     return Forecast.at(
         assumes ? Certainty.IF_LIMITS_ARE_USED : Certainty.NEXT_CYCLE, cluster.now());
