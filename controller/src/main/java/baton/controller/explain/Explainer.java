@@ -49,9 +49,16 @@ public final class Explainer {
 
   /** Whether waiting helps a pending job. It is the same whoever asks. */
   public static Outlook outlook(ClusterState state, Job job, Instant now) {
-    Requester root =
-        new Requester(Uid.ROOT, Gid.of(0), true, EmulatedRelease.of(state.config()), 0, now);
-    return of(state, root, null, job).waitingHelps();
+    return of(state, root(state, now), null, job).waitingHelps();
+  }
+
+  /** Whether {@link #outlook} is yes, for one record alone. It costs less in a long queue. */
+  public static boolean waitingHelps(ClusterState state, Job job, Instant now) {
+    return Obstacles.outlookOf(new Inquiry(state, root(state, now), null), job) == Outlook.YES;
+  }
+
+  private static Requester root(ClusterState state, Instant now) {
+    return new Requester(Uid.ROOT, Gid.of(0), true, EmulatedRelease.of(state.config()), 0, now);
   }
 
   private Explanation waiting() {

@@ -66,6 +66,17 @@ record Obstacles(List<Condition> conditions, Outlook outlook, List<Explanation.P
     return new Obstacles(List.copyOf(all), worst(own).and(best), List.copyOf(places));
   }
 
+  /** The outlook of {@link #of}, without the cost of places in the queue. */
+  static Outlook outlookOf(Inquiry inquiry, Job job) {
+    LimitConditions limits = new LimitConditions(inquiry);
+    Outlook best =
+        turns(inquiry, job).stream()
+            .map(turn -> worst(inTurn(inquiry, limits, turn)))
+            .reduce(Outlook::or)
+            .orElse(Outlook.YES);
+    return worst(new OwnConditions(inquiry, job).all()).and(best);
+  }
+
   /** A component has one turn in the queue, but may start in any of its partitions. */
   private static List<JobQueue.Entry> turns(Inquiry inquiry, Job job) {
     if (!HetGroups.isComponent(job)) {

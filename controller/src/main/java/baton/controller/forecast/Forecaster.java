@@ -40,6 +40,9 @@ public final class Forecaster {
   /** A start that moves by more when jobs end a few seconds off is {@link Certainty#OPEN}. */
   private static final Duration MOST_SHIFT = Duration.ofSeconds(45);
 
+  /** Changes that a {@link Verdict} judges for one answer. Each costs a few node searches. */
+  private static final int MOST_VERDICTS = 16;
+
   /** A change that helps, and the state after it. */
   private record Found(Suggestion suggestion, ClusterState changed) {}
 
@@ -50,15 +53,27 @@ public final class Forecaster {
   private final ZoneId zone;
   private final Work work;
   private final Failures failures = new Failures();
+  private final Verdict verdict;
   private boolean triedAll = true;
 
-  Forecaster(ClusterState state, Job job, OptionalLong task, Instant now, ZoneId zone, Work work) {
+  /** Above 0 only for a job that waits in vain, in a queue too long to be played. */
+  private int verdictsLeft;
+
+  Forecaster(
+      ClusterState state,
+      Job job,
+      OptionalLong task,
+      Instant now,
+      ZoneId zone,
+      Work work,
+      Verdict verdict) {
     this.state = state;
     this.job = job;
     this.target = new Target(job, task);
     this.now = now.truncatedTo(ChronoUnit.SECONDS);
     this.zone = zone;
     this.work = work;
+    this.verdict = verdict;
   }
 
   /**
@@ -76,8 +91,10 @@ public final class Forecaster {
       OptionalLong task,
       Instant now,
       ZoneId zone,
-      Predicate<Partition> visible) {
-    return new Forecaster(state, job, task, now, zone, new Work(WORK_UNITS)).prospects(visible);
+      Predicate<Partition> visible,
+      Verdict verdict) {
+    return new Forecaster(state, job, task, now, zone, new Work(WORK_UNITS), verdict)
+        .prospects(visible);
   }
 
   Prospects prospects(Predicate<Partition> visible) {
@@ -86,10 +103,14 @@ public final class Forecaster {
     try {
       if (JobLifecycle.isPending(job) && state.facts().ownership().runs()) {
         plain = crossChecked(rehearse(state, Timing.EXACT, Instant.MAX), state);
+        boolean inVain =
+            plain.certainty() == Certainty.BEYOND_BOUND && !verdict.waitingHelps(state, job, now);
+        verdictsLeft = inVain ? MOST_VERDICTS : 0;
+        Instant latest = inVain ? Instant.MAX : latestUseful(plain);
         List<Found> helpful = new ArrayList<>();
         Candidates candidates = new Candidates(state, job, visible);
         for (Kind kind : Kind.values()) {
-          best(candidates.of(kind), latestUseful(plain)).ifPresent(helpful::add);
+          best(candidates.of(kind), latest).ifPresent(helpful::add);
         }
         // last, so that a short bound costs certainty and not suggestions
         for (Found found : helpful) {
@@ -168,10 +189,7 @@ public final class Forecaster {
         switch (forecast.certainty()) {
           case NEXT_CYCLE, IF_LIMITS_ARE_USED, OPEN -> true;
           // nothing else can start a job that is stuck, so its time need not be known
-          default ->
-              Rehearsal.isStuck(job)
-                  && target.waiting(outcome.next()).filter(Rehearsal::isStuck).isEmpty()
-                  && forecast.certainty() != Certainty.UNKNOWN;
+          default -> forecast.certainty() != Certainty.UNKNOWN && isFreedIn(outcome.next());
         };
     triedAll &= helps || !forecast.hitBound();
     return helps
@@ -181,6 +199,19 @@ public final class Forecaster {
                     candidate.kind(), candidate.value(), candidate.command(target), forecast),
                 outcome.next()))
         : Optional.empty();
+  }
+
+  /** True if waiting could not help the job, and can after the change. */
+  private boolean isFreedIn(ClusterState changed) {
+    Optional<Job> waiting = target.waiting(changed);
+    if (Rehearsal.isStuck(job)) {
+      return waiting.filter(Rehearsal::isStuck).isEmpty();
+    }
+    if (verdictsLeft == 0) {
+      return false;
+    }
+    verdictsLeft--;
+    return waiting.filter(one -> verdict.waitingHelps(changed, one, now)).isPresent();
   }
 
   private Caller owner() {

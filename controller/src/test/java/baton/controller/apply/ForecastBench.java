@@ -1,5 +1,6 @@
 package baton.controller.apply;
 
+import baton.controller.explain.Explainer;
 import baton.controller.forecast.Forecaster;
 import baton.controller.forecast.Prospects;
 import baton.controller.model.ClusterState;
@@ -33,7 +34,8 @@ public final class ForecastBench {
               OptionalLong.empty(),
               state.facts().now(),
               ZoneOffset.UTC,
-              partition -> true);
+              partition -> true,
+              Explainer::waitingHelps);
       long millis = TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime() - before);
       System.out.println("place " + (place + 1) + ": " + millis + " ms, " + prospects);
     }

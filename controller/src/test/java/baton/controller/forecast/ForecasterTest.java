@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
+import baton.controller.explain.Explainer;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -54,7 +55,8 @@ class ForecasterTest {
                 task,
                 cluster.now(),
                 ZoneOffset.UTC,
-                new Work(units))
+                new Work(units),
+                Explainer::waitingHelps)
             .prospects(visible);
     assertEquals(List.of(), prospects.failures());
     return prospects;
@@ -117,6 +119,24 @@ class ForecasterTest {
     assertEquals(cluster.now().plusSeconds(1800), last.forecast().start());
     assertTrue(commands(ask(array)).get(0).contains("'JobId=" + array.value() + "_[2-4]' "));
     assertTrue(commands(last).get(0).contains(" JobId=" + array.value() + "_4 "));
+  }
+
+  @Test
+  void aHopelessJobGetsAWayOutBeyondTheBound() {
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(
+        config -> config.partitions(List.of(main.toBuilder().maxTimeMinutes(40).build())));
+    JobId last = null;
+    for (int i = 0; i < 30; i++) {
+      last = queued(wholeNode(10));
+    }
+    JobId tooLong = queued(wholeNode(60));
+    Prospects prospects = ask(tooLong, OptionalLong.empty(), 5_000, one -> true);
+    assertEquals(Certainty.BEYOND_BOUND, prospects.forecast().certainty());
+    assertEquals(
+        List.of("scontrol update JobId=" + tooLong.value() + " TimeLimit=00:40:00"),
+        commands(prospects));
+    assertEquals(List.of(), commands(ask(last, OptionalLong.empty(), 5_000, one -> true)));
   }
 
   @Test

@@ -107,7 +107,8 @@ public final class ExplanationEndpoint implements AutoCloseable {
             task,
             requester.now(),
             ZoneId.systemDefault(),
-            partition -> !visibility.partitionsDenied() && visibility.shows(partition));
+            partition -> !visibility.partitionsDenied() && visibility.shows(partition),
+            Explainer::waitingHelps);
     quarantine.accept(prospects.failures());
     // suggestions name the owner's QOS and partitions, and others could not apply them
     boolean mayChange = requester.operator() || job.request().userId().equals(requester.uid());
