@@ -31,6 +31,9 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 
 /**
@@ -51,13 +54,18 @@ final class IdealCluster {
           NodeFlag.DRAIN,
           NodeFlag.FAIL);
 
+  private record Epilog(JobId job, List<NodeName> nodes) {}
+
+  private final Deque<Epilog> epilogs = new ArrayDeque<>();
+  private final Timing timing;
   private final Instant origin;
   private final ZoneId zone;
   private final Work work;
   private ClusterState state;
   private Instant now;
 
-  IdealCluster(ClusterState state, Instant now, ZoneId zone, Work work) {
+  IdealCluster(ClusterState state, Instant now, ZoneId zone, Work work, Timing timing) {
+    this.timing = timing;
     this.state = state;
     this.origin = now;
     this.now = now;
@@ -91,6 +99,11 @@ final class IdealCluster {
     keepClientsAlive();
     repeatReservations();
     apply(TimePassed.builder().time(now).listeningSince(origin).build());
+  }
+
+  /** A second passes, too short for a timer to notice. */
+  void tick() {
+    now = now.plusSeconds(1);
   }
 
   /** Keeps the timer from ending these jobs, up to that time. */
@@ -186,16 +199,45 @@ final class IdealCluster {
     }
   }
 
+  /**
+   * Unless the timing is exact, one node is free before the job's others. If it is late, a cycle
+   * comes even before that, in which the job no longer counts against limits.
+   */
   private void endEpilogs(Effect effect) {
-    if (!effect.nodes().isEmpty()) {
-      apply(
-          EpilogCompleted.builder()
-              .time(now)
-              .jobId(effect.jobId())
-              .node(effect.nodes().get(0))
-              .moreNodes(effect.nodes().subList(1, effect.nodes().size()))
-              .build());
+    List<NodeName> nodes = new ArrayList<>(effect.nodes());
+    if (nodes.isEmpty()) {
+      return;
     }
+    switch (timing) {
+      case EXACT -> {
+        endEpilogs(effect.jobId(), nodes);
+        return;
+      }
+      case EARLY -> endEpilogs(effect.jobId(), List.of(nodes.remove(0)));
+      case LATE -> epilogs.add(new Epilog(effect.jobId(), List.of(nodes.remove(nodes.size() - 1))));
+    }
+    if (!nodes.isEmpty()) {
+      epilogs.add(new Epilog(effect.jobId(), nodes));
+    }
+  }
+
+  /** Frees more nodes of a job that has ended. False if there are none. */
+  boolean endNextEpilog() {
+    Epilog next = epilogs.poll();
+    if (next != null) {
+      endEpilogs(next.job(), next.nodes());
+    }
+    return next != null;
+  }
+
+  private void endEpilogs(JobId job, List<NodeName> nodes) {
+    apply(
+        EpilogCompleted.builder()
+            .time(now)
+            .jobId(job)
+            .node(nodes.get(0))
+            .moreNodes(nodes.subList(1, nodes.size()))
+            .build());
   }
 
   /** Else InactiveLimit would end the allocations of srun and salloc. */

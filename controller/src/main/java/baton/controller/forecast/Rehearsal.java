@@ -39,6 +39,9 @@ final class Rehearsal {
   /** Jobs that end at this moment, with a cycle after each. */
   private final Deque<JobId> leaving = new ArrayDeque<>();
 
+  /** Until then, a second passes after each of those cycles. */
+  private Instant ticksUntil = Instant.MIN;
+
   private boolean pinged;
   private boolean nodeReturned;
   private Instant lastProgress;
@@ -52,7 +55,7 @@ final class Rehearsal {
 
   Rehearsal(ClusterState state, Target target, Instant now, ZoneId zone, Work work, Timing timing) {
     this.timing = timing;
-    this.cluster = new IdealCluster(state, now, zone, work);
+    this.cluster = new IdealCluster(state, now, zone, work, timing);
     this.target = target;
     this.origin = now;
     this.lastProgress = now;
@@ -134,12 +137,17 @@ final class Rehearsal {
     return nodeReturned;
   }
 
-  /** False if no more jobs end at this moment. */
+  /** False if no more jobs or epilogs end at this moment. */
   private boolean endNext() {
-    if (leaving.isEmpty()) {
-      return false;
+    if (!cluster.endNextEpilog()) {
+      if (leaving.isEmpty()) {
+        return false;
+      }
+      cluster.end(leaving.remove());
     }
-    cluster.end(leaving.remove());
+    if (cluster.now().isBefore(ticksUntil)) {
+      cluster.tick();
+    }
     cluster.settle();
     return true;
   }
@@ -166,7 +174,8 @@ final class Rehearsal {
       Instant shifted = next.plus(timing.shift());
       Instant time = shifted.isBefore(cluster.now()) ? cluster.now() : shifted;
       ending.stream().sorted(timing.order()).map(Job::id).forEach(leaving::add);
-      cluster.spare(ending, time);
+      ticksUntil = time.plus(timing.spread());
+      cluster.spare(ending, ticksUntil);
       cluster.advance(time, List.of());
       endNext();
     }

@@ -153,8 +153,9 @@ class ForecasterTest {
     Forecast planned = ask(last, OptionalLong.empty(), 5_000, one -> true).forecast();
     assertEquals(Certainty.BACKFILL_PLAN, planned.certainty());
     assertTrue(planned.hitBound());
+    // a few seconds for each of 31 jobs add up to more than a minute
     assertEquals(
-        Forecast.at(Certainty.IF_LIMITS_ARE_USED, cluster.now().plusSeconds(31 * 600)),
+        Forecast.at(Certainty.OPEN, cluster.now().plusSeconds(31 * 600)),
         ask(dependent).forecast());
   }
 }
