@@ -28,6 +28,9 @@ public final class ApiClient {
   /** A stream has a bookmark every 5 s, so one this silent has lost its controller. */
   private static final Duration STREAM_SILENCE = Duration.ofSeconds(20);
 
+  /** An explanation in a very long queue takes longer than the usual MessageTimeout. */
+  private static final Duration EXPLANATION_SILENCE = Duration.ofSeconds(60);
+
   private static final Map<String, String> JSON =
       Map.of("Accept", "application/json", "Content-Type", "application/json");
 
@@ -127,6 +130,12 @@ public final class ApiClient {
     return call(new RequestBinding("GET", target, Bytes.EMPTY));
   }
 
+  /** A job's explanation as it was sent. Asking another controller would only repeat the work. */
+  public Bytes explanation(String job) throws ApiFailure {
+    String target = "/api/v1/jobs/" + encode(job) + "/explanation";
+    return call(new RequestBinding("GET", target, Bytes.EMPTY), EXPLANATION_SILENCE);
+  }
+
   /** Posts a value as JSON. A request whose answer is lost is not repeated. */
   public <T> T post(String target, Object body, Class<T> type) throws ApiFailure {
     return parse(call(new RequestBinding("POST", target, ApiJson.write(body))), type);
@@ -138,10 +147,14 @@ public final class ApiClient {
   }
 
   private Bytes call(RequestBinding request) throws ApiFailure {
+    return call(request, patience);
+  }
+
+  private Bytes call(RequestBinding request, Duration silence) throws ApiFailure {
     return controllers.ask(
         request,
         JSON,
-        patience,
+        silence,
         answered -> {
           try (answered) {
             return answered.body();

@@ -59,8 +59,7 @@ public final class ExplainCommand implements Callable<Integer> {
           "JOB must be an id such as 7, 7_3 or 7+1. `squeue --me` lists yours.");
     }
     try {
-      Bytes answer =
-          controllers.client().get("/api/v1/jobs/" + ApiClient.encode(job) + "/explanation");
+      Bytes answer = controllers.client().explanation(job);
       Explanation explanation = ApiClient.parse(answer, Explanation.class);
       PrintWriter out = spec.commandLine().getOut();
       if (json) {

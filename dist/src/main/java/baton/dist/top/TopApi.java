@@ -52,7 +52,7 @@ record TopApi(ApiClient client) {
   /** A job that has left the queue can have details and no explanation. */
   private Optional<Explanation> explanation(String id) throws ApiFailure {
     try {
-      return Optional.of(client.get(path(id) + "/explanation", Explanation.class));
+      return Optional.of(ApiClient.parse(client.explanation(id), Explanation.class));
     } catch (ApiFailure failure) {
       if (failure.status().isEmpty()) {
         throw failure;

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -91,6 +92,19 @@ final class ApiClientTest {
     assertEquals("second", client.post("/x", new Said("body"), Said.class).text());
     assertEquals("second", client.get("/x", Said.class).text());
     assertEquals(1, asked.get());
+  }
+
+  @Test
+  void anExplanationMayTakeLongerThanMessageTimeout() throws IOException {
+    ports.add(
+        new TestPort(
+            "127.0.0.1",
+            0,
+            request ->
+                new CompletableFuture<HttpAnswer>()
+                    .completeOnTimeout(saying(request.path()), 2, TimeUnit.SECONDS)));
+    Bytes answer = client("MessageTimeout=1").explanation("7+1");
+    assertEquals("/api/v1/jobs/7+1/explanation", ApiClient.parse(answer, Said.class).text());
   }
 
   @Test
