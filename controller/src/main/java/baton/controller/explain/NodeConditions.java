@@ -27,7 +27,6 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PoweredNodes;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.tres.JobTres;
-import baton.controller.rules.tres.TresText;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
@@ -235,9 +234,9 @@ final class NodeConditions {
             .orElseGet(() -> JobTres.asked(state, job.request(), partition));
     List<String> lines = new ArrayList<>();
     lines.add(
-        "idle: %d of %s"
+        "idle: %s of %s"
             .formatted(
-                open.stream().filter(node -> !isBusy(node)).count(),
+                Words.number(open.stream().filter(node -> !isBusy(node)).count()),
                 Words.count(open.size(), "suitable node")));
     lines.add(
         "free on these nodes: "
@@ -268,12 +267,12 @@ final class NodeConditions {
   private String amounts(ToLongFunction<GresKind> gres, long cpus, long memoryMiB) {
     List<String> parts = new ArrayList<>(List.of(Words.count(cpus, "CPU")));
     if (memoryMiB >= 0) {
-      parts.add((memoryMiB == 0 ? "0M" : TresText.memory(memoryMiB)) + " of memory");
+      parts.add(Words.memory(memoryMiB) + " of memory");
     }
     for (GresNeed need : GresRequest.of(job.request()).needs()) {
       long count = gres.applyAsLong(need.kind());
       if (count < Integer.MAX_VALUE) {
-        parts.add(count + " " + need.kind());
+        parts.add(Words.number(count) + " " + need.kind());
       }
     }
     return String.join(", ", parts);

@@ -23,6 +23,21 @@ final class Words {
     return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
   }
 
+  /** "512 MiB", "1.5 GiB". It is rounded, so not for a limit. */
+  static String memory(long mebibytes) {
+    List<String> units = List.of("MiB", "GiB", "TiB", "PiB");
+    double size = (double) mebibytes;
+    int unit = 0;
+    for (; size >= 1024 && unit < units.size() - 1; unit++) {
+      size /= 1024;
+    }
+    return String.format(Locale.ROOT, "%,.1f ", size).replace(".0 ", " ") + units.get(unit);
+  }
+
+  static String number(long number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
+
   /** "3 d 4 h", "2 h 5 min", "40 s". */
   static String span(Duration time) {
     if (time.toDays() > 0) {
