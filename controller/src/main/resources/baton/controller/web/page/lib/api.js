@@ -45,17 +45,18 @@ export function apiUrl(path, query) {
  * @param {'GET' | 'POST' | 'DELETE'} method
  * @param {string} url from {@link apiUrl}
  * @param {object} [body]
+ * @param {number} [timeoutMs]
  * @returns {Promise<any>} the answer's JSON, or null if it has none
  * @throws {ApiError}
  */
-export async function request(method, url, body) {
+export async function request(method, url, body, timeoutMs = TIMEOUT_MS) {
   let response, text;
   try {
     response = await fetch(url, {
       method,
       headers: method === 'GET' ? {} : WRITE_HEADERS,
       body: body && JSON.stringify(body),
-      signal: AbortSignal.timeout(TIMEOUT_MS),
+      signal: AbortSignal.timeout(timeoutMs),
     });
     text = await response.text();
   } catch {
@@ -85,14 +86,16 @@ export async function request(method, url, body) {
  * @param {import('./router.js').Query} [options.query]
  * @param {number} [options.every] the most seconds between loads, for changes without an event
  * @param {number} [options.pause] the fewest seconds between loads, for costly answers
+ * @param {number} [options.timeoutMs] for answers that may take longer than usual
  * @returns {Answer<any>}
  */
-export function useApi(path, { query, every = 10, pause = 0 } = {}) {
+export function useApi(path, { query, every = 10, pause = 0, timeoutMs } = {}) {
   const url = path && apiUrl(path, query);
   const [last, setLast] = useState({});
   useEffect(() => {
     if (!url) return undefined;
-    return follow(url, every * 1000, Math.max(SHORTEST_PAUSE_MS, pause * 1000), (data, error) =>
+    const pauseMs = Math.max(SHORTEST_PAUSE_MS, pause * 1000);
+    return follow(url, { everyMs: every * 1000, pauseMs, timeoutMs }, (data, error) =>
       setLast((old) => {
         const kept = error?.passing && old.path === path ? old.data : undefined;
         return { path, url, error, data: data ?? kept };
@@ -104,7 +107,7 @@ export function useApi(path, { query, every = 10, pause = 0 } = {}) {
 }
 
 /** Keeps loading an address, one request at a time, until the returned function is called. */
-function follow(url, everyMs, pauseMs, deliver) {
+function follow(url, { everyMs, pauseMs, timeoutMs }, deliver) {
   let timer;
   let stopped = false;
   let busy = false;
@@ -123,7 +126,7 @@ function follow(url, everyMs, pauseMs, deliver) {
     busy = true;
     outdated = false;
     try {
-      data = await request('GET', url);
+      data = await request('GET', url, undefined, timeoutMs);
     } catch (failure) {
       error = failure instanceof ApiError ? failure : new ApiError(500, 'The answer is not JSON.');
     }

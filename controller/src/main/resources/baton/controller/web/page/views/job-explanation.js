@@ -15,7 +15,8 @@ const OUTLOOKS = {
 /** @param {{ id: string }} props */
 export function Explanation({ id }) {
   // An explanation runs the scheduler, so it is not loaded for every change in the cluster.
-  const answer = useApi(`jobs/${encodeURIComponent(id)}/explanation`, { pause: 10, every: 120 });
+  const timing = { pause: 10, every: 120, timeoutMs: 60_000 };
+  const answer = useApi(`jobs/${encodeURIComponent(id)}/explanation`, timing);
   return html`<${Loaded} answer=${answer}>${(explanation) => html`
     <div class="columns explanation">
       <${Conditions} ...${explanation} />
