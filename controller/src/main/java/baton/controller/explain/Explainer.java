@@ -3,6 +3,7 @@ package baton.controller.explain;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.PartitionName;
 import baton.controller.query.Requester;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
@@ -19,6 +20,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Explains one job. A pure function of the state and of who asks when; any thread may call it. */
 public final class Explainer {
@@ -67,6 +69,7 @@ public final class Explainer {
     List<Condition> conditions = new ArrayList<>();
     List<Explanation.Place> places = new ArrayList<>();
     Outlook outlook = Outlook.YES;
+    PartitionName ready = null;
     for (Job part : parts) {
       Obstacles obstacles = Obstacles.of(inquiry, part);
       for (Condition one : obstacles.conditions()) {
@@ -74,14 +77,17 @@ public final class Explainer {
       }
       places.addAll(obstacles.places());
       outlook = outlook.and(obstacles.outlook());
+      ready = parts.size() == 1 ? obstacles.ready() : null;
     }
     if (parts.size() > 1 && outlook != Outlook.NEVER) {
-      Optional<Condition> together = LimitConditions.together(inquiry, parts);
+      Optional<Condition> together = JointLimits.of(inquiry, parts);
       together.ifPresent(conditions::add);
       outlook = together.map(Condition::waitingHelps).orElse(Outlook.YES).and(outlook);
     }
-    if (conditions.isEmpty()
-        && (FROM_PLANS.contains(job.reason()) || job.reason().limit() != null)) {
+    boolean wasHeldUp = FROM_PLANS.contains(job.reason()) || job.reason().limit() != null;
+    if (wasHeldUp
+        && (conditions.isEmpty() || ready != null)
+        && conditions.stream().noneMatch(this::hasShownReason)) {
       conditions.add(
           addressed(Inquiry.condition(job.reason()).with(Outlook.YES), job)
               .with(List.of("The scheduler found this in its last cycle. It may no longer hold.")));
@@ -89,15 +95,20 @@ public final class Explainer {
     conditions.sort(
         Comparator.comparing(Condition::waitingHelps)
             .reversed()
-            .thenComparing(one -> !one.reason().equals(ReasonText.of(job.reason()))));
-    return answer(summary(outlook, conditions), outlook, conditions, places);
+            .thenComparing(one -> !hasShownReason(one)));
+    return answer(
+        summary(outlook, conditions, wasHeldUp ? null : ready), outlook, conditions, places);
+  }
+
+  private boolean hasShownReason(Condition condition) {
+    return condition.reason().equals(ReasonText.of(job.reason()));
   }
 
   private static Condition addressed(Condition condition, Job part) {
     return condition.withRemedy(condition.remedy().replace(ReasonSentences.JOB, Words.id(part)));
   }
 
-  private String summary(Outlook outlook, List<Condition> conditions) {
+  private String summary(Outlook outlook, List<Condition> conditions, PartitionName ready) {
     String subject =
         JobArrays.isUnsplit(job)
             ? "Array "
@@ -109,11 +120,19 @@ public final class Explainer {
     if (conditions.isEmpty()) {
       return subject + " is ready: nothing holds it, and the scheduler takes it next.";
     }
-    // a partition that will never take it is beside the point while another one will
+    if (ready != null) {
+      return subject + " is ready in partition " + ready.value() + ": the scheduler takes it next.";
+    }
+    // a partition with a worse outlook than the job's is beside the point
+    Set<String> worse =
+        conditions.stream()
+            .filter(one -> one.partition() != null && one.waitingHelps().compareTo(outlook) > 0)
+            .map(Condition::partition)
+            .collect(Collectors.toSet());
     Condition main =
         conditions.stream()
             .filter(one -> one.waitingHelps() == outlook)
-            .findFirst()
+            .min(Comparator.comparing(one -> worse.contains(one.partition())))
             .orElse(conditions.get(0));
     String verdict =
         switch (outlook) {

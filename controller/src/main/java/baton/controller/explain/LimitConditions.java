@@ -8,7 +8,6 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.PrivateDataFlag;
-import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.limit.ExceededLimit;
 import baton.controller.rules.limit.ExceededLimit.Measure;
 import baton.controller.rules.limit.ExceededLimit.Relief;
@@ -19,11 +18,9 @@ import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.TresId;
 import baton.controller.rules.tres.TresText;
-import baton.controller.scheduler.queue.JobQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The limits of associations and QOS that hold a job, each with its use and its users. */
 final class LimitConditions {
@@ -52,33 +49,6 @@ final class LimitConditions {
     }
     limits.of(job, partition, free).forEach(limit -> found.add(explain(job, limit)));
     return found;
-  }
-
-  /** A limit that the components of a heterogeneous job exceed together, whatever else runs. */
-  static Optional<Condition> together(Inquiry inquiry, List<Job> components) {
-    List<StartLimits.Start> starts = new ArrayList<>();
-    for (Job part : components) {
-      List<Partition> choices = JobQueue.byTier(inquiry.state, part);
-      if (choices.size() == 1 && !JobQos.isList(part.request().qos())) {
-        inquiry
-            .prospect(part, choices.get(0))
-            .ifPresent(nodes -> starts.add(new StartLimits.Start(part, choices.get(0), nodes)));
-      }
-    }
-    StartLimits unused = StartLimits.unused(inquiry.state, inquiry.now, inquiry::prospect);
-    return Optional.ofNullable(unused.ifTogether(starts))
-        .filter(reason -> reason.limit() != null)
-        .map(
-            reason ->
-                condition(
-                        reason,
-                        "The components must start together, and exceed this limit by themselves.")
-                    .withRemedy("Use fewer or smaller components, or another account or QOS.")
-                    // other nodes might give them less, but their number is certain
-                    .with(
-                        StartLimits.isOnTres(reason) || reason.name().contains("WALL")
-                            ? Outlook.WHEN_OTHERS_ACT
-                            : Outlook.NEVER));
   }
 
   private Condition explain(Job job, ExceededLimit limit) {

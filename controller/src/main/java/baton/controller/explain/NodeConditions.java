@@ -57,7 +57,9 @@ final class NodeConditions {
   private final Job job;
   private final Partition partition;
   private final NodePool present;
+  private final ReservationConditions reservations;
   private final List<Node> members;
+  private final List<Node> attainable;
   private final List<Node> suitable;
   private final Allocation free;
 
@@ -70,6 +72,8 @@ final class NodeConditions {
         inquiry.pool().during(inquiry.now, inquiry.now.plus(RequestShape.time(job, partition)));
     this.members =
         partition.members().stream().flatMap(name -> state.nodes().get(name).stream()).toList();
+    this.reservations = new ReservationConditions(inquiry, job, partition);
+    this.attainable = members.stream().filter(reservations.attainable()).toList();
     this.suitable = suitable();
     this.free = NodeSelector.choose(present, job, partition).allocation();
   }
@@ -83,7 +87,7 @@ final class NodeConditions {
     boolean onlyNamed =
         !required.isEmpty() && required.size() >= Math.max(request.minNodes(), request.maxNodes());
     List<GresNeed> needs = GresRequest.of(request).needs();
-    return members.stream()
+    return attainable.stream()
         .filter(
             node ->
                 onlyNamed
@@ -112,7 +116,6 @@ final class NodeConditions {
    * @param plain the job without the nodes that its --extra excludes
    */
   List<Condition> all(Job plain) {
-    ReservationConditions reservations = new ReservationConditions(inquiry, job, partition);
     List<Condition> found = new ArrayList<>(reservations.own().stream().toList());
     if (free != null) {
       return new PoweredNodes(state).admits(List.of(free))
@@ -144,8 +147,15 @@ final class NodeConditions {
         isReserved
             && job.request().reservation() == null
             && NodeSelector.find(present, job, partition, ReservedNodes.NONE) != null;
+    // while too few nodes are in service, the search fails whatever is reserved
+    boolean mayBlame =
+        !lacksNodes
+            || reserved.hindrance() != null
+            || suitable.stream().anyMatch(node -> !reserved.isOpen(node.name()));
     boolean lacksUnreserved =
-        isReserved && NodeSelector.find(inquiry.pool().idle(), job, partition, reserved) == null;
+        isReserved
+            && mayBlame
+            && NodeSelector.find(inquiry.pool().idle(), job, partition, reserved) == null;
     if (fitsUnreserved || lacksUnreserved) {
       found.add(reservations.others(suitable.stream().map(Node::name).collect(Collectors.toSet())));
     }
@@ -156,8 +166,8 @@ final class NodeConditions {
   }
 
   private boolean fitsOn(Predicate<Node> usable) {
-    List<NodeName> names = members.stream().filter(usable).map(Node::name).toList();
-    return names.size() == members.size()
+    List<NodeName> names = attainable.stream().filter(usable).map(Node::name).toList();
+    return names.size() == attainable.size()
         || new Feasibility(state).check(job.request(), partition, names) == null;
   }
 

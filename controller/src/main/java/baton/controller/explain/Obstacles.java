@@ -21,8 +21,14 @@ import java.util.Set;
 /**
  * All that keeps one job record waiting. The scheduler gives a job a turn for each of its
  * partitions and QOS, and one turn that succeeds is enough.
+ *
+ * @param ready a partition in which nothing holds it; null for none
  */
-record Obstacles(List<Condition> conditions, Outlook outlook, List<Explanation.Place> places) {
+record Obstacles(
+    List<Condition> conditions,
+    Outlook outlook,
+    List<Explanation.Place> places,
+    PartitionName ready) {
 
   static Obstacles of(Inquiry inquiry, Job job) {
     List<Condition> own = new OwnConditions(inquiry, job).all();
@@ -32,6 +38,7 @@ record Obstacles(List<Condition> conditions, Outlook outlook, List<Explanation.P
     Set<Explanation.Place> places = new LinkedHashSet<>();
     List<JobQueue.Entry> turns = turns(inquiry, job);
     Outlook best = turns.isEmpty() ? Outlook.YES : Outlook.NEVER;
+    PartitionName ready = null;
     for (JobQueue.Entry turn : turns) {
       List<Condition> found = inTurn(inquiry, limits, turn);
       best = best.or(worst(found));
@@ -52,6 +59,9 @@ record Obstacles(List<Condition> conditions, Outlook outlook, List<Explanation.P
             .ifPresent(places::add);
         Optional.ofNullable(standing.behind()).ifPresent(found::add);
       }
+      if (ready == null && own.isEmpty() && found.isEmpty()) {
+        ready = turn.name();
+      }
       byPartition.computeIfAbsent(turn.name(), name -> new LinkedHashSet<>()).addAll(found);
     }
     Set<Condition> all = new LinkedHashSet<>(own);
@@ -63,7 +73,7 @@ record Obstacles(List<Condition> conditions, Outlook outlook, List<Explanation.P
                         byPartition.values().stream().allMatch(other -> other.contains(one))
                             ? one
                             : one.in(name.value()))));
-    return new Obstacles(List.copyOf(all), worst(own).and(best), List.copyOf(places));
+    return new Obstacles(List.copyOf(all), worst(own).and(best), List.copyOf(places), ready);
   }
 
   /** The outlook of {@link #of}, without the cost of places in the queue. */

@@ -6,6 +6,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
@@ -20,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** A job's own reservation that cannot take it, and those of others that are in its way. */
 final class ReservationConditions {
@@ -57,6 +59,24 @@ final class ReservationConditions {
     return ReservedNodes.chosen(state, job, partition, now).isEmpty()
         ? Optional.of(unusable("has no nodes, or is not open to the job"))
         : Optional.empty();
+  }
+
+  /** False for a node outside the job's reservation, if that never gets other nodes. */
+  Predicate<Node> attainable() {
+    if (Reservations.namesOf(job.request()).size() != 1) {
+      return node -> true;
+    }
+    Set<NodeName> fixed =
+        ReservedNodes.chosen(state, job, partition, now)
+            .filter(
+                one ->
+                    Reservations.hasAny(one, ReservationFlag.NAMED_NODES, ReservationFlag.STATIC))
+            .filter(
+                one ->
+                    !Reservations.hasAny(one, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES))
+            .map(one -> Set.copyOf(one.nodes()))
+            .orElse(null);
+    return node -> fixed == null || fixed.contains(node.name());
   }
 
   private Condition notBegun(Reservation own) {

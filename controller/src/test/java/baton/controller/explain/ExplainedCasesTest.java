@@ -1,0 +1,477 @@
+package baton.controller.explain;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.AccountingChanged;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateReservation;
+import baton.controller.forecast.Forecaster;
+import baton.controller.forecast.Prospects;
+import baton.controller.model.Association;
+import baton.controller.model.AssociationUsage;
+import baton.controller.model.ClusterState;
+import baton.controller.model.GresLine;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.Usage;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.query.Requester;
+import baton.controller.query.Visibility;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.gres.GresFlag;
+import baton.controller.rules.limit.LimitedCluster;
+import baton.controller.rules.share.UsageSums;
+import baton.protocol.type.Gid;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Partitions, misfits, reservations, decay, privacy and components, on two nodes of four CPUs. */
+class ExplainedCasesTest {
+  private static final Uid OWNER = Uid.of(2001);
+  private static final Uid STRANGER = Uid.of(2002);
+  private static final NodeName N1 = NodeName.of("n1");
+  private static final NodeName N2 = NodeName.of("n2");
+  private static final PartitionName MAIN = PartitionName.of("main");
+  private static final PartitionName OTHER = PartitionName.of("other");
+
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  @Test
+  void aJobIsReadyIfOneOfItsPartitionsTakesIt() {
+    JobId id = inBoth(job());
+    partitions(main -> main.maxTimeMinutes(5), other -> other);
+    Explanation answer = explain(id);
+    assertEquals(Outlook.YES, answer.waitingHelps());
+    assertEquals(List.of("PartitionTimeLimit"), reasons(answer));
+    assertEquals("main", answer.conditions().get(0).partition());
+    assertTrue(answer.summary().contains("is ready in partition other"), answer.summary());
+    assertStarts(id);
+  }
+
+  @Test
+  void theBestPartitionDecidesAndGivesTheSummary() {
+    JobId id = inBoth(job());
+    partitions(
+        main -> main.maxTimeMinutes(5).stateUp(1),
+        other -> other.stateUp(1).members(List.of(N2)).nodes("n2"));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+    assertShows("partition other is down", explain(id).summary());
+
+    partitions(main -> main, other -> other.maxTimeMinutes(5));
+    assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+  }
+
+  @Test
+  void aFeatureThatNoNodeHasIsNamed() {
+    features("fast", "big");
+    JobId either = cluster.accepted(job().features("fast|big"));
+    JobId fast = cluster.accepted(job().features("fast"));
+    features("slow", "big");
+    assertEquals(Outlook.NEVER, explain(fast).waitingHelps());
+    assertShows("no node has the features fast", text(explain(fast)));
+    assertEquals(Outlook.YES, explain(either).waitingHelps());
+  }
+
+  @Test
+  void aFeatureOfADrainedNodeIsNoMisfit() {
+    features("fast", "big");
+    JobId id = cluster.accepted(job().features("fast"));
+    drain(N1);
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+    assertShows("n1: drained", text(explain(id)));
+  }
+
+  @Test
+  void gresThatAreBusyOrDrainedAreNoMisfit() {
+    gpusOnFirstNode();
+    cluster.accepted(job().tresPerNode("gres:gpu:2"));
+    JobId id = cluster.accepted(job().tresPerNode("gres:gpu:1"));
+    cluster.schedule();
+    assertEquals(Outlook.YES, explain(id).waitingHelps());
+    assertShows(", 0 gpu", text(explain(id)));
+    drain(N1);
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+  }
+
+  @Test
+  void gresThatThePartitionLacksAreNamed() {
+    gpusOnFirstNode();
+    JobId id = cluster.accepted(job().tresPerNode("gres:gpu:1"));
+    limited.partition(one -> one.nodes("n2").members(List.of(N2)));
+    assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+    assertShows("no node has gpu", text(explain(id)));
+  }
+
+  @Test
+  void aJobWaitsForItsReservationToBegin() {
+    reserve("course", "n1", "lab", 3600);
+    JobId id = cluster.accepted(job().account("lab").reservation("course"));
+    cluster.schedule();
+    assertEquals(Outlook.YES, explain(id).waitingHelps());
+    assertEquals(List.of("Reservation"), reasons(explain(id)));
+    assertShows("course begins in 1 h", explain(id).summary());
+    cluster.pass(3600);
+    assertEquals(List.of(), reasons(explain(id)));
+    assertStarts(id);
+  }
+
+  @Test
+  void aFullReservationIsBusyThoughOtherNodesAreIdle() {
+    reserve("course", "n1", "lab", 0);
+    cluster.accepted(job().account("lab").reservation("course").minCpus(4));
+    JobId id = cluster.accepted(job().account("lab").reservation("course"));
+    cluster.schedule();
+    assertEquals(Outlook.YES, explain(id).waitingHelps());
+    assertEquals(List.of("Resources"), reasons(explain(id)));
+    assertShows("idle: 0 of 1 suitable node", text(explain(id)));
+  }
+
+  @Test
+  void aReservationOfDrainedNodesNeedsRepair() {
+    reserve("course", "n1", "lab", 0);
+    JobId id = cluster.accepted(job().account("lab").reservation("course"));
+    drain(N1);
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+    assertEquals(List.of("ReqNodeNotAvail"), reasons(explain(id)));
+    assertShows("n1: drained", text(explain(id)));
+  }
+
+  @Test
+  void aSpentBudgetReturnsAsUsageDecays() {
+    JobId id = cluster.accepted(job());
+    limited.account(one -> one.groupTresMinutes(TresAmounts.of("1=100")).groupWallMinutes(50));
+    used(100);
+    Explanation answer = explain(id);
+    assertEquals(Outlook.AS_USAGE_DECAYS, answer.waitingHelps());
+    assertEquals(List.of("AssocGrpCPUMinutesLimit", "AssocGrpWallLimit"), reasons(answer));
+    assertShows("used so far: 100 CPU-minutes", text(answer));
+    used(49);
+    assertEquals(List.of(), reasons(explain(id)));
+    assertStarts(id);
+  }
+
+  @Test
+  void aJobAboveTheWholeBudgetIsHopelessOnlyUnderSafeLimits() {
+    JobId id = cluster.accepted(job());
+    limited.account(one -> one.groupTresMinutes(TresAmounts.of("1=19")));
+    used(19);
+    assertEquals(Outlook.AS_USAGE_DECAYS, explain(id).waitingHelps());
+    cluster.configure(config -> config.accountingStorageEnforce(0x13));
+    assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+    limited.account(one -> one.groupTresMinutes(TresAmounts.of("1=20")));
+    assertEquals(Outlook.AS_USAGE_DECAYS, explain(id).waitingHelps());
+    used(0);
+    assertStarts(id);
+  }
+
+  @Test
+  void privateUsersHideOthersPartInALimit() {
+    Association bob =
+        Association.builder()
+            .id(AssociationId.of(4))
+            .parentId(AssociationId.of(2))
+            .account("lab")
+            .user("bob")
+            .userId(STRANGER)
+            .isDefault(true)
+            .qos(List.of(QosId.of(1)))
+            .build();
+    limited.account(one -> one.groupJobs(1));
+    associations(
+        Stream.concat(
+            cluster.state().accounting().associations().values().stream(), Stream.of(bob)));
+    cluster.apply(submission(job().userId(STRANGER).userName("bob")));
+    JobId id = cluster.accepted(job());
+    cluster.schedule();
+    assertShows("bob has 1 running job", text(explain(id)));
+
+    hide(PrivateDataFlag.USERS);
+    assertFalse(explain(id).toString().contains("bob"));
+    assertEquals(1, explain(id).conditions().get(0).limit().used());
+    assertNull(explain(id, STRANGER).conditions().get(0).limit());
+    assertShows("bob has 1 running job", text(explain(id, Uid.ROOT)));
+  }
+
+  @Test
+  void privateAccountsHideParentsAndTheLimitsOfOthers() {
+    JobId id = cluster.accepted(job());
+    associations(
+        cluster.state().accounting().associations().values().stream()
+            .map(one -> one.account().equals("root") ? one.toBuilder().groupJobs(0).build() : one));
+    assertShows("Account root allows", text(explain(id)));
+
+    hide(PrivateDataFlag.ACCOUNTS);
+    assertShows("An account above the job's allows", text(explain(id)));
+    assertFalse(explain(id).toString().contains("root"));
+    assertNull(explain(id, STRANGER).conditions().get(0).limit());
+  }
+
+  @Test
+  void privatePartitionsHideTheirSettings() {
+    JobId id = cluster.accepted(job());
+    limited.partition(one -> one.maxTimeMinutes(6));
+    assertShows("00:06:00", text(explain(id)));
+    hide(PrivateDataFlag.PARTITIONS);
+    assertEquals(List.of("PartitionTimeLimit"), reasons(explain(id)));
+    assertFalse(explain(id).toString().contains("00:06:00"));
+  }
+
+  @Test
+  void privateReservationsHideThoseOfOthers() {
+    reserve("secret", "n[1-2]", "root", 300);
+    JobId id = cluster.accepted(job());
+    assertShows("reservation secret, which begins in 5 min", text(explain(id)));
+    cluster.configure(config -> config.privateData(PrivateDataFlag.RESERVATIONS.bit()));
+    Explanation answer = explain(id, STRANGER);
+    assertEquals(Outlook.YES, answer.waitingHelps());
+    assertFalse(answer.toString().contains("secret") || answer.toString().contains("5 min"));
+  }
+
+  @Test
+  void componentsAboveALimitOnJobsTogetherNeverStart() {
+    JobId id = components(job(), job());
+    limited.qos(one -> one.maxJobsPerUser(1));
+    assertNeverStarts(id, "QOSMaxJobsPerUserLimit");
+    limited.qos(one -> one.maxJobsPerUser(2));
+    assertEquals(Outlook.YES, explain(id).waitingHelps());
+    assertStarts(id);
+  }
+
+  @Test
+  void componentsThatAskForTooManyCpusTogetherNeverStart() {
+    JobId id = components(job(), job());
+    limited.account(one -> one.groupTres(TresAmounts.of("1=3")));
+    assertNeverStarts(id, "AssocGrpCpuLimit");
+    limited.account(one -> one.groupTres(TresAmounts.of("1=4")));
+    assertEquals(Outlook.YES, explain(id).waitingHelps());
+    assertStarts(id);
+  }
+
+  @Test
+  void componentsDoNotShareANode() {
+    JobId id = components(job(), job());
+    limited.account(one -> one.groupTres(TresAmounts.of("4=1")));
+    assertNeverStarts(id, "AssocGrpNodeLimit");
+    limited.account(one -> one.groupTres(TresAmounts.of("4=2")));
+    assertEquals(Outlook.YES, explain(id).waitingHelps());
+    assertStarts(id);
+  }
+
+  @Test
+  void componentsThatOtherNodesMightGiveLessAreNotHopeless() {
+    JobId id = components(job().shareMode(0), job().shareMode(0));
+    limited.account(one -> one.groupTres(TresAmounts.of("1=6")));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+  }
+
+  @Test
+  void theTextEndsWithSuggestionsAndTheirCommands() {
+    JobId id = cluster.accepted(job());
+    limited.partition(one -> one.maxTimeMinutes(7));
+    String text = text(explain(id));
+    assertShows("Does waiting help?  No.", text);
+    assertFalse(text.contains("\nExpected start:"), text);
+    assertTrue(
+        text.endsWith(
+            """
+
+            What would start it
+              Shorten the time limit to 00:07:00, if that is enough for the job. Expected start: now.
+                scontrol update JobId=%s TimeLimit=00:07:00
+            """
+                .formatted(id)),
+        text);
+  }
+
+  @Test
+  void theTextOfAJobThatOnlyWaitsHasItsStartAndWhatIsSooner() {
+    reserve("upkeep", "n[1-2]", "root", 480);
+    String text = text(explain(cluster.accepted(job())));
+    assertShows("Expected start:     Tue 2023-11-14 23:21 (in 1 h 8 min), confidence medium", text);
+    assertShows("What would start it sooner\n  Shorten the time limit to 00:07:00", text);
+  }
+
+  private void assertNeverStarts(JobId id, String reason) {
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+    assertEquals(reason, explain(id).conditions().get(0).reason());
+  }
+
+  private void assertStarts(JobId id) {
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  private static void assertShows(String part, String text) {
+    assertTrue(text.contains(part), text);
+  }
+
+  private JobId inBoth(JobRequest.Builder request) {
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(
+        config -> config.partitions(List.of(main, main.toBuilder().name(OTHER).flags(0).build())));
+    return cluster.accepted(request.partitions(List.of(MAIN, OTHER)));
+  }
+
+  private void partitions(
+      UnaryOperator<Partition.Builder> main, UnaryOperator<Partition.Builder> other) {
+    limited.partition(one -> (one.name().equals(MAIN) ? main : other).apply(one));
+  }
+
+  private void features(String first, String second) {
+    cluster.configure(
+        config ->
+            config.nodes(
+                config.build().nodes().stream()
+                    .map(
+                        one ->
+                            one.toBuilder()
+                                .features(one.name().equals(N1) ? first : second)
+                                .build())
+                    .toList()));
+  }
+
+  private void gpusOnFirstNode() {
+    Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
+    cluster.configure(
+        config ->
+            config
+                .parameters(List.of(Fixture.SLURMDBD, types))
+                .nodes(
+                    config.build().nodes().stream()
+                        .map(
+                            one ->
+                                one.name().equals(N1) ? one.toBuilder().gres("gpu:2").build() : one)
+                        .toList()));
+    GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
+    cluster.register(N1, told -> told.gres(List.of(gpus)));
+  }
+
+  private void drain(NodeName node) {
+    cluster.setNode(node, NodeFlag.DRAIN.bit());
+  }
+
+  /** For an hour. */
+  private void reserve(String name, String nodes, String account, long inSeconds) {
+    ReservationChanges changes =
+        ReservationChanges.builder()
+            .name(name)
+            .nodes(nodes)
+            .accounts(account)
+            .start(cluster.now().plusSeconds(inSeconds))
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(changes)
+            .build());
+    assertEquals(1, cluster.state().reservations().size());
+  }
+
+  /** The owner has used one CPU for so long. */
+  private void used(long minutes) {
+    limited.qos(one -> one.usageFactor(1));
+    double seconds = minutes * 60.0;
+    Usage usage =
+        UsageSums.withTres(Usage.builder().wallSeconds(seconds), Map.of(1L, seconds)).build();
+    AssociationUsage own =
+        AssociationUsage.builder().association(AssociationId.of(3)).usage(usage).build();
+    cluster.show(state -> state.toBuilder().usages(state.usages().with(own)).build());
+  }
+
+  private void associations(Stream<Association> all) {
+    cluster.apply(
+        AccountingChanged.builder().time(cluster.now()).associations(all.toList()).build());
+  }
+
+  private void hide(PrivateDataFlag kind) {
+    cluster.configure(config -> config.privateData(kind.bit()));
+  }
+
+  private SubmitJob submission(JobRequest.Builder request) {
+    return SubmitJob.builder()
+        .time(cluster.now())
+        .caller(Fixture.ROOT)
+        .request(request.build())
+        .build();
+  }
+
+  private JobId components(JobRequest.Builder first, JobRequest.Builder second) {
+    JobId leader = cluster.state().facts().nextJobId();
+    cluster.apply(
+        SubmitHetJob.builder()
+            .time(cluster.now())
+            .components(List.of(submission(first), submission(second)))
+            .build());
+    return leader;
+  }
+
+  private Explanation explain(JobId id) {
+    return explain(id, OWNER);
+  }
+
+  private Explanation explain(JobId id, Uid viewer) {
+    ClusterState state = cluster.state();
+    Requester requester =
+        new Requester(
+            viewer,
+            Gid.of(viewer.value()),
+            viewer.equals(Uid.ROOT),
+            EmulatedRelease.of(state.config()),
+            0,
+            cluster.now());
+    Visibility visibility = new Visibility(state, requester);
+    Prospects prospects =
+        Forecaster.prospects(
+            state,
+            cluster.job(id),
+            OptionalLong.empty(),
+            cluster.now(),
+            ZoneOffset.UTC,
+            partition -> !visibility.partitionsDenied(),
+            Explainer::waitingHelps);
+    assertEquals(List.of(), prospects.failures());
+    return Explainer.of(state, requester, null, cluster.job(id))
+        .with(
+            ForecastWords.of(prospects.forecast(), state, visibility, cluster.now()),
+            prospects.suggestions().stream().map(ForecastWords::of).toList());
+  }
+
+  private static List<String> reasons(Explanation answer) {
+    return answer.conditions().stream().map(Condition::reason).sorted().toList();
+  }
+
+  private static String text(Explanation answer) {
+    return new ExplanationText(ZoneOffset.UTC, false).of(answer);
+  }
+
+  private static JobRequest.Builder job() {
+    return Fixture.batch().minCpus(2).timeLimitMinutes(10).memoryPerCpu(true);
+  }
+}
