@@ -105,6 +105,10 @@ public final class Forecaster {
         plain = crossChecked(rehearse(state, Timing.EXACT, Instant.MAX), state);
         boolean inVain =
             plain.certainty() == Certainty.BEYOND_BOUND && !verdict.waitingHelps(state, job, now);
+        if (!inVain && now.equals(plain.computedUntil()) && Rehearsal.hasLongQueue(state)) {
+          // the present alone was too much work, and each change would get a smaller share
+          return new Prospects(plain, List.of(), false, failures.take());
+        }
         verdictsLeft = inVain ? MOST_VERDICTS : 0;
         Instant latest = inVain ? Instant.MAX : latestUseful(plain);
         List<Found> helpful = new ArrayList<>();

@@ -23,6 +23,12 @@ final class Rehearsal {
   /** Turns of a plan between two looks at the bound. */
   private static final int TURNS_PER_PART = 100;
 
+  /**
+   * A plan of the starts alone is cheap on a full cluster, but cannot be interrupted. If a job at
+   * the end of the queue has room, it searches on behalf of all before it.
+   */
+  static final int MOST_WAITING_IN_ONE_GO = 20_000;
+
   private enum Cycle {
     STARTED_TARGET,
     CHANGED,
@@ -60,6 +66,10 @@ final class Rehearsal {
     this.origin = now;
     this.lastProgress = now;
     this.work = work;
+  }
+
+  static boolean hasLongQueue(ClusterState state) {
+    return state.pendingJobs().size() > MOST_WAITING_IN_ONE_GO;
   }
 
   /** True if only a person can let the job start. */
@@ -100,7 +110,7 @@ final class Rehearsal {
     }
     boolean changed = false;
     Plan part =
-        PreemptionPolicy.of(before).isEnabled()
+        PreemptionPolicy.of(before).isEnabled() || hasLongQueue(before)
             ? Scheduler.plan(before, cluster.now(), Budget.ofJobs(TURNS_PER_PART))
             : Scheduler.planOfStarts(before, cluster.now());
     while (true) {
@@ -120,6 +130,7 @@ final class Rehearsal {
         lastProgress = changed ? cluster.now() : lastProgress;
         return changed ? Cycle.CHANGED : Cycle.QUIET;
       }
+      work.backfilled(TURNS_PER_PART - part.examined());
       if (work.isSpent()) {
         return Cycle.OUT_OF_WORK;
       }

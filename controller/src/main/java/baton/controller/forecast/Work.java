@@ -12,6 +12,7 @@ final class Work {
   private static final long PER_JOB = 2;
   private static final long PER_NODE = 2;
   private static final long PER_TURN = 1;
+  private static final long PER_BACKFILL_TURN = 5;
   private static final long PER_SEARCH = 20;
   private static final long NODES_PER_SEARCH_UNIT = 20;
   private static final long PER_RECORD = 30;
@@ -40,7 +41,7 @@ final class Work {
     return left <= 0;
   }
 
-  /** Pays for the start of a cycle, which cannot be interrupted; false if that is too much. */
+  /** Pays for the start of a cycle, which sorts the queue; false if that is too much. */
   boolean beginCycle(ClusterState state) {
     long units = ofCycle(state);
     boolean affordable = units <= left;
@@ -62,6 +63,11 @@ final class Work {
   void planned(Plan part, ClusterState state) {
     long search = PER_SEARCH + state.nodes().size() / NODES_PER_SEARCH_UNIT;
     spend(PER_TURN * part.examined() + search * part.tried());
+  }
+
+  /** Pays for turns at backfill. Each reads the timetable, even if it searches for no nodes. */
+  void backfilled(int turns) {
+    spend(PER_BACKFILL_TURN * turns);
   }
 
   /** Pays for records that a command has changed. */

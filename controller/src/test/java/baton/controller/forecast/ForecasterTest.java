@@ -140,6 +140,20 @@ class ForecasterTest {
   }
 
   @Test
+  void aCycleOverALongQueueEndsAtTheBoundAndNoChangeIsTried() {
+    cluster.configure(config -> config.maxJobCount(Integer.MAX_VALUE));
+    queued(wholeNode(60).minCpus(3));
+    for (int i = 0; i < Rehearsal.MOST_WAITING_IN_ONE_GO; i++) {
+      cluster.accepted(wholeNode(10));
+    }
+    JobId small = cluster.accepted(wholeNode(5).minCpus(1));
+    Prospects cut = ask(small, OptionalLong.empty(), 240_000, one -> true);
+    assertEquals(new Forecast(Certainty.BEYOND_BOUND, null, null, cluster.now()), cut.forecast());
+    assertEquals(List.of(), commands(cut));
+    assertEquals(Certainty.NEXT_CYCLE, ask(small).forecast().certainty());
+  }
+
+  @Test
   void theBoundIsTold() {
     JobId last = queued(wholeNode(10));
     for (int i = 0; i < 30; i++) {
