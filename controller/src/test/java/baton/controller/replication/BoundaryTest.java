@@ -40,6 +40,7 @@ final class BoundaryTest {
     for (String connections : List.of("io.netty.channel..", "io.netty.handler..")) {
       onlyIn(
               connections,
+              "baton.controller.http",
               "baton.controller.replication.peer",
               "baton.controller.replication.control",
               "baton.controller.replication.identity")

@@ -27,7 +27,7 @@ public final class Tallies {
   /** A requester who sees everything, in the newest release's terms. */
   public static Requester operator(Instant now) {
     int flags = ShowFlag.ALL.bit() | ShowFlag.FUTURE.bit();
-    return new Requester(Uid.ROOT, Gid.of(0), true, Release.V26_05, flags, now);
+    return new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, flags, now);
   }
 
   public synchronized JobTotals jobs(ClusterState state, Failures failures) {

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 /** Serves each family of metrics on its path below {@code /metrics}. Thread-safe. */
 public final class MetricsEndpoints {
   private static final String TASK = "collecting metrics for";
-  private static final Release RELEASE = Release.V26_05;
+  private static final Release RELEASE = Release.NEWEST;
 
   /** Fair share takes a walk over all associations, and changes only every few minutes. */
   private static final Duration SHARES_KEPT = Duration.ofSeconds(10);
