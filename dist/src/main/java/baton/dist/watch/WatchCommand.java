@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
 /** {@code baton watch}. */
 @Command(
     name = "watch",
+    mixinStandardHelpOptions = true,
     description = {
       "Shows jobs and nodes as they change, or waits for jobs to end.",
       "Prints the current state first. Follows the cluster through failovers."
