@@ -41,6 +41,7 @@ final class BoundaryTest {
       onlyIn(
               connections,
               "baton.controller.http",
+              "baton.controller.web.tls",
               "baton.controller.replication.peer",
               "baton.controller.replication.control",
               "baton.controller.replication.identity")
