@@ -110,6 +110,11 @@ final class EventFilter {
     return ids.values().stream().flatMap(List::stream).toList();
   }
 
+  /** The numbers in the selectors. */
+  Set<JobId> ids() {
+    return ids.keySet();
+  }
+
   boolean hasIds() {
     return !ids.isEmpty();
   }

@@ -4,7 +4,9 @@ import baton.controller.http.HttpStream;
 import baton.protocol.type.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One stream: a place in the {@link EventLog}, and nothing queued. A slow client only falls behind.
@@ -70,6 +72,32 @@ final class Watcher {
     boolean more = snapshot == null ? addUpdates(log, out, nowNanos) : addSnapshot(out);
     write(out.toByteArray(), nowNanos);
     return more && stream.isWritable();
+  }
+
+  /** A shortcut for a watcher that names its jobs and keeps up. False if it does not apply. */
+  boolean serveNamed(EventLog log, TickUpdates tick, long nowNanos) {
+    boolean namesAll = filter.hasIds() && !filter.wantsNodes() && !filter.notifies();
+    boolean keepsUp = snapshot == null && sentOfBatch == 0 && log.continues(position);
+    Optional<List<Update>> updates =
+        namesAll && keepsUp && stream.isWritable()
+            ? tick.after(position, filter.ids())
+            : Optional.empty();
+    if (updates.isEmpty()) {
+      return false;
+    }
+    sight.update(log.state());
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    for (Update update : updates.get()) {
+      if (sight.shows(update, filter, false)) {
+        out.writeBytes(update.frame());
+      }
+    }
+    position = log.head();
+    if (out.size() > 0 || isQuiet(nowNanos)) {
+      out.writeBytes(bookmark());
+    }
+    write(out.toByteArray(), nowNanos);
+    return true;
   }
 
   private boolean addSnapshot(ByteArrayOutputStream out) {

@@ -36,6 +36,10 @@ final class Watchers {
   private final Executor thread;
   private final Map<Watcher, Uid> open = new LinkedHashMap<>();
   private final Set<Watcher> queued = new HashSet<>();
+
+  /** Where the last tick left those who keep up. */
+  private Position served;
+
   private boolean checkingQuorum;
   private long checkedNanos;
 
@@ -53,6 +57,7 @@ final class Watchers {
     this.time = time;
     this.quarantine = quarantine;
     this.thread = thread;
+    this.served = log.get().head();
     this.checkedNanos = time.monotonicNanos();
   }
 
@@ -128,16 +133,26 @@ final class Watchers {
   }
 
   void serveAll() {
-    List.copyOf(open.keySet()).forEach(this::serve);
+    Optional<TickUpdates> tick = Optional.of(new TickUpdates(log.get(), served));
+    served = log.get().head();
+    List.copyOf(open.keySet()).forEach(watcher -> serve(watcher, tick));
     checkQuorum();
   }
 
   private void serve(Watcher watcher) {
+    serve(watcher, Optional.empty());
+  }
+
+  private void serve(Watcher watcher, Optional<TickUpdates> tick) {
     if (!open.containsKey(watcher) || queued.contains(watcher)) {
       return;
     }
     try {
-      if (watcher.serve(log.get(), time.monotonicNanos())) {
+      long now = time.monotonicNanos();
+      if (tick.isPresent() && watcher.serveNamed(log.get(), tick.get(), now)) {
+        return;
+      }
+      if (watcher.serve(log.get(), now)) {
         queued.add(watcher);
         thread.execute(
             () -> {

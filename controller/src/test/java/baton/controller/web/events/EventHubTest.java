@@ -111,6 +111,26 @@ class EventHubTest {
   }
 
   @Test
+  void watchersOfIdsGetTheirShareOfAllEventsInOrder() {
+    List<String> ids = new ArrayList<>();
+    for (int job = 0; job < 120; job++) {
+      ids.add(Long.toString(submit().value()));
+    }
+    Client all = first.watch(ALICE, "kind=job");
+    Client many = first.watch(ALICE, "id=" + String.join(",", ids));
+    Client few = first.watch(ALICE, "id=120,3");
+    first.tick();
+    cancel(JobId.of(120), null);
+    first.tick();
+    ids.subList(0, 119).forEach(id -> cancel(JobId.of(Long.parseLong(id)), null));
+    first.tick();
+
+    assertEquals(all.jobs().subList(120, 240), many.jobs().subList(120, many.jobs().size()));
+    assertEquals(
+        List.of("120 CANCELLED!", "3 CANCELLED!"), few.jobs().subList(2, few.jobs().size()));
+  }
+
+  @Test
   void aJobThatComesAndGoesWithinOneBatchShowsItsEnd() {
     Client client = first.watch(ALICE, "kind=job");
     run(0);
