@@ -60,7 +60,15 @@ public final class ClientHandlers {
    * @param readers where answers about all jobs or nodes are made
    */
   public void register(HandlerTable.Builder table, Executor readers) {
-    BulkReads reads = new BulkReads(context.snapshots()::current, context.time()::now, readers);
+    register(table, new BulkReads(context.snapshots()::current, context.time()::now, readers));
+  }
+
+  /** The same where no server runs: all answers are made on the caller's thread. */
+  public void register(HandlerTable.Builder table) {
+    register(table, BulkReads.inline(context.snapshots()::current, context.time()::now));
+  }
+
+  private void register(HandlerTable.Builder table, BulkReads reads) {
     SubmissionScreening screening = new SubmissionScreening(context, hosts, plugins);
     new JobInfoHandlers(context).register(table, reads);
     new PriorityHandlers(context).register(table);

@@ -143,8 +143,7 @@ final class RpcFixture implements ClusterLog {
             new Nobody(),
             TimeSource.system(),
             quarantine);
-    new ClientHandlers(context, SubmitHosts.byDns(context.time()), plugins)
-        .register(builder, Runnable::run);
+    new ClientHandlers(context, SubmitHosts.byDns(context.time()), plugins).register(builder);
     JwtSettings noTokens = new JwtSettings(false, "", "/", Uid.ROOT, Duration.ZERO, Release.NEWEST);
     new TokenHandlers(context, new JwtAuthenticator(() -> noTokens, TimeSource.system()))
         .register(builder);

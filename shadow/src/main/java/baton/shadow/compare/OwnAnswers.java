@@ -155,7 +155,7 @@ public final class OwnAnswers {
             identities,
             new Stopped(now),
             quarantine);
-    new ClientHandlers(context, SubmitHosts.always(host)).register(table, Runnable::run);
+    new ClientHandlers(context, SubmitHosts.always(host)).register(table);
     return table.build(Gate.OPEN, quarantine);
   }
 

@@ -14,6 +14,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.MessageHandler;
 import baton.protocol.net.server.Request;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
@@ -52,8 +53,17 @@ public record RpcContext(
   /** A handler that answers by {@link BulkReads}. A bug costs its request, as with any other. */
   public MessageHandler inBulk(
       BulkReads reads, BiFunction<Request, BulkReads.View, Answer> answer) {
+    return inBulk(reads, request -> Duration.ZERO, answer);
+  }
+
+  /** The same for requests that may first wait for others. */
+  public MessageHandler inBulk(
+      BulkReads reads,
+      Function<Request, Duration> rest,
+      BiFunction<Request, BulkReads.View, Answer> answer) {
     return request ->
-        reads.read(
+        reads.readAfter(
+            rest.apply(request),
             view -> {
               try {
                 return answer.apply(request, view);

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -71,6 +72,9 @@ final class JobInfoCache {
   private final Quarantine quarantine;
 
   private final ResponseCache answers;
+
+  /** Held while a shared answer is made, or each reader thread would make its own. */
+  private final Object making = new Object();
 
   // guarded by this
   private final Map<Kind, Shelf> shelves = new HashMap<>();
@@ -148,10 +152,34 @@ final class JobInfoCache {
 
   /** All jobs that the asker may see. */
   EncodedBody all(ClusterState state, Requester requester) {
+    return all(state, requester, bytes -> {});
+  }
+
+  /**
+   * The same.
+   *
+   * @param onShareable gets the size of an answer that had to be made and is not personal
+   */
+  EncodedBody all(ClusterState state, Requester requester, LongConsumer onShareable) {
     Optional<EncodedBody> known = answers.find(state, requester);
     if (known.isPresent()) {
       return known.get();
     }
+    if (JobAnswers.arePersonal(state, requester)) {
+      return makeAll(state, requester);
+    }
+    synchronized (making) {
+      known = answers.find(state, requester);
+      if (known.isPresent()) {
+        return known.get();
+      }
+      EncodedBody made = makeAll(state, requester);
+      onShareable.accept(made.bytes());
+      return made;
+    }
+  }
+
+  private EncodedBody makeAll(ClusterState state, Requester requester) {
     List<Job> shown = jobs(failures -> JobAnswers.all(state, requester, failures));
     EncodedBody made = response(state, requester, shown);
     EncodedBody body = made.bytes() <= maxAnswerBytes ? made.joined() : made;

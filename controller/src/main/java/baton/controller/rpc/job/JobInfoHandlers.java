@@ -1,6 +1,7 @@
 package baton.controller.rpc.job;
 
 import baton.controller.model.ClusterState;
+import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
 import baton.controller.rpc.handler.BulkReads;
 import baton.controller.rpc.handler.HandlerTable;
@@ -14,6 +15,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.EncodedBody;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
+import java.time.Duration;
 
 /** Questions about jobs. */
 public final class JobInfoHandlers {
@@ -21,10 +23,12 @@ public final class JobInfoHandlers {
   private static final long MAX_JOB_BYTES = 256L << 20;
 
   private final RpcContext context;
+  private final QueuePacing pacing;
   private final JobInfoCache answers;
 
   public JobInfoHandlers(RpcContext context) {
     this.context = context;
+    this.pacing = new QueuePacing(context.time()::monotonicNanos);
     this.answers =
         new JobInfoCache(
             () -> context.administration().scheduling().lastPlan(),
@@ -34,10 +38,24 @@ public final class JobInfoHandlers {
   }
 
   public void register(HandlerTable.Builder table, BulkReads reads) {
-    table.on(MessageType.REQUEST_JOB_INFO, context.withGroups(context.inBulk(reads, this::all)));
+    table.on(
+        MessageType.REQUEST_JOB_INFO,
+        context.withGroups(context.inBulk(reads, this::rest, this::all)));
     table.on(MessageType.REQUEST_JOB_INFO_SINGLE, context.afterGroups(this::single));
     table.on(
         MessageType.REQUEST_JOB_USER_INFO, context.withGroups(context.inBulk(reads, this::ofUser)));
+  }
+
+  /** Only a request waits that can share its answer. */
+  private Duration rest(Request request) {
+    JobInfoRequest asked = (JobInfoRequest) request.body();
+    Duration rest = pacing.rest();
+    if (rest.isZero() || asked.jobIds() != null) {
+      return Duration.ZERO;
+    }
+    ClusterState state = context.snapshots().current();
+    Requester requester = context.requester(request, state, asked.showFlags());
+    return JobAnswers.arePersonal(state, requester) ? Duration.ZERO : rest;
   }
 
   private Answer all(Request request, BulkReads.View view) {
@@ -50,7 +68,7 @@ public final class JobInfoHandlers {
     Requester requester = context.requester(request, view, asked.showFlags());
     return jobs(
         asked.jobIds() == null
-            ? answers.all(state, requester)
+            ? answers.all(state, requester, pacing::made)
             : answers.named(state, requester, asked.jobIds().stream().boxed().toList()));
   }
 
