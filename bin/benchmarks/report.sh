@@ -27,7 +27,8 @@ summary() {
      query: (of("query") | sides(.jobs) | map({jobs: .key} + del(.key))),
      polled: (of("polled") | map({side, perSecond, squeuesPerSecond})),
      watch: (of("watch") | group_by([.side, .beside]) | map({side: .[0].side, beside: .[0].beside, rounds: map(.perSecond),
-       perSecond: each(.perSecond), squeuesPerSecond: each(.squeuesPerSecond), events: (map(.events) | max), missed: (map(.missed) | add)})
+       perSecond: each(.perSecond), seconds: each(.seconds), controllerCpuMs: each(.controllerCpuMs),
+       squeuesPerSecond: each(.squeuesPerSecond), events: (map(.events) | max), missed: (map(.missed) | add)})
        | sort_by(.side, ({nothing: 0, watchers: 1, squeue: 2, both: 3}[.beside]))),
      large: (of("large") | . as $all | map(select(.side == "baton") | .what as $what
        | {what, nodes, jobs, baton: .value, slurmctld: ($all[] | select(.side == "slurmctld" and .what == $what) | .value)})),

@@ -1,11 +1,14 @@
 # shellcheck shell=bash
 # Sourced by bin/bench: what watchers of /events and loops of squeue cost the start rate. It uses the caller's quick, record and
 # progress, and what sides.sh and simulated-nodes.sh define. WATCH_JOBS, WATCH_ROUNDS and WATCH_WARM_UP change its size.
+# WATCH_BESIDE chooses among watchers, squeue and both. WATCH_CPUS=shared lets the clients use the controller's processors.
 # shellcheck disable=SC2154,SC2016  # the caller's; jq's variables
 
 measure_watch() {
-  local side name round beside jobs=${WATCH_JOBS:-$((quick ? 2000 : 6000))}
+  local side name round beside jobs=${WATCH_JOBS:-$((quick ? 3000 : 6000))}
+  local cases="nothing ${WATCH_BESIDE:-watchers squeue both}" all_cpus cluster_cpus client_cpus
   "$bin/lib/packages" watch
+  divide_cpus
   describe_nodes 64 16 16000
   for side in slurmctld baton; do
     progress "watch: starting $side"
@@ -16,11 +19,11 @@ measure_watch() {
     start_nodes "$name" ctl:6817 64 16 16000 --runs "$(cluster dir "$name")/log/runs"
   done
   progress "watch: warming Baton up"
-  start_queue baton "${WATCH_WARM_UP:-$((quick ? 4000 : 15000))}" nothing >/dev/null
-  start_queue baton "$jobs" both >/dev/null
+  cluster_cpus=$all_cpus start_queue baton "${WATCH_WARM_UP:-$((quick ? 4000 : 15000))}" nothing >/dev/null
+  cluster_cpus=$all_cpus start_queue baton "$jobs" both >/dev/null
   for round in $(seq "${WATCH_ROUNDS:-$((quick ? 2 : 5))}"); do
     # In turn forwards and backwards, because Baton still gets faster.
-    for beside in $([ $((round % 2)) = 1 ] && echo nothing watchers squeue both || echo both squeue watchers nothing); do
+    for beside in $(tr ' ' '\n' <<<"$cases" | if [ $((round % 2)) = 1 ]; then cat; else tac; fi); do
       record_queue baton "$jobs" "$beside"
     done
     if [ "$round" = 1 ] || [ "$quick" = 0 ]; then
@@ -31,24 +34,54 @@ measure_watch() {
   tear_down
 }
 
+# At a site, watchers and pollers run on login nodes. Here they get one half of the processors, and the cluster the other.
+divide_cpus() {
+  local cpus half
+  read -ra cpus < <(python3 -c 'import os; print(*sorted(os.sched_getaffinity(0)))')
+  half=$(((${#cpus[@]} + 1) / 2))
+  local IFS=,
+  all_cpus=${cpus[*]}
+  case ${WATCH_CPUS:-split} in
+    split) cluster_cpus=${cpus[*]:0:half} client_cpus=${cpus[*]:half} ;;
+    shared) cluster_cpus=$all_cpus client_cpus=$all_cpus ;;
+    *) die -2 "WATCH_CPUS must be split or shared" ;;
+  esac
+  [ -n "$client_cpus" ] || die "one processor cannot be split: set WATCH_CPUS=shared"
+}
+
+# pin_cluster NAME CPUS: all threads of its controller, munged and nodes.
+pin_cluster() {
+  local pid try
+  for pid in $(cat "$(cluster dir "$1")/run/controller.pid") $(ip netns pids "$1"); do
+    # taskset fails if a thread ends meanwhile.
+    for try in {1..10}; do
+      if taskset -acp "$2" "$pid" >/dev/null 2>&1 || [ ! -e "/proc/$pid" ]; then break; fi
+      [ "$try" -lt 10 ] || die "cannot move process $pid to processors $2"
+    done
+  done
+}
+
 record_queue() {
   progress "watch: $1 beside $3"
   start_queue "$@" | record --arg side "$1" --arg beside "$3" '{case: "watch", $side, $beside} + .'
 }
 
-# Watchers and pollers would be on other machines. Like the nodes, they step back a little when processors are short.
+# Where watchers and pollers share processors with the controller, they step back a little, like the nodes.
 step_back='{ echo 2 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 2 "$@"'
 
 # start_queue SIDE JOBS nothing|watchers|squeue|both: fills a closed partition with empty jobs and opens it.
 # JSON for the time from then until the last job has run.
 start_queue() {
-  local name dir ended from seconds polls=0 helpers=() deadline=$((SECONDS + 900))
+  local name dir ended from seconds polls cpu shell=$BASHPID helpers=() deadline=$((SECONDS + 900))
   name=$(cluster_of "$1")
   dir=$(cluster dir "$name")
   rm -f "$dir"/run/{ids,watching,enough,polled}
   echo '{}' >"$dir/run/watched"
   set_partitions "$name" DOWN
   ended=$(($(grep -c '^end' "$dir/log/runs" || true) + $(load "$1" submit --clients 16 --jobs "$2" --ids "$dir/run/ids" | jq .answered)))
+  at_rest "$1"
+  pin_cluster "$name" "$cluster_cpus"
+  taskset -cp "$client_cpus" "$shell" >/dev/null
   if [ "$3" = watchers ] || [ "$3" = both ]; then
     cluster exec "$name" setsid -w sh -c "$step_back" sh "$bin/benchmarks/watchers.py" 8080 500 "$dir/run/ids" "$dir/run/watching" \
       >"$dir/run/watched" &
@@ -67,6 +100,7 @@ start_queue() {
     sleep 2
   fi
   : >"$dir/run/polled"
+  cpu=$(controller_ticks "$1")
   from=$EPOCHREALTIME
   set_partitions "$name" UP
   until [ "$(grep -c '^end' "$dir/log/runs")" -ge "$ended" ]; do
@@ -75,9 +109,13 @@ start_queue() {
   done
   seconds=$(jq -n "$EPOCHREALTIME - $from")
   polls=$(wc -l <"$dir/run/polled")
+  cpu=$(($(controller_ticks "$1") - cpu))
   touch "$dir/run/enough"
   [ ${#helpers[@]} = 0 ] || wait "${helpers[@]}"
-  jq -ce ". + {jobs: $2, perSecond: ($2 / $seconds), squeuesPerSecond: ($polls / $seconds)}" "$dir/run/watched"
+  taskset -cp "$all_cpus" "$shell" >/dev/null
+  pin_cluster "$name" "$all_cpus"
+  jq -ce ". + {jobs: $2, seconds: $seconds, perSecond: ($2 / $seconds), squeuesPerSecond: ($polls / $seconds),
+    controllerCpuMs: (10 * $cpu / $2)}" "$dir/run/watched"
 }
 
 set_partitions() {
@@ -86,8 +124,9 @@ set_partitions() {
 
 watch_rows() {
   printf '\nQueued jobs started and ended a second, beside 500 watchers of /events and 64 loops of squeue every two seconds\n'
-  rows "$1" "$2"'.watch as $all | (["", "beside", "jobs a second", "loss, %", "squeue a second", "events", "final states missed"],
+  printf 'Processors of clients and cluster: %s. The loops ask at most 32 times a second.\n' "${WATCH_CPUS:-split}"
+  rows "$1" "$2"'.watch as $all | (["", "beside", "jobs a second", "loss, %", "seconds", "CPU ms a job", "squeue a second", "events", "final states missed"],
     (.watch[] | .side as $side | ($all[] | select(.side == $side and .beside == "nothing") | .perSecond) as $alone
-      | [.side, .beside, (.perSecond | n(0)), (100 - 100 * .perSecond / $alone | n(0)), (.squeuesPerSecond | n(0)),
-         (.events | n(0)), (.missed | n(0))])) | @tsv'
+      | [.side, .beside, (.perSecond | n(0)), (100 - 100 * .perSecond / $alone | n(0)), (.seconds | n(1)),
+         (.controllerCpuMs | n(2)), (.squeuesPerSecond | n(0)), (.events | n(0)), (.missed | n(0))])) | @tsv'
 }
