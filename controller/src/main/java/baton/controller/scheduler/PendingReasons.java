@@ -55,7 +55,11 @@ final class PendingReasons {
 
   /** Only a new selection replaces these, so they stay while a job is behind others. */
   private static final Set<JobReason> LASTING =
-      Set.of(JobReason.NODE_NOT_AVAILABLE, JobReason.LICENSES, JobReason.RESERVATION);
+      Set.of(
+          JobReason.NODE_NOT_AVAILABLE,
+          JobReason.LICENSES,
+          JobReason.PARTITION_CONFIG,
+          JobReason.RESERVATION);
 
   private static final String NODES_NOT_LEFT =
       "Nodes required for job are DOWN, DRAINED%s or reserved for jobs in higher priority"

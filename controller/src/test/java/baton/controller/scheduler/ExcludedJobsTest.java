@@ -165,4 +165,20 @@ final class ExcludedJobsTest {
     cluster.update(id, JobChanges.builder().comment("new"));
     assertEquals(JobReason.PRIORITY, reason(id));
   }
+
+  @ParameterizedTest
+  @CsvSource({"22.05", "24.11", "26.05"})
+  void behindOthersPartitionConfigOutlastsItsCause(String release) {
+    cluster.configure(config -> config.release(release).accountingStorageEnforce(0));
+    scheduled(everything());
+    JobId first = scheduled(everything());
+    JobId id = scheduled(everything());
+    limited.partition(main -> main.allowGroups("staff"));
+    assertEquals(JobReason.PARTITION_CONFIG, reason(id));
+    limited.partition(main -> main.allowGroups(null));
+    assertEquals(JobReason.RESOURCES, reason(first));
+    assertEquals(JobReason.PARTITION_CONFIG, reason(id));
+    cluster.update(id, JobChanges.builder().comment("new"));
+    assertEquals(JobReason.PRIORITY, reason(id));
+  }
 }
