@@ -50,9 +50,11 @@ public final class StoredCounts {
     }
   }
 
-  /** A job at the head of the queue or at a TRES limit is tried again and again. */
+  /** A job at the head of the queue, at a TRES limit or without available nodes is tried anew. */
   public static void waits(Change change, Job.Builder next) {
-    if (next.reason() == JobReason.RESOURCES || StartLimits.isOnTres(next.reason())) {
+    if (next.reason() == JobReason.RESOURCES
+        || next.reason() == JobReason.NODE_NOT_AVAILABLE
+        || StartLimits.isOnTres(next.reason())) {
       tried(change, next);
     }
   }

@@ -3,10 +3,17 @@ package baton.controller.rules.fit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.partition.ShownSharing;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -42,5 +49,17 @@ final class TrialSizeTest {
   @Test
   void theNeighboursOfARequiredNodeComeFirst() {
     assertEquals(2, shown(0x14, tasks(9).requiredNodes("n3")));
+  }
+
+  @Test
+  void aReleasedJobIsTriedEvenIfItsNodesAreUnavailable() {
+    cluster.configure(config -> config.release("22.05").selectType("select/linear"));
+    cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    JobId id = cluster.accepted(Fixture.batch().requiredNodes("n1").priorityAsked(0));
+    assertEquals(NoVal.NO_VAL16, ShownSharing.of(cluster.state(), cluster.job(id)).shared());
+    cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+    assertEquals(ShareMode.ALONE, ShownSharing.of(cluster.state(), cluster.job(id)).shared());
   }
 }
