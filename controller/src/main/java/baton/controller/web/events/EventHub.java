@@ -183,8 +183,13 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
       }
       if (follows && !news.deltas().isEmpty() && log.state().facts().ownership().runs()) {
         StateDifference difference =
-            new StateDifference(log.state(), news.state(), news.deltas(), quarantine);
-        log.append(news.state(), difference);
+            new StateDifference(
+                log.state(), news.state(), news.deltas(), room.logBytes(), quarantine);
+        if (difference.isTooLarge()) {
+          log = new EventLog(news.state(), room.logBytes());
+        } else {
+          log.append(news.state(), difference);
+        }
         difference.forgotten().stream().filter(ended::add).forEach(unsaved::add);
       } else {
         log = new EventLog(news.state(), room.logBytes());

@@ -13,12 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** What one watcher gets first: the records of one state, made as its client reads them. */
 final class Snapshot {
+  /** Each watcher has its own copy, for minutes if it reads slowly. */
+  private static final int MOST_COPIED_TASKS = 1_000;
+
   private final ClusterState state;
   private final EventFilter filter;
   private final Sight sight;
+  private final Set<JobId> named;
   private final Set<JobSelector> unknown;
   private final Iterator<ShownJob> ended;
   private final Iterator<Job> jobs;
@@ -29,7 +34,8 @@ final class Snapshot {
     this.filter = filter;
     this.sight = sight;
     this.unknown = new LinkedHashSet<>(filter.selectors());
-    Collection<Job> live = filter.hasIds() ? named() : state.jobs().values();
+    this.named = filter.selectors().stream().map(JobSelector::job).collect(Collectors.toSet());
+    Collection<Job> live = namesFew() ? candidates() : state.jobs().values();
     this.jobs = filter.wantsJobs() ? live.iterator() : Collections.emptyIterator();
     this.ended =
         filter.wantsJobs() && filter.wantsEnded()
@@ -37,17 +43,38 @@ final class Snapshot {
             : Collections.emptyIterator();
     this.nodes =
         filter.wantsNodes() ? state.order().names().iterator() : Collections.emptyIterator();
+    for (JobSelector selector : filter.selectors()) {
+      selector.candidates(state).stream()
+          .takeWhile(any -> unknown.contains(selector))
+          .forEach(job -> found(ShownJob.of(job)));
+    }
     for (Iterator<ShownJob> old = forgotten.iterator(); !unknown.isEmpty() && old.hasNext(); ) {
       found(old.next());
     }
   }
 
-  private Collection<Job> named() {
+  private boolean namesFew() {
+    return filter.hasIds()
+        && filter.selectors().stream()
+                .filter(selector -> selector.task() == null)
+                .mapToLong(selector -> state.arrays().size(selector.job()))
+                .sum()
+            <= MOST_COPIED_TASKS;
+  }
+
+  /** False for the records that no id can select, without making their events. */
+  private boolean mayBeNamed(Job job) {
+    return named.isEmpty()
+        || named.contains(job.id())
+        || named.contains(job.arrayJobId())
+        || named.contains(job.hetJobId());
+  }
+
+  private Collection<Job> candidates() {
     Map<JobId, Job> records = new TreeMap<>();
     for (JobSelector selector : filter.selectors()) {
       selector.candidates(state).forEach(job -> records.put(job.id(), job));
     }
-    records.values().forEach(job -> found(ShownJob.of(job)));
     return records.values();
   }
 
@@ -74,7 +101,7 @@ final class Snapshot {
     }
     if (jobs.hasNext()) {
       return Optional.of(jobs.next())
-          .filter(filter::mayMatch)
+          .filter(job -> mayBeNamed(job) && filter.mayMatch(job))
           .map(ShownJob::of)
           .flatMap(this::frame);
     }

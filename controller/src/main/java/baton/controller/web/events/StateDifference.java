@@ -18,6 +18,9 @@ import java.util.TreeMap;
 
 /** What one batch of deltas means to watchers. Costs as much as the batch has changed. */
 final class StateDifference {
+  /** A watcher gets through this many in the turn before the log is trimmed. */
+  private static final int ALWAYS_MADE = 10_000;
+
   private final ClusterState before;
   private final ClusterState after;
 
@@ -29,15 +32,33 @@ final class StateDifference {
   private final Map<JobId, BitSet> endedTasks = new HashMap<>();
   private final List<Update> updates = new ArrayList<>();
   private final List<ShownJob> forgotten = new ArrayList<>();
+  private final long mostBytes;
+  private long bytes;
   private boolean settingsChanged;
 
+  /**
+   * @param mostBytes the room of the log that is to hold the updates
+   */
   StateDifference(
-      ClusterState before, ClusterState after, List<Delta> deltas, Quarantine quarantine) {
+      ClusterState before,
+      ClusterState after,
+      List<Delta> deltas,
+      long mostBytes,
+      Quarantine quarantine) {
+    this.mostBytes = mostBytes;
     this.before = before;
     this.after = after;
     deltas.forEach(this::note);
     quarantine.each("making events of job", jobs.keySet(), id -> id, this::compareJob);
     quarantine.each("making events of node", nodes.keySet(), name -> name, this::compareNode);
+  }
+
+  /**
+   * Whether the log would drop the batch before any watcher had got through it. {@link #updates} is
+   * incomplete then: more of them would only fill the heap.
+   */
+  boolean isTooLarge() {
+    return bytes > mostBytes && updates.size() > ALWAYS_MADE;
   }
 
   List<Update> updates() {
@@ -80,25 +101,31 @@ final class StateDifference {
     if (JobArrays.isHead(last)) {
       compareTasks(first, last);
     }
-    boolean repeated = jobs.get(id);
+    if (!isTooLarge()) {
+      compareRecords(first, records, jobs.get(id));
+    }
+    if (!after.jobs().contains(id) && JobLifecycle.isCompleted(last)) {
+      forgotten.add(ShownJob.of(last));
+    }
+  }
+
+  private void compareRecords(Job first, List<Job> records, boolean repeated) {
+    Job last = records.get(records.size() - 1);
     int known = updates.size();
     Job previous = first;
     for (Job record : records) {
       if (previous == null || !JobEvents.lookAlike(previous, record)) {
         JobEvent was = previous == null ? null : JobEvents.of(previous);
-        updates.add(new Update.OfJob(was, ShownJob.of(record), true, repeated));
+        add(new Update.OfJob(was, ShownJob.of(record), true, repeated));
       }
       previous = record;
     }
     if (repeated && updates.size() == known) {
-      updates.add(new Update.OfJob(null, ShownJob.of(last), false, true));
+      add(new Update.OfJob(null, ShownJob.of(last), false, true));
     }
     if (first != null && first.state() != last.state()) {
       // A job that ends keeps its nodes while they clean up, so the deltas do not name them.
       Holding.heldBy(last).forEach(held -> nodes.merge(held.node(), repeated, (one, two) -> true));
-    }
-    if (!after.jobs().contains(id) && JobLifecycle.isCompleted(last)) {
-      forgotten.add(ShownJob.of(last));
     }
   }
 
@@ -115,9 +142,14 @@ final class StateDifference {
           new ShownJob(
               JobEvents.ofCancelledTasks(last, lost, after.facts().now()),
               last.request().mcsLabel());
-      updates.add(new Update.OfJob(null, cancelled, true, false));
+      add(new Update.OfJob(null, cancelled, true, false));
       forgotten.add(cancelled);
     }
+  }
+
+  private void add(Update update) {
+    updates.add(update);
+    bytes += update.weight();
   }
 
   private static BitSet pendingTasks(Job array) {
@@ -137,7 +169,7 @@ final class StateDifference {
       Update update =
           new Update.OfNode(was, is == null ? NodeEvents.removed(name) : is, nodes.get(name));
       if (update.isChanged() || update.isRepeated()) {
-        updates.add(update);
+        add(update);
       }
     }
   }
