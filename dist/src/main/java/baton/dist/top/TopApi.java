@@ -8,11 +8,21 @@ import baton.controller.web.jobs.JobDetail;
 import baton.controller.web.jobs.JobPage;
 import baton.dist.client.ApiClient;
 import baton.dist.client.ApiFailure;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 /** The requests that {@code baton top} makes. Calls block. */
-record TopApi(ApiClient client) {
+final class TopApi {
+  private final ApiClient client;
+
+  /** For the thread that calls {@link #content}. */
+  private KeptExplanation kept;
+
+  TopApi(ApiClient client) {
+    this.client = client;
+  }
+
   ClusterSummary cluster() throws ApiFailure {
     return client.get("/api/v1/cluster", ClusterSummary.class);
   }
@@ -31,7 +41,9 @@ record TopApi(ApiClient client) {
 
   private Content fetch(View view, String page) throws ApiFailure {
     if (view instanceof View.Job job) {
-      return new Content.Job(client.get(path(job.id()), JobDetail.class), explanation(job.id()));
+      JobDetail detail = client.get(path(job.id()), JobDetail.class);
+      return new Content.Job(
+          detail, explanation(job.id(), KeptExplanation.subjectOf(detail.job())));
     }
     if (view instanceof View.Nodes) {
       return new Content.Nodes(client.get("/api/v1/nodes" + page, NodeList.class));
@@ -50,9 +62,13 @@ record TopApi(ApiClient client) {
   }
 
   /** A job that has left the queue can have details and no explanation. */
-  private Optional<Explanation> explanation(String id) throws ApiFailure {
+  private Optional<Explanation> explanation(String id, List<?> subject) throws ApiFailure {
     try {
-      return Optional.of(ApiClient.parse(client.explanation(id), Explanation.class));
+      if (kept == null || !kept.serves(subject, System.nanoTime())) {
+        Explanation fresh = ApiClient.parse(client.explanation(id), Explanation.class);
+        kept = new KeptExplanation(subject, System.nanoTime(), fresh);
+      }
+      return Optional.of(kept.explanation());
     } catch (ApiFailure failure) {
       if (failure.status().isEmpty()) {
         throw failure;
