@@ -4,6 +4,8 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobCompRecord;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.JobCompDocument;
+import baton.controller.rules.setting.JobCompSettings;
+import baton.controller.rules.setting.Setting;
 import baton.controller.snapshot.BlobStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * recognizes a repetition. Any other URL may be Logstash or a proxy, and is used as it stands.
  */
 final class ElasticsearchSink implements JobCompSink {
+  static final List<Setting<?>> SETTINGS =
+      List.of(JobCompSettings.LOCATION, JobCompSettings.SEND_COMMENT);
+
   private static final Logger LOG = LoggerFactory.getLogger(ElasticsearchSink.class);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int BATCH_SIZE = 100;

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import baton.controller.replication.group.FailureText;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.FiletxtLine;
+import baton.controller.rules.setting.JobCompSettings;
+import baton.controller.rules.setting.Setting;
 import baton.protocol.buffer.WireText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,6 +30,8 @@ import org.slf4j.LoggerFactory;
  * 0072). Text is held as ISO 8859-1, which gives one character for each byte.
  */
 final class FiletxtSink implements JobCompSink {
+  static final List<Setting<?>> SETTINGS = List.of(JobCompSettings.LOCATION);
+
   private static final Logger LOG = LoggerFactory.getLogger(FiletxtSink.class);
   private static final int BATCH_SIZE = 500;
   private static final Set<PosixFilePermission> MODE = PosixFilePermissions.fromString("rw-r--r--");

@@ -14,9 +14,6 @@ import baton.controller.replication.group.FailureText;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.setting.JobCompSettings;
-import baton.controller.rules.setting.KafkaSettings;
-import baton.controller.rules.setting.MysqlSettings;
-import baton.controller.rules.setting.Setting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,26 +74,13 @@ public final class JobCompAgent implements Worker {
    */
   private record SlurmConfVersion(
       String digest, String clusterName, String release, List<?> settings) {
-    private static final List<Setting<?>> OF_SINKS =
-        List.of(
-            JobCompSettings.TYPE,
-            JobCompSettings.LOCATION,
-            JobCompSettings.SEND_COMMENT,
-            KafkaSettings.TOPIC,
-            KafkaSettings.TOPIC_JOB_START,
-            MysqlSettings.HOST,
-            MysqlSettings.PORT,
-            MysqlSettings.USER,
-            MysqlSettings.PASSWORD_SCRIPT,
-            MysqlSettings.TLS_OPTIONS);
-
     static SlurmConfVersion of(ClusterState state) {
       ClusterConfig config = state.config();
       return new SlurmConfVersion(
           state.facts().confDigest(),
           config.clusterName(),
           config.release(),
-          OF_SINKS.stream().map(setting -> setting.in(config)).toList());
+          JobCompSinks.settingsIn(config));
     }
   }
 

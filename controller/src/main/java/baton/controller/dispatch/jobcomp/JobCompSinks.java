@@ -8,12 +8,15 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.rules.setting.JobCompType;
 import baton.controller.rules.setting.MysqlSettings;
+import baton.controller.rules.setting.Setting;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Makes the sink of each JobCompType. */
 public final class JobCompSinks {
@@ -54,6 +57,25 @@ public final class JobCompSinks {
       case MYSQL -> new MysqlSink(config, this::password, host.starter(), MysqlSink.TIMEOUT);
       case LUA -> new LuaSink(host.lua(), context.log()::state, context.time(), LuaSink.CALL_LIMIT);
       case KAFKA -> new KafkaSink(config, acknowledged, context.time(), KafkaSink.TIMEOUT);
+    };
+  }
+
+  /** The values that a configuration's sink reads. It is made anew when they change. */
+  static List<?> settingsIn(ClusterConfig config) {
+    return JobCompSettings.TYPE.in(config).stream()
+        .flatMap(type -> Stream.concat(Stream.of(JobCompSettings.TYPE), settings(type).stream()))
+        .map(setting -> setting.in(config))
+        .toList();
+  }
+
+  private static List<Setting<?>> settings(JobCompType type) {
+    return switch (type) {
+      case FILETXT -> FiletxtSink.SETTINGS;
+      case SCRIPT -> ScriptSink.SETTINGS;
+      case ELASTICSEARCH -> ElasticsearchSink.SETTINGS;
+      case MYSQL -> MysqlSink.SETTINGS;
+      case LUA -> LuaSink.SETTINGS;
+      case KAFKA -> KafkaSink.SETTINGS;
     };
   }
 

@@ -9,6 +9,7 @@ import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.JobCompDocument;
 import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.rules.setting.KafkaSettings;
+import baton.controller.rules.setting.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,13 @@ import org.slf4j.LoggerFactory;
 
 /** jobcomp/kafka: a message for each record, which is done when a broker has acknowledged it. */
 final class KafkaSink implements JobCompSink {
+  static final List<Setting<?>> SETTINGS =
+      List.of(
+          JobCompSettings.LOCATION,
+          JobCompSettings.SEND_COMMENT,
+          KafkaSettings.TOPIC,
+          KafkaSettings.TOPIC_JOB_START);
+
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);

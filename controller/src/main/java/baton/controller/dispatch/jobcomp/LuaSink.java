@@ -10,6 +10,7 @@ import baton.controller.lua.LuaRecord;
 import baton.controller.lua.LuaScript;
 import baton.controller.model.ClusterState;
 import baton.controller.rules.jobcomp.CompletedJob;
+import baton.controller.rules.setting.Setting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * loaded. A call that fails is not repeated, because it may have had its effect.
  */
 final class LuaSink implements JobCompSink {
+  static final List<Setting<?>> SETTINGS = List.of();
+
   static final Duration CALL_LIMIT = Duration.ofMinutes(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(LuaSink.class);

@@ -9,6 +9,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.MysqlColumn;
 import baton.controller.rules.setting.MysqlSettings;
+import baton.controller.rules.setting.Setting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -25,6 +26,15 @@ import org.slf4j.LoggerFactory;
  * delivered twice is stored once.
  */
 final class MysqlSink implements JobCompSink {
+  static final List<Setting<?>> SETTINGS =
+      List.of(
+          MysqlSettings.HOST,
+          MysqlSettings.PORT,
+          MysqlSettings.USER,
+          MysqlSettings.DATABASE,
+          MysqlSettings.PASSWORD_SCRIPT,
+          MysqlSettings.TLS_OPTIONS);
+
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(MysqlSink.class);

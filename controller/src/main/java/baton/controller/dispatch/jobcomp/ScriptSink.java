@@ -3,6 +3,8 @@ package baton.controller.dispatch.jobcomp;
 import baton.controller.dispatch.script.ScriptRunner;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.JobCompEnvironment;
+import baton.controller.rules.setting.JobCompSettings;
+import baton.controller.rules.setting.Setting;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +22,8 @@ import java.util.regex.Pattern;
  * is not repeated. One that a failover interrupts is, because nobody knows how far it came.
  */
 final class ScriptSink implements JobCompSink {
+  static final List<Setting<?>> SETTINGS = List.of(JobCompSettings.LOCATION);
+
   /** slurmctld has no limit, and one program that hangs stops its records for good. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
