@@ -1,5 +1,7 @@
 package baton.dist;
 
+import static baton.controller.rules.SafeText.printable;
+
 import baton.dist.console.Columns;
 import baton.dist.console.Json;
 import baton.shadow.preflight.Finding;
@@ -78,10 +80,5 @@ final class PreflightReport {
     json.writeStringField("found", finding.found());
     json.writeStringField("otherwise", finding.otherwise());
     json.writeStringField("remedy", finding.remedy());
-  }
-
-  /** Names in files may hold anything, and a terminal obeys some of it. */
-  static String printable(String text) {
-    return text.replaceAll("\\p{Cntrl}", "?");
   }
 }

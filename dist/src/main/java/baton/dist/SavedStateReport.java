@@ -1,5 +1,6 @@
 package baton.dist;
 
+import baton.controller.rules.SafeText;
 import baton.dist.console.Columns;
 import baton.dist.console.Json;
 import baton.importer.state.Fault;
@@ -70,7 +71,7 @@ final class SavedStateReport {
     for (Danger danger : dangers) {
       String whose =
           danger.jobs().isEmpty() ? "" : "jobs " + String.join(",", danger.jobs()) + ": ";
-      out.println("  " + whose + PreflightReport.printable(danger.reason()));
+      out.println("  " + whose + SafeText.printable(danger.reason()));
       out.println("    -> " + danger.remedy());
     }
     String first = dangers.isEmpty() ? "" : "fix the problems above, and only then ";
@@ -91,7 +92,7 @@ final class SavedStateReport {
   private static void list(PrintWriter out, List<Fault> faults, String none, String title) {
     out.println(faults.isEmpty() ? none : title);
     for (Fault fault : faults) {
-      out.println("  " + PreflightReport.printable(fault.toString()));
+      out.println("  " + SafeText.printable(fault.toString()));
     }
   }
 

@@ -1,5 +1,7 @@
 package baton.shadow;
 
+import static baton.controller.rules.SafeText.printable;
+
 import baton.shadow.ReportLayout.Block;
 import baton.shadow.ReportLayout.Heading;
 import baton.shadow.ReportLayout.Item;
@@ -109,11 +111,6 @@ public final class ReportPage {
       }
       text.append('\n');
     }
-  }
-
-  /** Names and comments of users' jobs may hold anything, and a terminal obeys some of it. */
-  private static String printable(String text) {
-    return text.replaceAll("\\p{Cc}", "?");
   }
 
   private static String escaped(String text) {

@@ -1,11 +1,11 @@
 package baton.controller.explain;
 
+import baton.controller.rules.SafeText;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** An explanation as text for a terminal. Control characters in names are replaced. */
@@ -17,7 +17,6 @@ public final class ExplanationText {
   private static final String GREEN = "1;32";
   private static final String YELLOW = "1;33";
   private static final String CYAN = "36";
-  private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
   private final DateTimeFormatter clock;
   private final boolean coloured;
@@ -143,7 +142,7 @@ public final class ExplanationText {
   }
 
   private String styled(String style, String text) {
-    String safe = UNSAFE.matcher(text).replaceAll("?");
+    String safe = SafeText.printable(text);
     return coloured && !style.isEmpty() ? "\033[" + style + "m" + safe + "\033[0m" : safe;
   }
 }

@@ -12,7 +12,6 @@ import baton.protocol.type.NoVal;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.StringJoiner;
 
 /**
  * The job that is asked about. Tasks of an array are followed by their numbers, since they move to
@@ -81,13 +80,6 @@ final class Target {
 
   /** Without steps and never cut short, unlike what squeue prints. */
   private String ranges() {
-    StringJoiner text = new StringJoiner(",");
-    int first = tasks.nextSetBit(0);
-    while (first >= 0) {
-      int end = tasks.nextClearBit(first);
-      text.add(end - first == 1 ? String.valueOf(first) : first + "-" + (end - 1));
-      first = tasks.nextSetBit(end);
-    }
-    return text.toString();
+    return JobArrays.text(tasks, Integer.MAX_VALUE);
   }
 }

@@ -1,5 +1,6 @@
 package baton.controller.web;
 
+import baton.controller.http.HttpAnswer;
 import baton.controller.http.HttpRequest;
 import baton.controller.model.ClusterState;
 import baton.controller.query.Requester;
@@ -9,5 +10,19 @@ import baton.controller.query.Requester;
  *
  * @param requester the viewer as the queries know users, with the time of the request
  */
-public record ApiCall(
-    HttpRequest request, Viewer viewer, ClusterState state, Requester requester) {}
+public record ApiCall(HttpRequest request, Viewer viewer, ClusterState state, Requester requester) {
+
+  /**
+   * A query parameter from 0 to {@code most}.
+   *
+   * @throws ApiError if it is something else
+   */
+  public int number(String name, int otherwise, int most) {
+    String text = request.parameter(name).orElse(Integer.toString(otherwise));
+    if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > most) {
+      throw new ApiError(
+          HttpAnswer.BAD_REQUEST, name + " must be a number from 0 to " + most + ".");
+    }
+    return Integer.parseInt(text);
+  }
+}

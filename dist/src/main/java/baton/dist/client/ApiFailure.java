@@ -1,8 +1,11 @@
 package baton.dist.client;
 
+import baton.controller.rules.SafeText;
 import baton.dist.console.ExitCode;
 import java.io.IOException;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A request that failed. The message tells the user what happened and what to do. */
 public final class ApiFailure extends IOException {
@@ -14,7 +17,10 @@ public final class ApiFailure extends IOException {
 
   private ApiFailure(String message, int status, int exitCode) {
     // It can quote a server, which can quote a user.
-    super(message.replaceAll("[\\p{Cc}\\p{Cf}&&[^\\n]]", "?"));
+    super(
+        Stream.of(message.split("\n", -1))
+            .map(SafeText::printable)
+            .collect(Collectors.joining("\n")));
     this.status = status;
     this.exitCode = exitCode;
   }

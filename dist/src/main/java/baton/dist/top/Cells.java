@@ -1,19 +1,15 @@
 package baton.dist.top;
 
+import baton.controller.rules.SafeText;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
 
 /** Values as text for a terminal. */
 final class Cells {
-  /** What a terminal would obey, or what would reorder or break the line. */
-  private static final Pattern UNPRINTABLE =
-      Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
-
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
   private static final long MINUTE = 60;
@@ -25,8 +21,7 @@ final class Cells {
 
   /** All text from the controllers passes through here. Null is empty. */
   static AttributedString text(String text, AttributedStyle style) {
-    return new AttributedString(
-        text == null ? "" : UNPRINTABLE.matcher(text).replaceAll("?"), style);
+    return new AttributedString(SafeText.printable(text), style);
   }
 
   static AttributedString text(String text) {

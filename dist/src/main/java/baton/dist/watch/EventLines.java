@@ -1,5 +1,7 @@
 package baton.dist.watch;
 
+import static baton.controller.rules.SafeText.printable;
+
 import baton.controller.web.events.JobEvent;
 import baton.controller.web.events.NodeEvent;
 import baton.dist.client.ServerEvent;
@@ -115,11 +117,6 @@ final class EventLines {
         };
     String text = STATE.formatted(printable(state));
     return ansi.enabled() ? colour.on() + text + colour.off() : text;
-  }
-
-  /** Another user's job name must not steer this terminal. */
-  static String printable(String text) {
-    return text == null ? "" : text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
   }
 
   /** Returns false if the output is closed. */

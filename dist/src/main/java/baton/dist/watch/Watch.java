@@ -1,5 +1,6 @@
 package baton.dist.watch;
 
+import baton.controller.rules.SafeText;
 import baton.controller.web.events.JobEvent;
 import baton.controller.web.events.JobSelector;
 import baton.controller.web.events.NodeEvent;
@@ -143,7 +144,7 @@ final class Watch implements ApiClient.Listener {
     err.printf(
         "Job %s is unknown. It never existed, is not visible to you, or ended too long ago."
             + " Try sacct.%n",
-        EventLines.printable(String.join(", ", unknown)));
+        SafeText.printable(String.join(", ", unknown)));
     err.flush();
     exitCode = ExitCode.FAILED;
     return until == Until.INTERRUPTED;

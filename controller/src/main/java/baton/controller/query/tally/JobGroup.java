@@ -44,7 +44,7 @@ public record JobGroup(
     long least = waits ? Math.max(1, given(request.minNodes())) : 0;
     return new JobGroup(
         request.userId(),
-        request.userName() == null ? Long.toString(request.userId().value()) : request.userName(),
+        JobWords.user(job),
         Objects.requireNonNullElse(request.account(), ""),
         partition,
         waits && request.partitions().size() > 1
@@ -80,12 +80,6 @@ public record JobGroup(
 
   /** The state as {@code squeue} prints it, where some flags hide the base state. */
   public String shownState() {
-    if (JobFlag.COMPLETING.isIn(flags)) {
-      return "COMPLETING";
-    }
-    if (JobFlag.CONFIGURING.isIn(flags)) {
-      return "CONFIGURING";
-    }
-    return JobWords.state(state);
+    return JobWords.state(state, flags);
   }
 }

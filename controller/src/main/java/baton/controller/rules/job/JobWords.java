@@ -27,12 +27,12 @@ public final class JobWords {
   private JobWords() {}
 
   public static String id(Job job) {
-    if (JobArrays.isUnsplit(job)) {
-      String tasks = JobArrays.text(job.arrayPendingTasks().toBitSet(), LONGEST_TASK_LIST);
-      return job.arrayJobId() + "_[" + tasks + "]";
-    }
     if (JobArrays.isTask(job)) {
       return job.arrayJobId() + "_" + job.arrayTaskId();
+    }
+    if (JobArrays.isUnsplit(job) && !job.arrayPendingTasks().isEmpty()) {
+      String tasks = JobArrays.text(job.arrayPendingTasks().toBitSet(), LONGEST_TASK_LIST);
+      return job.arrayJobId() + "_[" + tasks + "]";
     }
     return HetGroups.isComponent(job)
         ? HetGroups.leaderOf(job) + "+" + job.hetOffset()
@@ -40,14 +40,19 @@ public final class JobWords {
   }
 
   public static String state(Job job) {
-    if (job.stateFlags() != 0) {
+    return state(job.state(), job.stateFlags());
+  }
+
+  /** The same for a base state and bits of {@link JobFlag}. */
+  public static String state(JobState state, long flags) {
+    if (flags != 0) {
       for (Map.Entry<JobFlag, String> flag : FLAGS) {
-        if (flag.getKey().isIn(job.stateFlags())) {
+        if (flag.getKey().isIn(flags)) {
           return flag.getValue();
         }
       }
     }
-    return state(job.state());
+    return state(state);
   }
 
   /** A base state's name, whatever the job's flags. */

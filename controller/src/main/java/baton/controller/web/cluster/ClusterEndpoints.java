@@ -42,8 +42,8 @@ public final class ClusterEndpoints {
 
   NodeList nodes(ApiCall call) {
     requireNodes(call);
-    Paging paging = Paging.of(call.request());
-    Predicate<NodeRow> filter = filter(call.request());
+    Paging paging = Paging.of(call);
+    Predicate<NodeRow> filter = filter(call);
     VisibleCluster cluster = seen(call);
     List<NodeRow> matching = cluster.nodes(call.request().parameter("partition"), filter);
     return new NodeList(
@@ -52,7 +52,7 @@ public final class ClusterEndpoints {
 
   NodeGrid grid(ApiCall call) {
     requireNodes(call);
-    return seen(call).grid(filter(call.request()));
+    return seen(call).grid(filter(call));
   }
 
   NodeDetail node(ApiCall call) {
@@ -65,7 +65,8 @@ public final class ClusterEndpoints {
         () -> new ApiError(HttpAnswer.NOT_FOUND, "There is no node of that name."));
   }
 
-  private static Predicate<NodeRow> filter(HttpRequest request) {
+  private static Predicate<NodeRow> filter(ApiCall call) {
+    HttpRequest request = call.request();
     List<String> known = Arrays.stream(NodeCondition.values()).map(NodeCondition::word).toList();
     List<String> states =
         request.parameter("state").map(text -> List.of(text.split(",", -1))).orElse(known);
@@ -74,7 +75,7 @@ public final class ClusterEndpoints {
           HttpAnswer.BAD_REQUEST, "state must be among " + String.join(", ", known) + ".");
     }
     String search = request.parameter("search").orElse("");
-    int freeGpus = Paging.number(request, "free_gpus", 0, Integer.MAX_VALUE);
+    int freeGpus = call.number("free_gpus", 0, Integer.MAX_VALUE);
     return node ->
         states.contains(node.state())
             && node.gpus().free() >= freeGpus

@@ -71,7 +71,7 @@ public final class ReservationEndpoint {
   }
 
   static ReservationList list(ApiCall call, String userName, ZoneId zone, Failures failures) {
-    Paging paging = Paging.of(call.request());
+    Paging paging = Paging.of(call);
     Instant now = call.requester().now();
     List<ReservationInfo> shown =
         ReservationAnswers.all(call.state(), call.requester(), userName, failures)

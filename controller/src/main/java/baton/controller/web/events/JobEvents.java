@@ -21,7 +21,6 @@ import java.util.stream.Collectors;
 
 /** Makes a {@link JobEvent} of a job's record. */
 final class JobEvents {
-  private static final int MOST_ID_CHARACTERS = 64;
   private static final int MOST_TASK_CHARACTERS = 64 * 1024;
   private static final int SIGNAL_BITS = 0x7f;
 
@@ -66,11 +65,11 @@ final class JobEvents {
     boolean ran = !pending && !job.allocation().isEmpty();
     boolean exited = finished && ran && job.exitCode() != NoVal.NO_VAL;
     return new JobEvent(
-        id(job),
+        JobWords.id(job),
         ownId,
         JobArrays.isPart(job) ? job.arrayJobId().value() : null,
         JobArrays.isTask(job) ? job.arrayTaskId() : null,
-        tasks(job, MOST_TASK_CHARACTERS),
+        tasks(job),
         component ? job.hetJobId().value() : null,
         component ? job.hetOffset() : null,
         job.request().name(),
@@ -107,20 +106,9 @@ final class JobEvents {
         && one.allocation().equals(other.allocation());
   }
 
-  private static String id(Job job) {
-    if (JobArrays.isTask(job)) {
-      return job.arrayJobId() + "_" + job.arrayTaskId();
-    }
-    if (HetGroups.isComponent(job)) {
-      return job.hetJobId() + "+" + job.hetOffset();
-    }
-    String tasks = tasks(job, MOST_ID_CHARACTERS);
-    return tasks == null ? job.id().toString() : job.arrayJobId() + "_[" + tasks + "]";
-  }
-
-  private static String tasks(Job job, int mostCharacters) {
+  private static String tasks(Job job) {
     return JobArrays.isUnsplit(job) && !job.arrayPendingTasks().isEmpty()
-        ? JobArrays.text(job.arrayPendingTasks().toBitSet(), mostCharacters)
+        ? JobArrays.text(job.arrayPendingTasks().toBitSet(), MOST_TASK_CHARACTERS)
         : null;
   }
 

@@ -62,8 +62,8 @@ public final class JobsApi {
   }
 
   private JobPage page(ApiCall call, int defaultRows) {
-    int offset = number(call, "offset", Integer.MAX_VALUE).orElse(0);
-    int limit = number(call, "limit", MOST_ROWS).orElse(defaultRows);
+    int offset = call.number("offset", 0, Integer.MAX_VALUE);
+    int limit = call.number("limit", defaultRows, MOST_ROWS);
     Optional<JobOrder> order = call.request().parameter("sort").map(JobOrder::parse);
     JobFilter filter = JobFilter.of(call);
     QueueSnapshot queue = snapshot(call.state());
@@ -131,15 +131,5 @@ public final class JobsApi {
 
   private static long now(ApiCall call) {
     return call.requester().now().getEpochSecond();
-  }
-
-  private static Optional<Integer> number(ApiCall call, String name, int most) {
-    Optional<String> text = call.request().parameter(name);
-    if (text.isPresent()
-        && (!text.get().matches("\\d{1,10}") || Long.parseLong(text.get()) > most)) {
-      throw new ApiError(
-          HttpAnswer.BAD_REQUEST, "The " + name + " must be a number from 0 to " + most + ".");
-    }
-    return text.map(Integer::parseInt);
   }
 }

@@ -1,5 +1,7 @@
 package baton.controller.web.migration;
 
+import static baton.controller.rules.SafeText.shellWord;
+
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;
@@ -85,7 +87,7 @@ final class MigrationGuide {
 
   private Step compare() {
     String title = "Compare with the shadow";
-    String data = " --data " + quoted(shadowData.toString());
+    String data = " --data " + shellWord(shadowData.toString());
     if (shadow.isEmpty()) {
       return new Step(
           title,
@@ -243,11 +245,6 @@ final class MigrationGuide {
   }
 
   private String withControllers(String command) {
-    return addresses().isEmpty() ? command : command + " --controller " + quoted(addresses());
-  }
-
-  /** Root pastes these commands into a shell. */
-  private static String quoted(String word) {
-    return word.matches("[\\w./:,-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    return addresses().isEmpty() ? command : command + " --controller " + shellWord(addresses());
   }
 }

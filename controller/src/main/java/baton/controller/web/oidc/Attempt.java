@@ -1,8 +1,7 @@
 package baton.controller.web.oidc;
 
+import baton.controller.snapshot.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 
@@ -35,12 +34,7 @@ record Attempt(String verifier) {
   }
 
   private static String digest(String text) {
-    try {
-      return base64(
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return base64(Digests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static String base64(byte[] bytes) {
