@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs Nextflow with a squeue that answers its status query from one `baton watch`.
 
-    ./nextflow-run.py nextflow run main.nf -process.executor slurm
+    ./nextflow-run.py nextflow run main.nf -process.executor=slurm
 
 Any other use of squeue reaches the real one. Polling then costs the cluster nothing, so
 executor.queueStatInterval can be a few seconds.
