@@ -4,10 +4,8 @@ import baton.controller.clock.TimeSource;
 import baton.controller.http.HttpAnswer;
 import baton.controller.http.HttpRequest;
 import baton.controller.http.HttpRoutes;
-import baton.controller.http.HttpRoutes.Page;
 import baton.controller.report.SystemdNotifier;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,8 +19,6 @@ import java.util.function.Supplier;
  * Until it serves, {@code /readyz} says what it waits for. Thread-safe.
  */
 public final class ControllerPages {
-  private static final String METRICS = "/metrics";
-
   /** Until the meters are there; the sum over all controllers says whether one leads. */
   private static final String NO_METERS = "# TYPE baton_leader gauge\nbaton_leader 0\n";
 
@@ -102,29 +98,18 @@ public final class ControllerPages {
 
   /** The pages as routes of {@code --http}. They ask for no credential. */
   public HttpRoutes routes() {
-    Map<String, Page> plain = new HashMap<>(byPath());
-    plain.remove(METRICS);
-    HttpRoutes routes = HttpRoutes.of(plain);
+    HttpRoutes routes =
+        HttpRoutes.of(
+            Map.of("/healthz", () -> HttpAnswer.text("ok\n"), "/readyz", this::readiness));
     routes
         .only(HttpRequest.Port.HTTP)
         .get(
-            METRICS,
+            "/metrics",
             request -> {
               String own = metrics();
               return moreMetrics.apply(request).thenApply(more -> HttpAnswer.metrics(own + more));
             });
     return routes;
-  }
-
-  /** The pages by path. */
-  public Map<String, Page> byPath() {
-    return Map.of(
-        "/healthz",
-        () -> HttpAnswer.text("ok\n"),
-        "/readyz",
-        this::readiness,
-        METRICS,
-        () -> HttpAnswer.metrics(metrics()));
   }
 
   private String metrics() {

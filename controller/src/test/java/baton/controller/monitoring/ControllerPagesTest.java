@@ -28,7 +28,16 @@ final class ControllerPagesTest {
   private final ControllerPages pages = new ControllerPages(time, () -> "");
 
   private HttpAnswer get(String path) throws IOException {
-    return pages.byPath().get(path).get();
+    return get(pages, path);
+  }
+
+  /** As on the port of --http. */
+  static HttpAnswer get(ControllerPages pages, String path) throws IOException {
+    InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    HttpRequest.Origin origin = new HttpRequest.Origin(here, here, false, HttpRequest.Port.HTTP);
+    HttpRequest request =
+        new HttpRequest("GET", path, path, Map.of(), Map.of(), Bytes.EMPTY, origin, Map.of());
+    return pages.routes().handle(request).toCompletableFuture().join();
   }
 
   private static String body(HttpAnswer answer) {

@@ -48,7 +48,7 @@ final class MemoryWatchTest {
 
   private static String readyz(ControllerPages pages) throws IOException {
     return new String(
-        pages.byPath().get("/readyz").get().body().toByteArray(), StandardCharsets.UTF_8);
+        ControllerPagesTest.get(pages, "/readyz").body().toByteArray(), StandardCharsets.UTF_8);
   }
 
   private String standingAt(MemoryWatch watch, double part) {
