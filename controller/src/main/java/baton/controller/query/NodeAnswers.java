@@ -228,12 +228,26 @@ public final class NodeAnswers {
     long shown =
         shownState(node, running, completing)
             & ~ChangeableFeatures.hiddenFlags(state, node, EmulatedRelease.of(state.config()));
-    boolean mixed =
-        (shown & NodeFlag.BASE_STATE) == NodeState.ALLOCATED.value()
-            && !SelectPlugin.isLinear(state.config())
-            && allocatedCpus(state, node.definition(), used)
-                < NodeResources.effectiveCpus(node.definition());
-    return mixed ? (shown & ~NodeFlag.BASE_STATE) | NodeState.MIXED.value() : shown;
+    long effective = NodeResources.effectiveCpus(node.definition());
+    long cpus = allocatedCpus(state, node.definition(), used);
+    if (SelectPlugin.isLinear(state.config())) {
+      cpus = running || completing ? effective : 0;
+    }
+    return (shown & ~NodeFlag.BASE_STATE)
+        | baseOf(shown, cpus, effective, used.memoryMiB()).value();
+  }
+
+  /** The base state as clients print it. The wire has no MIXED: they derive it from the usage. */
+  public static NodeState baseOf(NodeInfo info) {
+    return baseOf(
+        info.nodeState(), info.allocatedCpus(), info.effectiveCpus(), info.allocatedMemory());
+  }
+
+  private static NodeState baseOf(long shown, long usedCpus, long cpus, long usedMemory) {
+    NodeState base = NodeState.of(shown & NodeFlag.BASE_STATE);
+    boolean isUp = base != NodeState.DOWN && base != NodeState.FUTURE;
+    boolean isUsed = usedCpus > 0 || usedMemory > 0;
+    return isUp && isUsed && usedCpus < cpus ? NodeState.MIXED : base;
   }
 
   private static boolean isKnown(Node node, Requester requester) {

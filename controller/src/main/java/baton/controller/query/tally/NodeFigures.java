@@ -24,12 +24,7 @@ public record NodeFigures(
     long allocatedGpus) {
 
   static NodeFigures of(NodeInfo info, NodeAnswers.Source source, List<String> partitions) {
-    NodeState base = NodeState.of(info.nodeState() & NodeFlag.BASE_STATE);
-    boolean isUp = base != NodeState.DOWN && base != NodeState.FUTURE;
-    boolean isUsed = info.allocatedCpus() > 0 || info.allocatedMemory() > 0;
-    if (isUp && isUsed && info.allocatedCpus() < info.effectiveCpus()) {
-      base = NodeState.MIXED;
-    }
+    NodeState base = NodeAnswers.baseOf(info);
     long allocatedGpus = 0;
     for (Holding holding : source.holdings()) {
       allocatedGpus += JobSum.gpus(GresCounts.of(holding.held().gres()));

@@ -41,7 +41,8 @@ public enum NodeStanding {
     return compact;
   }
 
-  static NodeStanding of(NodeState base, long flags) {
+  /** The base state is that of {@code NodeAnswers.baseOf}. */
+  public static NodeStanding of(NodeState base, long flags) {
     boolean runs = base == NodeState.ALLOCATED || base == NodeState.MIXED;
     boolean busy = runs || NodeFlag.COMPLETING.isIn(flags);
     boolean drains = NodeFlag.DRAIN.isIn(flags);

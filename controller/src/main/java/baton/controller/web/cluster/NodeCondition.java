@@ -2,10 +2,12 @@ package baton.controller.web.cluster;
 
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.query.NodeAnswers;
+import baton.controller.query.tally.NodeStanding;
 import baton.protocol.message.NodeInfo;
 import java.util.Locale;
 
-/** A node's state and flags in one word. Where several apply, the one that needs attention wins. */
+/** The API's word for a {@link NodeStanding}. It has fewer words, and an outage hides the rest. */
 enum NodeCondition {
   IDLE,
   MIXED,
@@ -19,6 +21,13 @@ enum NodeCondition {
   UNAVAILABLE,
   DOWN;
 
+  /** In sinfo's word these hide a drain or a reservation. The API lists them among the flags. */
+  private static final long SHOWN_APART =
+      NodeFlag.INVALID_REGISTRATION.bit()
+          | NodeFlag.MAINTENANCE.bit()
+          | NodeFlag.REBOOT_REQUESTED.bit()
+          | NodeFlag.REBOOT_ISSUED.bit();
+
   private final String word = name().toLowerCase(Locale.ROOT);
 
   /** As the API spells it. */
@@ -27,28 +36,22 @@ enum NodeCondition {
   }
 
   static NodeCondition of(NodeInfo node, boolean available) {
-    long state = node.nodeState();
-    long base = state & NodeFlag.BASE_STATE;
-    boolean busy = base == NodeState.ALLOCATED.value();
-    boolean completing = NodeFlag.COMPLETING.isIn(state);
-    if (base == NodeState.DOWN.value()) {
+    NodeState base = NodeAnswers.baseOf(node);
+    if (base == NodeState.DOWN) {
       return DOWN;
     }
-    if (NodeFlag.DRAIN.isIn(state) || NodeFlag.FAIL.isIn(state)) {
-      return busy || completing ? DRAINING : DRAINED;
-    }
-    if (!available) {
-      return UNAVAILABLE;
-    }
-    if (busy) {
-      return node.allocatedCpus() < node.effectiveCpus() ? MIXED : ALLOCATED;
-    }
-    if (completing) {
-      return COMPLETING;
-    }
-    if (NodeFlag.RESERVED.isIn(state)) {
-      return RESERVED;
-    }
-    return NodeFlag.POWERED_DOWN.isIn(state) ? POWERED_DOWN : IDLE;
+    NodeCondition condition =
+        switch (NodeStanding.of(base, node.nodeState() & ~SHOWN_APART)) {
+          case DRAINED, FAIL -> DRAINED;
+          case DRAINING, FAILING -> DRAINING;
+          case ALLOCATED -> ALLOCATED;
+          case MIXED -> MIXED;
+          case COMPLETING -> COMPLETING;
+          case RESERVED -> RESERVED;
+          case IDLE, PLANNED, BLOCKED ->
+              NodeFlag.POWERED_DOWN.isIn(node.nodeState()) ? POWERED_DOWN : IDLE;
+          case DOWN, FUTURE, INVAL, MAINT, REBOOT, UNKNOWN -> UNAVAILABLE;
+        };
+    return available || condition == DRAINED || condition == DRAINING ? condition : UNAVAILABLE;
   }
 }
