@@ -473,13 +473,15 @@ public final class Controller implements AutoCloseable {
         new LoginStart(
             options, web, context, auth.authentication(), jwt, membership, toClose::push);
     Api api = new WebStart(routes, context, replicator, toClose::push).start(login, handlers);
+    Tallies tallies = new Tallies();
     new ViewsStart(api, context, replicator, toClose::push)
-        .start(options.data(), membership, shadow);
+        .start(options.data(), membership, shadow, tallies);
     events.register(api);
     new JobsApi(context.time(), quarantine, events::finalStates).register(api);
     MetricsStart figures = new MetricsStart(replicator, statistics);
     toClose.push(figures);
-    return figures.start(routes, pages, context, login.login());
+    figures.start(routes, pages, context, login.login(), tallies);
+    return tallies;
   }
 
   private void publishStatus(HandlerTable.Builder table, Tallies tallies) {

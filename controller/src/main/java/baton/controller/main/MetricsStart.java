@@ -26,7 +26,6 @@ final class MetricsStart implements MetricsEndpoints.Host, AutoCloseable {
   /** One, so that scrapes never take more than a core. */
   private final ExecutorService thread = Background.threads("metrics", 1, WAITING_SCRAPES);
 
-  private final Tallies tallies = new Tallies();
   private final Replicator<ClusterState, Reply, Delta> replicator;
   private final StatisticsHandlers statistics;
 
@@ -35,12 +34,11 @@ final class MetricsStart implements MetricsEndpoints.Host, AutoCloseable {
     this.statistics = statistics;
   }
 
-  /** Returns the tally, for the controller's own metrics. */
-  Tallies start(HttpRoutes routes, ControllerPages pages, RpcContext context, Login login) {
+  void start(
+      HttpRoutes routes, ControllerPages pages, RpcContext context, Login login, Tallies tallies) {
     MetricsEndpoints endpoints = new MetricsEndpoints(context, tallies, login, this, thread);
     endpoints.register(routes);
     pages.addToMetrics(endpoints::openFigures);
-    return tallies;
   }
 
   @Override

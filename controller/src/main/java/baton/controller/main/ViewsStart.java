@@ -4,6 +4,7 @@ import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.Background;
 import baton.controller.model.ClusterState;
+import baton.controller.query.tally.Tallies;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.membership.ControllerGroup;
 import baton.controller.rpc.handler.RpcContext;
@@ -53,11 +54,15 @@ final class ViewsStart {
     this.toClose = toClose;
   }
 
-  void start(Path data, Optional<ControllerGroup> membership, ShadowFindings.Source shadow) {
+  void start(
+      Path data,
+      Optional<ControllerGroup> membership,
+      ShadowFindings.Source shadow,
+      Tallies tallies) {
     // For what may wait for a disk or another controller, which the API's readers must not.
     ExecutorService waiting = Background.threads("views", THREADS, WAITING_REQUESTS);
     toClose.accept(waiting::shutdownNow);
-    Census census = new Census(context.time(), context.quarantine());
+    Census census = new Census(context.time(), context.quarantine(), tallies);
     new ClusterEndpoints(census, context.quarantine()).register(api);
     new ReservationEndpoint(context, waiting).register(api);
     new HistoryEndpoint(record(census, data)).register(api);

@@ -20,6 +20,7 @@ final class JobTally {
   private final Map<NodeName, Integer> nodes = new HashMap<>();
   private final Map<String, Map<NodeName, Integer>> nodesByUser = new HashMap<>();
   private final Map<String, Map<NodeName, Integer>> nodesByAccount = new HashMap<>();
+  private final QueueTally queue = new QueueTally();
   private SortedTable<JobId, Job> table = SortedTable.empty();
 
   /** The table's values. An array is faster to walk than the tree. */
@@ -59,6 +60,10 @@ final class JobTally {
     return totals;
   }
 
+  List<QueueGroup> queue() {
+    return queue.groups();
+  }
+
   OccupiedNodes occupied() {
     return new OccupiedNodes(nodes.size(), sizes(nodesByUser), sizes(nodesByAccount));
   }
@@ -77,6 +82,7 @@ final class JobTally {
     if (sums.merge(group, sign > 0 ? sum : sum.negated(), JobSum::plus).records() == 0) {
       sums.remove(group);
     }
+    queue.count(job, sum.tasks(), sign);
     if (group.isActive() && !job.allocation().isEmpty()) {
       for (NodeAllocation share : job.allocation().get(0).nodes()) {
         add(nodes, share.node(), sign);

@@ -34,6 +34,10 @@ public final class Tallies {
     return advanced(state, failures).totals();
   }
 
+  public synchronized List<QueueGroup> queue(ClusterState state, Failures failures) {
+    return advanced(state, failures).queue();
+  }
+
   public synchronized OccupiedNodes occupiedNodes(ClusterState state, Failures failures) {
     return advanced(state, failures).occupied();
   }

@@ -5,9 +5,12 @@ import baton.controller.fault.Failures;
 import baton.controller.fault.Quarantine;
 import baton.controller.model.ClusterState;
 import baton.controller.query.Requester;
+import baton.controller.query.tally.QueueGroup;
+import baton.controller.query.tally.Tallies;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Counts nodes and jobs once for all viewers. On a small cluster every new state is counted. On a
@@ -20,13 +23,15 @@ public final class Census {
 
   private final TimeSource time;
   private final Quarantine quarantine;
+  private final Tallies tallies;
   private Count last;
   private long reuseUntilNanos;
 
   /** The nodes and jobs of one state. */
-  record Count(ClusterState state, NodeCensus nodes, JobCensus jobs) {}
+  record Count(ClusterState state, NodeCensus nodes, List<QueueGroup> jobs) {}
 
-  public Census(TimeSource time, Quarantine quarantine) {
+  public Census(TimeSource time, Quarantine quarantine, Tallies tallies) {
+    this.tallies = tallies;
     this.time = time;
     this.quarantine = quarantine;
   }
@@ -47,8 +52,7 @@ public final class Census {
     Requester operator = new Requester(Uid.ROOT, Gid.of(0), true, asker.release(), 0, asker.now());
     Failures failures = new Failures();
     NodeCensus nodes = last == null ? NodeCensus.NONE : last.nodes();
-    last =
-        new Count(state, nodes.next(state, operator, failures), new JobCensus(state, asker.now()));
+    last = new Count(state, nodes.next(state, operator, failures), tallies.queue(state, failures));
     quarantine.failed(failures.all());
     long ended = time.monotonicNanos();
     reuseUntilNanos = ended + Math.min(LONGEST_REUSE_NANOS, (ended - began) * REUSE_FACTOR);

@@ -1,5 +1,8 @@
 package baton.controller.web.cluster;
 
+import baton.controller.query.tally.QueueGroup;
+import java.time.Instant;
+
 /**
  * Counts of jobs. Each task of an array counts.
  *
@@ -8,6 +11,13 @@ package baton.controller.web.cluster;
  */
 public record QueueSummary(long running, long pending, Long waitingSince) {
   static final QueueSummary NONE = new QueueSummary(0, 0, null);
+
+  /** Jobs before their begin time do not wait for the cluster. */
+  static QueueSummary of(QueueGroup group, Instant now) {
+    Instant first = group.firstEligible();
+    Long since = first == null || first.isAfter(now) ? null : first.getEpochSecond();
+    return new QueueSummary(group.active(), group.pending(), since);
+  }
 
   QueueSummary plus(QueueSummary other) {
     boolean earlier =

@@ -9,6 +9,7 @@ import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.query.PartitionAnswers;
 import baton.controller.query.Requester;
 import baton.controller.query.Visibility;
+import baton.controller.query.tally.QueueGroup;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -47,14 +48,15 @@ public final class VisibleCluster {
   }
 
   public ClusterSummary summary() {
-    List<JobCensus.Group> jobs = count.jobs().shownBy(visibility);
+    List<QueueGroup> jobs =
+        count.jobs().stream().filter(group -> visibility.shows(group.example())).toList();
     return new ClusterSummary(
         state.config().clusterName(),
         EmulatedRelease.of(state.config()).label(),
         requester.now().getEpochSecond(),
         state.facts().ownership().name().toLowerCase(Locale.ROOT),
         summarize(IntStream.range(0, rows.size())),
-        jobs.stream().map(JobCensus.Group::counts).reduce(QueueSummary.NONE, QueueSummary::plus),
+        jobs.stream().map(this::counts).reduce(QueueSummary.NONE, QueueSummary::plus),
         visibility.partitionsDenied() ? null : partitionRows(jobs));
   }
 
@@ -121,14 +123,18 @@ public final class VisibleCluster {
         : PartitionAnswers.inOrder(state).stream().filter(visibility::shows).toList();
   }
 
-  private List<PartitionRow> partitionRows(List<JobCensus.Group> jobs) {
+  private List<PartitionRow> partitionRows(List<QueueGroup> jobs) {
     Map<PartitionName, QueueSummary> queues = new HashMap<>();
-    for (JobCensus.Group group : jobs) {
-      group.partitions().forEach(name -> queues.merge(name, group.counts(), QueueSummary::plus));
+    for (QueueGroup group : jobs) {
+      group.partitions().forEach(name -> queues.merge(name, counts(group), QueueSummary::plus));
     }
     return partitions(state, visibility).stream()
         .map(one -> row(one, queues.getOrDefault(one.name(), QueueSummary.NONE)))
         .toList();
+  }
+
+  private QueueSummary counts(QueueGroup group) {
+    return QueueSummary.of(group, requester.now());
   }
 
   private PartitionRow row(Partition partition, QueueSummary jobs) {

@@ -59,8 +59,21 @@ final class TalliesTest {
           Set.copyOf(tallies.jobs(state, failures).rows()));
       assertEquals(state.jobs().size(), tallies.jobs(state, failures).sum().records());
       assertEquals(anew.occupiedNodes(state, failures), tallies.occupiedNodes(state, failures));
+      assertEquals(queue(anew, state), queue(tallies, state));
       assertEquals(anew.nodes(state, failures), tallies.nodes(state, failures));
     }
     assertEquals(List.of(), failures.all());
+  }
+
+  /** Without the examples, which depend on the order of counting. */
+  private List<String> queue(Tallies of, ClusterState state) {
+    return of.queue(state, failures).stream()
+        .map(
+            one ->
+                one.example().request().account()
+                    + new QueueGroup(
+                        null, one.partitions(), one.active(), one.pending(), one.firstEligible()))
+        .sorted()
+        .toList();
   }
 }

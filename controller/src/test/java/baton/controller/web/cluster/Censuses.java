@@ -3,6 +3,7 @@ package baton.controller.web.cluster;
 import baton.controller.clock.TimeSource;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.fault.Quarantine;
+import baton.controller.query.tally.Tallies;
 import java.time.Instant;
 
 /** A census whose clock stands still, so that it counts every new state. */
@@ -23,7 +24,7 @@ public final class Censuses {
   private Censuses() {}
 
   public static Census exact() {
-    return new Census(STILL, quarantine());
+    return new Census(STILL, quarantine(), new Tallies());
   }
 
   static Quarantine quarantine() {
