@@ -17,10 +17,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -157,15 +155,8 @@ public final class Api {
   }
 
   private HttpAnswer refusal(String pattern, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof ApiError error) {
-      return error.answer();
-    }
-    if (cause instanceof RejectedExecutionException) {
-      return new ApiError(HttpAnswer.UNAVAILABLE, "The controller is busy. Try again.").answer();
-    }
-    context.quarantine().failed("answering", pattern, null, cause);
-    return new ApiError(HttpAnswer.FAULT, "Internal error. The controller's log has the cause.")
+    return ApiError.of(
+            failure, cause -> context.quarantine().failed("answering", pattern, null, cause))
         .answer();
   }
 }

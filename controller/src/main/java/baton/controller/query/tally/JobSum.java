@@ -17,9 +17,10 @@ import java.util.Map;
  *
  * @param records an array's pending tasks count as one
  * @param tasks each task of an array counts
+ * @param nodes of active jobs only; a shared node counts once for each job
  */
-public record JobSum(long records, long tasks, long cpus, long memoryMiB, long gpus) {
-  public static final JobSum NONE = new JobSum(0, 0, 0, 0, 0);
+public record JobSum(long records, long tasks, long cpus, long memoryMiB, long gpus, long nodes) {
+  public static final JobSum NONE = new JobSum(0, 0, 0, 0, 0, 0);
 
   public static JobSum of(Job job) {
     long tasks = JobArrays.jobCount(job);
@@ -28,10 +29,10 @@ public record JobSum(long records, long tasks, long cpus, long memoryMiB, long g
       Tres held = NodeResources.heldBy(allocation);
       long gpus =
           gpus(GresCounts.held(allocation.nodes().stream().map(NodeAllocation::gres).toList()));
-      return new JobSum(1, tasks, held.cpus(), held.memoryMiB(), gpus);
+      return new JobSum(1, tasks, held.cpus(), held.memoryMiB(), gpus, allocation.nodes().size());
     }
     if (!JobLifecycle.isPending(job)) {
-      return new JobSum(1, tasks, 0, 0, 0);
+      return new JobSum(1, tasks, 0, 0, 0, 0);
     }
     TresCount asked = job.requestedTres();
     return new JobSum(
@@ -39,7 +40,8 @@ public record JobSum(long records, long tasks, long cpus, long memoryMiB, long g
         tasks,
         tasks * (asked == null ? job.request().minCpus() : asked.cpus()),
         tasks * (asked == null ? 0 : asked.memoryMiB()),
-        tasks * gpus(GresCounts.asked(job.request())));
+        tasks * gpus(GresCounts.asked(job.request())),
+        0);
   }
 
   static long gpus(Map<GresKind, Long> counts) {
@@ -56,10 +58,11 @@ public record JobSum(long records, long tasks, long cpus, long memoryMiB, long g
         tasks + other.tasks,
         cpus + other.cpus,
         memoryMiB + other.memoryMiB,
-        gpus + other.gpus);
+        gpus + other.gpus,
+        nodes + other.nodes);
   }
 
   JobSum negated() {
-    return new JobSum(-records, -tasks, -cpus, -memoryMiB, -gpus);
+    return new JobSum(-records, -tasks, -cpus, -memoryMiB, -gpus, -nodes);
   }
 }

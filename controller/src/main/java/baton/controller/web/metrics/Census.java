@@ -2,6 +2,7 @@ package baton.controller.web.metrics;
 
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.NodeState;
 import baton.controller.model.PartitionName;
 import baton.controller.query.LicenseAnswers;
@@ -13,6 +14,7 @@ import baton.controller.query.tally.JobTotals;
 import baton.controller.query.tally.NodeFigures;
 import baton.controller.query.tally.OccupiedNodes;
 import baton.controller.query.tally.Tallies;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.protocol.message.AssociationShares;
 import baton.protocol.message.LicenseInfo;
@@ -31,6 +33,7 @@ import java.util.function.ToLongFunction;
 /** The figures for one scrape. It counts only what is asked for. */
 final class Census {
   static final long BYTES_PER_MIB = 1 << 20;
+  private static final int MOST_LISTED_JOBS = 5000;
 
   private final ClusterState state;
   private final Requester operator;
@@ -96,6 +99,20 @@ final class Census {
 
   Map<String, JobTotals> pendingByReason() {
     return jobs().where(JobGroup::isPending).by(group -> ReasonText.of(group.reason()));
+  }
+
+  /** For series of single jobs. Active jobs come first, then pending ones, then ended ones. */
+  List<Job> listedJobs() {
+    List<Job> listed = new ArrayList<>();
+    for (Predicate<Job> next :
+        List.<Predicate<Job>>of(
+            JobLifecycle::isActive, JobLifecycle::isPending, JobLifecycle::isFinished)) {
+      state.jobs().values().stream()
+          .filter(next)
+          .limit(MOST_LISTED_JOBS - listed.size())
+          .forEach(listed::add);
+    }
+    return listed;
   }
 
   OccupiedNodes occupiedNodes() {

@@ -1,6 +1,7 @@
 package baton.controller.web.metrics;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -27,18 +28,31 @@ final class Exposition {
     sample("gauge", name, labels).append(value).append('\n');
   }
 
+  <T> void gauges(List<Gauge<T>> table, Labels labels, T subject) {
+    table.forEach(row -> gauge(row.name(), labels, row.value().applyAsLong(subject)));
+  }
+
+  /** One of a histogram's series: the suffix is _bucket, _sum or _count. */
+  void histogram(String name, String suffix, Labels labels, double value) {
+    sample("histogram", name, suffix, labels).append(value).append('\n');
+  }
+
   void counter(String name, Labels labels, double value) {
     sample("counter", name, labels).append(value).append('\n');
   }
 
-  /** Writes a sample up to its value. */
   private StringBuilder sample(String type, String name, Labels labels) {
+    return sample(type, name, "", labels);
+  }
+
+  /** Writes a sample up to its value. */
+  private StringBuilder sample(String type, String name, String suffix, Labels labels) {
     StringBuilder lines = metrics.get(name);
     if (lines == null) {
       lines = new StringBuilder("# TYPE " + prefix + name + " " + type + "\n");
       metrics.put(name, lines);
     }
-    lines.append(prefix).append(name);
+    lines.append(prefix).append(name).append(suffix);
     if (!labels.text().isEmpty()) {
       lines.append('{').append(labels.text()).append('}');
     }

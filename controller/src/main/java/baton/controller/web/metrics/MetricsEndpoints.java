@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -51,11 +49,13 @@ public final class MetricsEndpoints {
   private final Login login;
   private final Host host;
   private final Executor thread;
+  private final NodeHistory history = new NodeHistory(); // only on that thread
+  private final EndedJobs ended = new EndedJobs(); // only on that thread
   private List<AssociationShares> shares; // guarded by this
   private long sharesNanos; // guarded by this
 
   /**
-   * @param thread counts and writes; a scrape that it rejects gets status 503
+   * @param thread a single one, which counts and writes; a scrape that it rejects gets status 503
    */
   public MetricsEndpoints(
       RpcContext context, Tallies tallies, Login login, Host host, Executor thread) {
@@ -79,7 +79,10 @@ public final class MetricsEndpoints {
             withSdiag("vpenso", (all, sdiag) -> VpensoFamily.text(all, sdiag, shares(all), false)),
             withSdiag("sckyzo", (all, sdiag) -> VpensoFamily.text(all, sdiag, shares(all), true)),
             withSdiag("rivosinc", RivosFamily::text),
-            withSdiag("soperator", SoperatorFamily::text));
+            family("jontk", JontkFamily::text),
+            family("oci", OciFamily::text),
+            withSdiag("cyclecloud", (all, sdiag) -> CycleCloudFamily.text(all, sdiag, ended)),
+            withSdiag("soperator", (all, sdiag) -> SoperatorFamily.text(all, sdiag, history)));
     families.forEach(
         (name, text) -> routes.get("/metrics/" + name, request -> serve(request, text)));
   }
@@ -213,15 +216,9 @@ public final class MetricsEndpoints {
   }
 
   private HttpAnswer refusal(HttpRequest request, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof ApiError error) {
-      return HttpAnswer.text(error.status(), error.getMessage() + "\n");
-    }
-    if (cause instanceof RejectedExecutionException) {
-      return HttpAnswer.unavailable("Too many scrapes are waiting.\n");
-    }
-    context.quarantine().failed(TASK, request.path(), null, cause);
-    return HttpAnswer.text(
-        HttpAnswer.FAULT, "Internal error. The controller's log has the cause.\n");
+    ApiError error =
+        ApiError.of(
+            failure, cause -> context.quarantine().failed(TASK, request.path(), null, cause));
+    return HttpAnswer.text(error.status(), error.getMessage() + "\n");
   }
 }

@@ -13,18 +13,11 @@ import baton.controller.rules.jobcomp.ReasonText;
 import baton.protocol.message.NodeInfo;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /** The names of nebius/soperator that its dashboards query: a series for each node and job. */
 final class SoperatorFamily {
-  /** Active jobs come first, then pending ones, then those that have ended. */
-  private static final int MOST_JOBS = 5000;
-
   private static final int MOST_JOB_NODES = 50_000;
 
   private static final Map<String, NodeFlag> FLAGS_IF_SET =
@@ -43,9 +36,11 @@ final class SoperatorFamily {
 
   private SoperatorFamily() {}
 
-  static String text(Census census, Diagnostics diagnostics) {
+  static String text(Census census, Diagnostics diagnostics, NodeHistory history) {
     Exposition out = new Exposition("slurm_");
     census.nodes().forEach(node -> node(out, node));
+    history.observe(census.nodes(), census.now());
+    history.write(out);
     jobs(out, census);
     out.gauge("controller_server_thread_count", diagnostics.scheduling().serverThreadCount());
     for (Diagnostics.Requests one : diagnostics.byType()) {
@@ -69,11 +64,8 @@ final class SoperatorFamily {
     NodeInfo info = node.info();
     Labels name = Labels.of("node_name", node.name());
     Labels labels =
-        name.and("instance_id", info.instanceId())
-            .and("state_base", node.base().name())
-            .and("state_is_drain", node.has(NodeFlag.DRAIN))
-            .and("state_is_maintenance", node.has(NodeFlag.MAINTENANCE))
-            .and("state_is_reserved", node.has(NodeFlag.RESERVED))
+        stateLabels(node)
+            .and("instance_id", info.instanceId())
             .and("is_unavailable", isUnavailable(node) ? "true" : null)
             .and("reservation_name", info.reservationName())
             .and("address", info.nodeAddress())
@@ -90,7 +82,15 @@ final class SoperatorFamily {
     out.gauge("node_memory_allocated_bytes", name, info.allocatedMemory() * unit);
   }
 
-  private static boolean isUnavailable(NodeFigures node) {
+  static Labels stateLabels(NodeFigures node) {
+    return Labels.of("node_name", node.name())
+        .and("state_base", node.base().name())
+        .and("state_is_drain", node.has(NodeFlag.DRAIN))
+        .and("state_is_maintenance", node.has(NodeFlag.MAINTENANCE))
+        .and("state_is_reserved", node.has(NodeFlag.RESERVED));
+  }
+
+  static boolean isUnavailable(NodeFigures node) {
     return node.base() == NodeState.DOWN
         || node.base() == NodeState.UNKNOWN
         || node.standing() == NodeStanding.DRAINED
@@ -100,15 +100,8 @@ final class SoperatorFamily {
   }
 
   private static void jobs(Exposition out, Census census) {
-    Collection<Job> all = census.state().jobs().values();
-    List<Job> shown = new ArrayList<>();
-    for (Predicate<Job> next :
-        List.<Predicate<Job>>of(
-            JobLifecycle::isActive, JobLifecycle::isPending, JobLifecycle::isFinished)) {
-      all.stream().filter(next).limit(MOST_JOBS - shown.size()).forEach(shown::add);
-    }
     int jobNodes = 0;
-    for (Job job : shown) {
+    for (Job job : census.listedJobs()) {
       Labels id = Labels.of("job_id", Long.toString(job.id().value()));
       out.gauge("job_info", described(id, job), 1);
       if (job.allocation().isEmpty() || job.startTime() == null || JobLifecycle.isPending(job)) {

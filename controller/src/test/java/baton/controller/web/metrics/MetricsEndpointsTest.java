@@ -15,7 +15,9 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.query.tally.Tallies;
 import baton.controller.rpc.handler.Identities;
@@ -56,6 +58,9 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
           "sckyzo",
           "rivosinc",
           "slinky",
+          "jontk",
+          "oci",
+          "cyclecloud",
           "soperator");
 
   private final Fixture cluster = Fixture.withNodes(2);
@@ -95,6 +100,40 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
     assertHas("rivosinc", "slurm_node_count_per_state{state=\"mix\"} 1");
     assertHas("slinky", "slurm_nodes_mixed_total 1");
     assertHas("soperator", "slurm_node_job{job_id=\"1\",node_name=\"n1\"} 1");
+    assertHas("jontk", "slurm_node_cpus_allocated{node=\"n1\",partition=\"main\"} 2");
+    assertHas("oci", "slurm_alloc_nodes_user_count{user=\"alice\"} 1");
+    assertHas("oci", "slurm_node_state_count{state=\"DRAIN\"} 1");
+    assertHas(
+        "cyclecloud",
+        "sinfo_partition_nodes_state{partition=\"main\",state=\"drained\","
+            + "reason=\"by hand\",node_list=\"n2\"} 1");
+  }
+
+  @Test
+  void onlyWhatHappensBetweenScrapesIsCountedAndOnlyOnce() throws IOException {
+    assertFalse(text(get("soperator")).contains("fails_total"), "n2 was drained before");
+    assertFalse(text(get("cyclecloud")).contains("sacct_"));
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    assertHas("soperator", "slurm_node_draining_duration_seconds_count 0.0");
+    cluster.end(JobId.of(1), 0);
+    for (int scrape = 0; scrape < 2; scrape++) {
+      assertHas("soperator", "slurm_node_draining_duration_seconds_count 1.0");
+      assertHas(
+          "cyclecloud", "sacct_terminal_jobs_total{partition=\"main\",state=\"completed\"} 1.0");
+    }
+    List<String> fails =
+        text(get("soperator")).lines().filter(line -> line.startsWith("slurm_node_fails")).toList();
+    assertEquals(1, fails.size());
+    assertTrue(fails.get(0).matches(".*node_name=\"n1\".* 1\\.0"), fails.get(0));
+  }
+
+  @Test
+  void onlyPrivateDataHidesTheNamesOfPartitions() {
+    Partition main = cluster.state().partitions().values().iterator().next();
+    cluster.show(state -> state.with(main.toBuilder().flags(PartitionFlag.HIDDEN.bit()).build()));
+    assertTrue(open().contains("partition=\"main\""), "as sinfo --all shows it to anybody");
+    cluster.configure(config -> config.privateData(PrivateDataFlag.PARTITIONS.bit()));
+    assertFalse(open().contains("partition"));
   }
 
   @Test
@@ -107,7 +146,7 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
     for (String family : FAMILIES) {
       Set<String> series = new HashSet<>();
       for (String line : text(get(family)).lines().toList()) {
-        assertTrue(line.matches("(# TYPE )?(slurm|baton)_.* \\S+"), line);
+        assertTrue(line.matches("(# TYPE )?(slurm|baton|sdiag|sinfo|squeue|sacct)_.* \\S+"), line);
         assertTrue(series.add(line.substring(0, line.lastIndexOf(' '))), line);
       }
     }
