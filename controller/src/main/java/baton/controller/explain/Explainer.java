@@ -80,7 +80,8 @@ public final class Explainer {
       ready = parts.size() == 1 ? obstacles.ready() : null;
     }
     if (parts.size() > 1 && outlook != Outlook.NEVER) {
-      Optional<Condition> together = JointLimits.of(inquiry, parts);
+      Optional<Condition> together =
+          JointNodes.of(inquiry, parts).or(() -> JointLimits.of(inquiry, parts));
       together.ifPresent(conditions::add);
       outlook = together.map(Condition::waitingHelps).orElse(Outlook.YES).and(outlook);
     }

@@ -11,7 +11,7 @@ import java.util.List;
  * @param waitingHelps null unless the job waits
  * @param conditions all that keep it waiting, the most lasting first
  * @param queue its place in each partition where it competes for nodes
- * @param forecast null unless the job waits
+ * @param forecast null unless the job waits and a forecast was asked for
  * @param time when this was true
  */
 public record Explanation(

@@ -53,6 +53,11 @@ public final class ForecastWords {
                     + Words.span(Duration.between(now, until))
                     + ". The queue is too long to look further.");
       }
+      case MAY_NOT_START ->
+          expected(
+              forecast,
+              "none",
+              "It may or may not start: that depends on the very second at which other jobs end.");
       case UNKNOWN ->
           expected(forecast, "none", "No start can be foreseen from the passing of time alone.");
     };

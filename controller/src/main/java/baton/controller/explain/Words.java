@@ -1,5 +1,6 @@
 package baton.controller.explain;
 
+import baton.controller.forecast.LimitText;
 import baton.controller.model.Job;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobWords;
@@ -54,12 +55,7 @@ final class Words {
 
   /** A time limit, exactly and as --time takes it. */
   static String limit(long minutes) {
-    if (minutes >= NoVal.NO_VAL) {
-      return "unlimited";
-    }
-    Duration time = Duration.ofMinutes(minutes);
-    return (time.toDays() > 0 ? time.toDays() + "-" : "")
-        + String.format(Locale.ROOT, "%02d:%02d:00", time.toHoursPart(), time.toMinutesPart());
+    return minutes >= NoVal.NO_VAL ? "unlimited" : LimitText.of(minutes);
   }
 
   /** "in 2 h", "5 min ago". Sentences hold no clock times, as the reader's zone is unknown. */

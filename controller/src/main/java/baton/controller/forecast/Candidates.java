@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -109,7 +108,7 @@ final class Candidates {
             limit ->
                 new Candidate(
                     Kind.SHORTER_TIME_LIMIT,
-                    timeText(limit),
+                    LimitText.of(limit),
                     JobChanges.builder().timeLimitMinutes(limit).build()))
         .toList();
   }
@@ -159,11 +158,5 @@ final class Candidates {
         .filter(value -> value > 0 && value < current && value < NoVal.NO_VAL)
         .distinct()
         .sorted(Comparator.reverseOrder());
-  }
-
-  private static String timeText(long minutes) {
-    Duration time = Duration.ofMinutes(minutes);
-    String clock = String.format(Locale.ROOT, "%02d:%02d:00", time.toHoursPart(), minutes % 60);
-    return time.toDays() == 0 ? clock : time.toDays() + "-" + clock;
   }
 }

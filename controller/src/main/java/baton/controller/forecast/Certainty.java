@@ -20,6 +20,8 @@ public enum Certainty {
   DEPENDS_ON_UNLIMITED_JOB,
   /** It does not start in the part of the future that could be computed. There is no time. */
   BEYOND_BOUND,
+  /** It starts in some futures and not in others that differ by seconds. There is no time. */
+  MAY_NOT_START,
   /** The passing of time alone does not start it, or nothing can be said. There is no time. */
   UNKNOWN
 }

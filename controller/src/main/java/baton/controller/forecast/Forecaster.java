@@ -22,6 +22,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -54,7 +56,6 @@ public final class Forecaster {
   private final Work work;
   private final Failures failures = new Failures();
   private final Verdict verdict;
-  private boolean triedAll = true;
 
   /** Above 0 only for a job that waits in vain, in a queue too long to be played. */
   private int verdictsLeft;
@@ -77,14 +78,26 @@ public final class Forecaster {
   }
 
   /**
-   * The prospects of a job. It is {@link Certainty#UNKNOWN} for one that does not wait, and while
+   * For one answer. That is {@link Certainty#UNKNOWN} for a job that does not wait, and while
    * slurmctld has the cluster.
    *
    * @param job a record of {@code state}
    * @param task one of the tasks that an array's record stands for; empty for all of them
    * @param zone in which reservations repeat
-   * @param visible the partitions that the viewer may see
+   * @param inTime false once the time is up; see {@link Work}
    */
+  public static Forecaster of(
+      ClusterState state,
+      Job job,
+      OptionalLong task,
+      Instant now,
+      ZoneId zone,
+      Verdict verdict,
+      BooleanSupplier inTime) {
+    return new Forecaster(state, job, task, now, zone, new Work(WORK_UNITS, inTime), verdict);
+  }
+
+  /** The prospects without a limit on time, and so the same on every call. */
   public static Prospects prospects(
       ClusterState state,
       Job job,
@@ -93,44 +106,73 @@ public final class Forecaster {
       ZoneId zone,
       Predicate<Partition> visible,
       Verdict verdict) {
-    return new Forecaster(state, job, task, now, zone, new Work(WORK_UNITS), verdict)
-        .prospects(visible);
+    return of(state, job, task, now, zone, verdict, () -> true).prospects(visible);
   }
 
-  Prospects prospects(Predicate<Partition> visible) {
+  /**
+   * The forecast, and the changes that help.
+   *
+   * @param visible the partitions that the viewer may see
+   */
+  public Prospects prospects(Predicate<Partition> visible) {
+    return answer(plain -> suggestions(plain, visible));
+  }
+
+  /** The forecast alone, for a viewer who cannot change the job. */
+  public Prospects withoutSuggestions() {
+    return answer(plain -> List.of());
+  }
+
+  private Prospects answer(Function<Forecast, List<Suggestion>> changes) {
     Forecast plain = Forecast.UNKNOWN;
-    List<Suggestion> suggestions = new ArrayList<>();
+    List<Suggestion> suggestions = List.of();
     try {
       if (JobLifecycle.isPending(job) && state.facts().ownership().runs()) {
         plain = crossChecked(rehearse(state, Timing.EXACT, Instant.MAX), state);
-        boolean inVain =
-            plain.certainty() == Certainty.BEYOND_BOUND && !verdict.waitingHelps(state, job, now);
-        if (!inVain && now.equals(plain.computedUntil()) && Rehearsal.hasLongQueue(state)) {
-          // the present alone was too much work, and each change would get a smaller share
-          return new Prospects(plain, List.of(), false, failures.take());
-        }
-        verdictsLeft = inVain ? MOST_VERDICTS : 0;
-        Instant latest = inVain ? Instant.MAX : latestUseful(plain);
-        List<Found> helpful = new ArrayList<>();
-        Candidates candidates = new Candidates(state, job, visible);
-        for (Kind kind : Kind.values()) {
-          best(candidates.of(kind), latest).ifPresent(helpful::add);
-        }
-        // last, so that a short bound costs certainty and not suggestions
-        for (Found found : helpful) {
-          Suggestion one = found.suggestion();
-          Forecast checked = crossChecked(one.forecast(), found.changed());
-          suggestions.add(new Suggestion(one.kind(), one.value(), one.command(), checked));
+        suggestions = changes.apply(plain);
+        if (plain.certainty() == Certainty.UNKNOWN && startsWithOtherTiming()) {
+          plain = Forecast.at(Certainty.MAY_NOT_START, null);
         }
       }
     } catch (RuntimeException | StackOverflowError cause) {
       failures.add(TASK, job.id(), job, cause);
-      triedAll = false;
+    }
+    return new Prospects(plain, suggestions, failures.take());
+  }
+
+  private List<Suggestion> suggestions(Forecast plain, Predicate<Partition> visible) {
+    boolean inVain =
+        plain.certainty() == Certainty.BEYOND_BOUND && !verdict.waitingHelps(state, job, now);
+    if (!inVain && now.equals(plain.computedUntil()) && Rehearsal.hasLongQueue(state)) {
+      // the present alone was too much work, and each change would get a smaller share
+      return List.of();
+    }
+    verdictsLeft = inVain ? MOST_VERDICTS : 0;
+    Instant latest = inVain ? Instant.MAX : latestUseful(plain);
+    List<Found> helpful = new ArrayList<>();
+    Candidates candidates = new Candidates(state, job, visible);
+    for (Kind kind : Kind.values()) {
+      best(candidates.of(kind), latest).ifPresent(helpful::add);
+    }
+    // last, so that a short bound costs certainty and not suggestions
+    List<Suggestion> suggestions = new ArrayList<>();
+    for (Found found : helpful) {
+      Suggestion one = found.suggestion();
+      Forecast checked = crossChecked(one.forecast(), found.changed());
+      suggestions.add(new Suggestion(one.kind(), one.value(), one.command(), checked));
     }
     suggestions.sort(
         Comparator.comparing(
             one -> one.forecast().start(), Comparator.nullsLast(Comparator.naturalOrder())));
-    return new Prospects(plain, suggestions, triedAll, failures.take());
+    return suggestions;
+  }
+
+  /** Seconds decide whether a reservation is still there, or an awaited job escapes preemption. */
+  private boolean startsWithOtherTiming() {
+    return verdict.waitingHelps(state, job, now)
+        && Timing.OTHERS.stream()
+            .map(timing -> rehearse(state, timing, Instant.MAX).certainty())
+            .anyMatch(one -> one == Certainty.IF_LIMITS_ARE_USED || one == Certainty.OPEN);
   }
 
   private Forecast rehearse(ClusterState from, Timing timing, Instant latest) {
@@ -142,7 +184,7 @@ public final class Forecaster {
     if (exact.certainty() != Certainty.IF_LIMITS_ARE_USED) {
       return exact;
     }
-    for (Timing timing : List.of(Timing.EARLY, Timing.LATE)) {
+    for (Timing timing : Timing.OTHERS) {
       Forecast other = rehearse(from, timing, exact.start().plus(MOST_SHIFT));
       if (other.certainty() != Certainty.IF_LIMITS_ARE_USED
           || Duration.between(exact.start(), other.start()).abs().compareTo(MOST_SHIFT) > 0) {
@@ -195,7 +237,6 @@ public final class Forecaster {
           // nothing else can start a job that is stuck, so its time need not be known
           default -> forecast.certainty() != Certainty.UNKNOWN && isFreedIn(outcome.next());
         };
-    triedAll &= helps || !forecast.hitBound();
     return helps
         ? Optional.of(
             new Found(

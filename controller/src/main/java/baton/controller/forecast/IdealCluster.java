@@ -199,22 +199,19 @@ final class IdealCluster {
     }
   }
 
-  /**
-   * Unless the timing is exact, one node is free before the job's others. If it is late, a cycle
-   * comes even before that, in which the job no longer counts against limits.
-   */
   private void endEpilogs(Effect effect) {
     List<NodeName> nodes = new ArrayList<>(effect.nodes());
     if (nodes.isEmpty()) {
       return;
     }
-    switch (timing) {
-      case EXACT -> {
+    switch (timing.nodes()) {
+      case TOGETHER -> {
         endEpilogs(effect.jobId(), nodes);
         return;
       }
-      case EARLY -> endEpilogs(effect.jobId(), List.of(nodes.remove(0)));
-      case LATE -> epilogs.add(new Epilog(effect.jobId(), List.of(nodes.remove(nodes.size() - 1))));
+      case FIRST_AHEAD -> endEpilogs(effect.jobId(), List.of(nodes.remove(0)));
+      case LAST_AHEAD ->
+          epilogs.add(new Epilog(effect.jobId(), List.of(nodes.remove(nodes.size() - 1))));
     }
     if (!nodes.isEmpty()) {
       epilogs.add(new Epilog(effect.jobId(), nodes));

@@ -8,11 +8,9 @@ import java.util.List;
  *
  * @param forecast its start if nobody changes it
  * @param suggestions at most one of each kind, the earliest start first
- * @param triedAll false if the bound on work left changes untried
  * @param failures what threw, for the caller's quarantine
  */
-public record Prospects(
-    Forecast forecast, List<Suggestion> suggestions, boolean triedAll, List<Failure> failures) {
+public record Prospects(Forecast forecast, List<Suggestion> suggestions, List<Failure> failures) {
   public Prospects {
     suggestions = List.copyOf(suggestions);
     failures = List.copyOf(failures);

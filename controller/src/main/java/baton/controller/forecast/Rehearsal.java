@@ -170,7 +170,7 @@ final class Rehearsal {
     if (next.equals(Instant.MAX) || next.isAfter(latest)) {
       return false;
     }
-    List<Job> ending = agenda.endingBy(timing == Timing.EXACT ? next : next.plus(Timing.CLOSE));
+    List<Job> ending = agenda.endingBy(next.plus(timing.close()));
     for (Job job : ending) {
       lastProgress = next;
       if (agenda.isUnlimited(job)) {
@@ -179,7 +179,7 @@ final class Rehearsal {
       }
     }
     assumes = true;
-    if (timing == Timing.EXACT || ending.isEmpty()) {
+    if (timing.isExact() || ending.isEmpty()) {
       cluster.advance(next, ending);
     } else {
       Instant shifted = next.plus(timing.shift());

@@ -2,10 +2,12 @@ package baton.controller.forecast;
 
 import baton.controller.model.ClusterState;
 import baton.controller.scheduler.Plan;
+import java.util.function.BooleanSupplier;
 
 /**
  * The bound on one answer. It is a count, so every controller gives the same answer for the same
- * state. The weights make a unit about a microsecond.
+ * state. The weights make a unit about a microsecond. Where they are far off, or the machine is
+ * busy, the caller's time limit ends the work first.
  */
 final class Work {
   private static final long PER_CYCLE = 100;
@@ -17,14 +19,22 @@ final class Work {
   private static final long NODES_PER_SEARCH_UNIT = 20;
   private static final long PER_RECORD = 30;
 
+  /** The first tenth of the work is done however long it takes. */
+  private static final long UNTIMED_PART = 10;
+
   private final Work whole;
+  private final BooleanSupplier inTime;
   private long left;
 
-  Work(long units) {
-    this(null, units);
+  Work(long units, BooleanSupplier inTime) {
+    this.whole = null;
+    this.left = units;
+    // small answers stay the same on a controller that has just started, or stalls
+    this.inTime = () -> units - left < units / UNTIMED_PART || inTime.getAsBoolean();
   }
 
   private Work(Work whole, long units) {
+    this.inTime = whole.inTime;
     this.whole = whole;
     this.left = units;
   }
@@ -38,13 +48,13 @@ final class Work {
   }
 
   boolean isSpent() {
-    return left <= 0;
+    return left <= 0 || !inTime.getAsBoolean();
   }
 
   /** Pays for the start of a cycle, which sorts the queue; false if that is too much. */
   boolean beginCycle(ClusterState state) {
     long units = ofCycle(state);
-    boolean affordable = units <= left;
+    boolean affordable = units <= left && inTime.getAsBoolean();
     if (affordable) {
       spend(units);
     }

@@ -313,6 +313,13 @@ class ExplainedCasesTest {
     assertShows("What would start it sooner\n  Shorten the time limit to 00:07:00", text);
   }
 
+  @Test
+  void componentsThatTogetherNeedMoreNodesThanExistNeverStart() {
+    int nodes = cluster.state().nodes().size();
+    assertNeverStarts(components(job().minNodes(nodes).minCpus(nodes), job()), "Resources");
+    assertEquals(Outlook.YES, explain(components(job(), job())).waitingHelps());
+  }
+
   private void assertNeverStarts(JobId id, String reason) {
     cluster.schedule();
     assertEquals(JobState.PENDING, cluster.job(id).state());

@@ -55,7 +55,7 @@ class ForecasterTest {
                 task,
                 cluster.now(),
                 ZoneOffset.UTC,
-                new Work(units),
+                new Work(units, () -> true),
                 Explainer::waitingHelps)
             .prospects(visible);
     assertEquals(List.of(), prospects.failures());
@@ -154,6 +154,16 @@ class ForecasterTest {
   }
 
   @Test
+  void theTimeLimitEndsAllButTheFirstOfTheWork() {
+    Work late = new Work(PLENTY, () -> false);
+    Work share = late.share(cluster.state());
+    assertTrue(share.beginCycle(cluster.state()));
+    share.changed(5_000);
+    assertTrue(late.isSpent());
+    assertFalse(share.beginCycle(cluster.state()));
+  }
+
+  @Test
   void theBoundIsTold() {
     JobId last = queued(wholeNode(10));
     for (int i = 0; i < 30; i++) {
@@ -163,7 +173,6 @@ class ForecasterTest {
     Prospects beyond = ask(dependent, OptionalLong.empty(), 5_000, one -> true);
     assertEquals(Certainty.BEYOND_BOUND, beyond.forecast().certainty());
     assertTrue(beyond.forecast().hitBound());
-    assertFalse(beyond.triedAll());
     Forecast planned = ask(last, OptionalLong.empty(), 5_000, one -> true).forecast();
     assertEquals(Certainty.BACKFILL_PLAN, planned.certainty());
     assertTrue(planned.hitBound());

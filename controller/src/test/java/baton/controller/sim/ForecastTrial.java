@@ -78,8 +78,11 @@ final class ForecastTrial {
       if (prospects.forecast().start() != null) {
         note("forecasts");
         compare(who, prospects.forecast(), start);
-      } else if (prospects.forecast().certainty() == Certainty.UNKNOWN && start.isPresent()) {
-        misses.add(who + " has no forecast, and starts at " + start.get());
+      } else if (prospects.forecast().certainty() == Certainty.UNKNOWN) {
+        note("no start");
+        start.ifPresent(time -> misses.add(who + " has no forecast, and starts at " + time));
+      } else if (prospects.forecast().certainty() == Certainty.MAY_NOT_START) {
+        note(start.isPresent() ? "may not start, and starts" : "may not start, and does not");
       }
       if (Explainer.outlook(state, job, now) == Outlook.NEVER) {
         note("hopeless");

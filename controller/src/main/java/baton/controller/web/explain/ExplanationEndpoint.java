@@ -23,6 +23,7 @@ import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
 import baton.controller.web.ApiJson;
 import baton.controller.web.Viewer;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.OptionalLong;
@@ -32,14 +33,18 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
 /**
- * Answers why a job waits. That takes searches for nodes and trial plans, so it has one thread of
- * its own: a crowd of askers waits for each other, and takes no more than a core.
+ * Answers why a job waits. Forecasts take trial plans, so they have one thread of their own: a
+ * crowd of askers waits for each other. Conditions alone have another, and wait for no forecast.
  */
 public final class ExplanationEndpoint implements AutoCloseable {
   private static final int WAITING_REQUESTS = 32;
 
+  /** After this, no more of the future is played. */
+  private static final Duration FORECAST_TIME = Duration.ofSeconds(3);
+
   private final RpcContext context;
-  private final ExecutorService thread = Background.threads("explain", 1, WAITING_REQUESTS);
+  private final ExecutorService conditions = Background.threads("explain", 1, WAITING_REQUESTS);
+  private final ExecutorService forecasts = Background.threads("forecast", 1, WAITING_REQUESTS);
   private final Turns turns = new Turns();
 
   public ExplanationEndpoint(RpcContext context) {
@@ -50,20 +55,32 @@ public final class ExplanationEndpoint implements AutoCloseable {
     api.add(
         "GET",
         "/api/v1/jobs/{id}/explanation",
-        call ->
-            turns.take(
-                call.viewer().uid(),
-                () -> userName(call).thenApplyAsync(name -> answer(call, name), thread)));
+        call -> {
+          boolean forecast = wantsForecast(call);
+          ExecutorService thread = forecast ? forecasts : conditions;
+          return turns.take(
+              call.viewer().uid(),
+              () -> userName(call).thenApplyAsync(name -> answer(call, name, forecast), thread));
+        });
     return this;
   }
 
-  private HttpAnswer answer(ApiCall call, String userName) {
+  private static boolean wantsForecast(ApiCall call) {
+    return switch (call.request().parameter("forecast").orElse("true")) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw new ApiError(HttpAnswer.BAD_REQUEST, "forecast is true or false.");
+    };
+  }
+
+  private HttpAnswer answer(ApiCall call, String userName, boolean forecast) {
     Explanation explanation =
         explain(
             call.state(),
             call.requester(),
             userName,
             call.request().variable("id"),
+            forecast,
             context.quarantine()::failed);
     String accepted = call.request().header("Accept").orElse("");
     return accepted.contains("text/plain") && !accepted.contains("json")
@@ -77,6 +94,7 @@ public final class ExplanationEndpoint implements AutoCloseable {
       Requester requester,
       String userName,
       String id,
+      boolean forecast,
       Consumer<List<Failure>> quarantine) {
     if (!JobFinder.isId(id)) {
       throw new ApiError(HttpAnswer.BAD_REQUEST, "A job id looks like 7, 7_3 or 7+1.");
@@ -97,24 +115,29 @@ public final class ExplanationEndpoint implements AutoCloseable {
             ? job
             : job.toBuilder().arrayPendingTasks(null).arrayTaskId(task.getAsLong()).build();
     Explanation explanation = Explainer.of(state, requester, userName, named);
-    if (explanation.waitingHelps() == null) {
+    if (!forecast || explanation.waitingHelps() == null) {
       return explanation;
     }
-    Prospects prospects =
-        Forecaster.prospects(
+    long deadline = System.nanoTime() + FORECAST_TIME.toNanos();
+    Forecaster forecaster =
+        Forecaster.of(
             state,
             job,
             task,
             requester.now(),
             ZoneId.systemDefault(),
-            partition -> !visibility.partitionsDenied() && visibility.shows(partition),
-            Explainer::waitingHelps);
-    quarantine.accept(prospects.failures());
+            Explainer::waitingHelps,
+            () -> System.nanoTime() - deadline < 0);
     // suggestions name the owner's QOS and partitions, and others could not apply them
     boolean mayChange = requester.operator() || job.request().userId().equals(requester.uid());
+    Prospects prospects =
+        mayChange
+            ? forecaster.prospects(one -> !visibility.partitionsDenied() && visibility.shows(one))
+            : forecaster.withoutSuggestions();
+    quarantine.accept(prospects.failures());
     return explanation.with(
         ForecastWords.of(prospects.forecast(), state, visibility, requester.now()),
-        mayChange ? prospects.suggestions().stream().map(ForecastWords::of).toList() : List.of());
+        prospects.suggestions().stream().map(ForecastWords::of).toList());
   }
 
   /** Null if the name is not needed or not known; fewer reservations are named then. */
@@ -133,6 +156,7 @@ public final class ExplanationEndpoint implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    conditions.shutdownNow();
+    forecasts.shutdownNow();
   }
 }

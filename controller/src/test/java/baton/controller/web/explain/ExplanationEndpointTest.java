@@ -71,7 +71,20 @@ class ExplanationEndpointTest {
             .join());
   }
 
+  @Test
+  void onlyTheOwnerGetsSuggestionsAndConditionsComeAloneOnRequest() {
+    String id = cluster.accepted(Fixture.batch().userId(ALICE).priorityAsked(0)).toString();
+    Explanation whole = explain(id, ALICE);
+    assertEquals("scontrol release " + id, whole.suggestions().get(0).command());
+    assertEquals(whole.with(whole.forecast(), List.of()), explain(id, BOB));
+    assertEquals(whole.with(null, List.of()), explain(id, ALICE, false));
+  }
+
   private Explanation explain(String id, Uid viewer) {
+    return explain(id, viewer, true);
+  }
+
+  private Explanation explain(String id, Uid viewer, boolean forecast) {
     ClusterState state = cluster.state();
     Requester requester =
         new Requester(
@@ -82,6 +95,6 @@ class ExplanationEndpointTest {
             0,
             cluster.now());
     return ExplanationEndpoint.explain(
-        state, requester, null, id, failures -> assertEquals(List.of(), failures));
+        state, requester, null, id, forecast, failures -> assertEquals(List.of(), failures));
   }
 }
