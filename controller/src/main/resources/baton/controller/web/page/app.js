@@ -22,7 +22,7 @@ function App() {
     <button class="skip" onClick=${() => main.current.focus()}>Skip to content</button>
     <header class="top">
       <a class="brand" href="#/"><img src="page/icon.svg" alt="" width="22" height="22" />Baton</a>
-      ${viewer?.may_read && html`<${Navigation} current=${view?.under ?? view?.path} />`}
+      ${viewer?.may_read && html`<${Navigation} current=${view?.under ?? view?.path} viewer=${viewer} />`}
       <div class="actions">
         ${viewer?.may_read && html`<${Connection} lost=${lost} />`}
         ${viewer && html`<${Account} viewer=${viewer} path=${path} />`}
@@ -67,9 +67,19 @@ function Account({ viewer, path }) {
   return viewer.may_read && path !== LOGIN && html`<a class="button" href=${address}>Log in</a>`;
 }
 
-function Navigation({ current }) {
-  return html`<nav aria-label="Views">
-    ${VIEWS.filter((view) => view.title).map(({ path, title }) => html`
+function Navigation({ current, viewer }) {
+  const nav = useRef();
+  // On a phone the entries may not all fit.
+  useEffect(() => {
+    const observer = new ResizeObserver(([{ target }]) => {
+      target.scrollLeft = target.querySelector('[aria-current]')?.offsetLeft - target.clientWidth / 2;
+    });
+    observer.observe(nav.current);
+    return () => observer.disconnect();
+  }, [current]);
+  const offered = (view) => view.title && !(view.forOperators && viewer.role === 'user');
+  return html`<nav ref=${nav} aria-label="Views">
+    ${VIEWS.filter(offered).map(({ path, title }) => html`
       <a href="#${path}" aria-current=${path === current ? 'page' : undefined}>${title}</a>`)}
   </nav>`;
 }

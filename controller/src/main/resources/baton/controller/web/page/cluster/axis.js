@@ -26,9 +26,10 @@ export function ticks(start, end) {
   return found;
 }
 
-/** @param {{ start: number, end: number }} props */
-export function TimeAxis({ start, end }) {
+/** @param {{ start: number, end: number, now?: number }} props */
+export function TimeAxis({ start, end, now }) {
   return html`<div class="axis" aria-hidden="true">
     ${ticks(start, end).map(({ left, label }) => html`<span style=${{ left }}>${label}</span>`)}
+    ${now && html`<span class="now" style=${{ left: `${(100 * (now - start)) / (end - start)}%` }}>now</span>`}
   </div>`;
 }

@@ -1,6 +1,6 @@
 /** How much of a resource is free: `{ total, allocated, free }` from the API. */
 import { Bar, Stat } from '../lib/components.js';
-import { count, NONE } from '../lib/format.js';
+import { count, NONE, percent } from '../lib/format.js';
 import { html } from '../lib/ui.js';
 
 /** The bar's empty part is what is free. */
@@ -15,7 +15,7 @@ function Use({ of: { total, allocated, free }, format }) {
 export function FreeStat({ label, of, format = count }) {
   if (!of?.total) return null;
   return html`<${Stat} label=${label} value=${format(of.free)} detail="of ${format(of.total)}">
-    <${Use} of=${of} format=${format} />
+    <div class="gauge"><${Use} of=${of} format=${format} />${percent(of.allocated, of.total)} used</div>
   <//>`;
 }
 

@@ -65,7 +65,7 @@ export function Chart({ title, history, series: all, format, ceiling, empty }) {
       <${TimeAxis} start=${start} end=${end} />
     </div>
     ${series.length > 0 && html`<details onToggle=${({ target }) => setListed(target.open)}>
-      <summary>Values${pointed && html`<span aria-hidden="true"> at ${dateTime(pointed)}</span>`}</summary>
+      <summary>Values<span aria-hidden="true"> at ${dateTime(pointed ?? read.time)}</span></summary>
       ${listed && html`<div class="values" tabindex="0" role="group" aria-label="${title}: values">
         <${Table} label=${title} rows=${[...points].reverse()} rowKey=${(row) => row.time} columns=${[
           { title: 'Time', cell: (row) => dateTime(row.time) },
@@ -90,5 +90,6 @@ function Line({ history: { start_time: start, step_seconds: step, points }, seri
   return html`<g class=${series.tone}>
     ${!series.dashed && html`<path class="area" d=${lines.map(area).join('')} />`}
     <path class="line ${series.dashed ? 'dashed' : ''}" d=${lines.map((line) => `M${line.join('L')}`).join('')} />
+    <path class="dot" d="M${runs.at(-1).at(-1)}h0" />
   </g>`;
 }

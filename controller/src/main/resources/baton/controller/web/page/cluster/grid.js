@@ -8,6 +8,9 @@ import { html, useEffect, useMemo, useRef, useState } from '../lib/ui.js';
 
 /** Cells are 10 units wide, and this far apart. */
 const PITCH = 12;
+const CELL_SIZES = [30, 24, 18, 12, 9, 6];
+/** The height in pixels that all grids together aim to stay within. */
+const TALLEST = 720;
 const BODY = 'm2 0h6q2 0 2 2v6q0 2-2 2h-6q-2 0-2-2v-6q0-2 2-2z';
 const LOWER_HALF = 'm0 5h10v3q0 2-2 2h-6q-2 0-2-2z';
 const SLASH = 'm2 7 5-5 1 1-5 5z';
@@ -58,6 +61,12 @@ function useWidth() {
   return [element, width];
 }
 
+/** Pixels from cell to cell: the more nodes and the less room, the smaller. A digit needs 18. */
+function cellSize(total, width, gpus) {
+  const fitting = CELL_SIZES.find((size) => total * size * size <= width * TALLEST) ?? CELL_SIZES.at(-1);
+  return gpus ? Math.max(18, fitting) : fitting;
+}
+
 const origin = (place, columns) => [(place % columns) * PITCH + 1, Math.floor(place / columns) * PITCH + 1];
 
 /** Row by row: a browser paints a path again for every tile of the screen that it touches. */
@@ -86,12 +95,13 @@ function drawFreeGpus(grid, nodes, columns) {
  * @param {string} props.title
  * @param {any} props.grid the answer of `/api/v1/node-grid`
  * @param {number[]} props.nodes indexes into its lists; at least one
- * @param {number} props.size pixels from cell to cell
+ * @param {number} props.total the cells of all grids, which share one size
  * @param {boolean} props.gpus whether cells show their number of free GPUs
  */
-export function NodeGrid({ title, grid, nodes, size, gpus }) {
+export function NodeGrid({ title, grid, nodes, total, gpus }) {
   const [element, width] = useWidth();
   const [wanted, setWanted] = useState(null);
+  const size = cellSize(total, width, gpus);
   const columns = Math.max(1, Math.floor(width / size));
   const rows = Math.ceil(nodes.length / columns);
   const cells = useMemo(

@@ -45,23 +45,35 @@ export function apiUrl(path, query) {
  * @param {'GET' | 'POST' | 'DELETE'} method
  * @param {string} url from {@link apiUrl}
  * @param {object} [body]
- * @param {number} [timeoutMs]
+ * @param {object} [options]
+ * @param {number} [options.timeoutMs] for a slow answer, whose absence does not mean an outage
+ * @param {AbortSignal} [options.signal] gives the request up
  * @returns {Promise<any>} the answer's JSON, or null if it has none
  * @throws {ApiError}
  */
-export async function request(method, url, body, timeoutMs = TIMEOUT_MS) {
+export async function request(method, url, body, { timeoutMs, signal } = {}) {
+  const ending = new AbortController();
+  const end = () => ending.abort();
+  const timer = setTimeout(end, timeoutMs ?? TIMEOUT_MS);
+  signal?.addEventListener('abort', end);
   let response, text;
   try {
     response = await fetch(url, {
       method,
       headers: method === 'GET' ? {} : WRITE_HEADERS,
       body: body && JSON.stringify(body),
-      signal: AbortSignal.timeout(timeoutMs),
+      signal: ending.signal,
     });
     text = await response.text();
   } catch {
+    if (signal?.aborted || (timeoutMs && ending.signal.aborted)) {
+      throw new ApiError(UNREACHABLE, 'The answer takes too long.');
+    }
     reachable.set(false);
     throw new ApiError(UNREACHABLE, 'The controller does not answer.');
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', end);
   }
   reachable.set(true);
   const isJson = text && response.headers.get('Content-Type')?.startsWith('application/json');
@@ -108,8 +120,9 @@ export function useApi(path, { query, every = 10, pause = 0, timeoutMs } = {}) {
 
 /** Keeps loading an address, one request at a time, until the returned function is called. */
 function follow(url, { everyMs, pauseMs, timeoutMs }, deliver) {
+  // A browser has six connections to a host, so a view that is left must give up its request.
+  const stop = new AbortController();
   let timer;
-  let stopped = false;
   let busy = false;
   let outdated = false;
   let earliest = 0;
@@ -126,12 +139,12 @@ function follow(url, { everyMs, pauseMs, timeoutMs }, deliver) {
     busy = true;
     outdated = false;
     try {
-      data = await request('GET', url, undefined, timeoutMs);
+      data = await request('GET', url, undefined, { timeoutMs, signal: stop.signal });
     } catch (failure) {
       error = failure instanceof ApiError ? failure : new ApiError(500, 'The answer is not JSON.');
     }
     busy = false;
-    if (stopped) return;
+    if (stop.signal.aborted) return;
     if (error?.status === 401) refusals.set(refusals.value + 1);
     deliver(data, error);
     const tookMs = performance.now() - began;
@@ -145,7 +158,7 @@ function follow(url, { everyMs, pauseMs, timeoutMs }, deliver) {
   });
   load();
   return () => {
-    stopped = true;
+    stop.abort();
     clearTimeout(timer);
     unsubscribe();
   };

@@ -195,12 +195,16 @@ const TYPING_PAUSE_MS = 200;
 export function Search({ label, value = '', onChange }) {
   const [text, setText] = useState(value);
   const timer = useRef();
-  useEffect(() => setText(value), [value]);
+  const reported = useRef(value);
+  // What was reported comes back as the value, and must not erase what was typed since.
+  useEffect(() => {
+    if (value !== reported.current) setText((reported.current = value));
+  }, [value]);
   useEffect(() => () => clearTimeout(timer.current), []);
   const type = ({ target }) => {
     setText(target.value);
     clearTimeout(timer.current);
-    timer.current = setTimeout(() => onChange(target.value), TYPING_PAUSE_MS);
+    timer.current = setTimeout(() => onChange((reported.current = target.value)), TYPING_PAUSE_MS);
   };
   return html`<input type="search" aria-label=${label} placeholder=${label} aria-keyshortcuts="/"
     maxlength="200" value=${text} onInput=${type} />`;

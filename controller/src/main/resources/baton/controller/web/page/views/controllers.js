@@ -12,7 +12,7 @@ const isSilent = (member) => member.heard_millis > SILENT_MS;
 
 export function Controllers() {
   const answer = useApi('controllers', { every: 2, pause: 2 });
-  return html`<${Page} title="Controllers" subtitle=${answer.data && `As ${answer.data.answered_by} sees them`} />
+  return html`<${Page} title="Controllers" subtitle=${answer.data && `As controller ${answer.data.answered_by} sees them`} />
     <${Loaded} answer=${answer}>${(group) => html`
       ${!group.quorum && html`<${Notice} tone="bad">
         This controller has no quorum. Running jobs continue, but it cannot accept or start any until a
@@ -31,7 +31,7 @@ function Totals({ time, quorum, leader, term, committed, last_failover: failover
   const known = quorum && inTouch >= needed;
   const margin = inTouch > needed ? `survives ${plural(inTouch - needed, 'failure')}` : 'survives no failure';
   return html`<div class="stats">
-    <${Stat} label="Leader" value=${(quorum && leader) || 'None'} detail="term ${count(term)}" />
+    <${Stat} label="Leader" value=${quorum && leader ? `Controller ${leader}` : 'None'} detail="term ${count(term)}" />
     <${Stat} label="In contact" value=${known ? `${inTouch} of ${controllers.length}` : NONE}
       detail=${known ? margin : `${needed} of ${controllers.length} needed`} />
     <${Stat} label="Last failover" value=${failover ? relative(failover.time, time) : NONE}

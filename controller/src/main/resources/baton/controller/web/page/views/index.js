@@ -13,6 +13,7 @@ import { Reservations } from './reservations.js';
  * @property {string} path such as `/jobs/:id`
  * @property {Function} component gets `params` from the path and `query`
  * @property {string} [title] puts the view into the navigation
+ * @property {boolean} [forOperators] leaves it out of an ordinary user's navigation
  * @property {string} [under] the path of the navigation's entry that this view belongs to
  */
 
@@ -25,5 +26,5 @@ export const VIEWS = [
   { path: '/nodes/:name', under: '/nodes', component: Node },
   { path: '/reservations', title: 'Reservations', component: Reservations },
   { path: '/controllers', title: 'Controllers', component: Controllers },
-  { path: '/migration', title: 'Migration', component: Migration },
+  { path: '/migration', title: 'Migration', component: Migration, forOperators: true },
 ];

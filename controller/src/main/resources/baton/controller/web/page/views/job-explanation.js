@@ -12,16 +12,34 @@ const OUTLOOKS = {
   NEVER: ['bad', 'Waiting does not help'],
 };
 
-/** @param {{ id: string }} props */
-export function Explanation({ id }) {
+/** @param {{ id: string, reason?: string }} props with the reason that squeue shows */
+export function Explanation({ id, reason }) {
   // An explanation runs the scheduler, so it is not loaded for every change in the cluster.
   const timing = { pause: 10, every: 120, timeoutMs: 60_000 };
-  const answer = useApi(`jobs/${encodeURIComponent(id)}/explanation`, timing);
-  return html`<${Loaded} answer=${answer}>${(explanation) => html`
+  const path = `jobs/${encodeURIComponent(id)}/explanation`;
+  // On a large cluster the forecast takes much longer than the conditions, so it comes second.
+  const why = useApi(path, { ...timing, query: { forecast: 'false' } });
+  const when = useApi(why.data ? path : null, timing);
+  if (!why.data) return html`<${Awaited} title="Why it waits" known=${reason} error=${why.error} />`;
+  return html`<${Loaded} answer=${why}>${(explanation) => html`
     <div class="columns explanation">
       <${Conditions} ...${explanation} />
-      <${Prospects} ...${explanation} />
+      ${when.data
+        ? html`<${Prospects} ...${when.data} />`
+        : html`<${Awaited} title="When it starts" error=${when.error} />`}
     </div>`}
+  <//>`;
+}
+
+/** Stands in for a card until its answer is there, with what is known without it. */
+function Awaited({ title, known, error }) {
+  return html`<${Card} title=${title}>
+    ${known && html`<p class="lead">${known}</p>`}
+    ${error
+      ? html`<p class="muted" role="alert">
+          ${error.message} ${error.passing && 'The page keeps trying.'}
+        </p>`
+      : html`<p class="loading inline" role="status">Asking the scheduler…</p>`}
   <//>`;
 }
 
@@ -34,12 +52,14 @@ function Conditions({ summary, waiting_helps: outlook, conditions = [] }) {
   return html`<${Card} title="Why it waits" aside=${outlook && html`<${Outlook} value=${outlook} />`}>
     <p class="lead">${summary}</p>
     <ul class="entries">
-      ${conditions.map((condition) => html`<${Condition} ...${condition} overall=${outlook} />`)}
+      ${conditions.map((condition) => html`<${Condition} ...${condition} overall=${outlook}
+        summary=${summary} />`)}
     </ul>
   <//>`;
 }
 
-function Condition({ reason, text, remedy, waiting_helps: outlook, overall, limit, ...more }) {
+function Condition({ reason, text, remedy, waiting_helps: outlook, overall, summary, limit, ...more }) {
+  const repeated = summary.toLowerCase().includes(text.toLowerCase());
   const scope = [more.partition && `in ${more.partition}`, more.component].filter(Boolean);
   return html`<li>
     <div class="actions">
@@ -47,7 +67,7 @@ function Condition({ reason, text, remedy, waiting_helps: outlook, overall, limi
       <span class="muted">${scope.join(', ')}</span>
       ${outlook && outlook !== overall && html`<${Outlook} value=${outlook} />`}
     </div>
-    <p>${text}</p>
+    ${!repeated && html`<p>${text}</p>`}
     ${limit?.used >= 0 && html`<${Limit} ...${limit} />`}
     ${more.details?.length > 0 && html`<ul class="muted">
       ${more.details.map((line) => html`<li>${line}</li>`)}
@@ -70,7 +90,7 @@ function Prospects({ forecast, queue = [], suggestions = [], time }) {
   return html`<${Card} title="When it starts">
     <p class="lead">
       ${forecast?.start
-        ? html`<${Time} time=${forecast.start} />, ${startsIn(forecast.start, time)}`
+        ? html`<strong>${startsIn(forecast.start, time)}</strong> · <${Time} time=${forecast.start} />`
         : 'No start can be foreseen.'}
     </p>
     <p class="muted">${forecast?.text}</p>

@@ -22,7 +22,7 @@ export function Job({ params: { id }, query }) {
     <//>
     <${Loaded} answer=${answer}>${({ now, submission }) => html`
       <${Figures} job=${job} now=${now} />
-      ${inPhase(job, 'pending') > 0 && html`<${Explanation} key="why ${job.reason}" id=${id} />`}
+      ${inPhase(job, 'pending') > 0 && html`<${Explanation} key="why ${job.reason}" id=${id} reason=${job.reason} />`}
       ${job.tasks && submission && html`<${Tasks} id=${id} query=${query} />`}
       <div class="columns">
         <${Standing} job=${job} restarts=${submission?.restarts} />
@@ -33,6 +33,7 @@ export function Job({ params: { id }, query }) {
 
 function Figures({ job, now }) {
   const each = job.tasks ? ' per task' : '';
+  const [, gres, per = each] = job.gres?.match(/^(\S+)( per \w+)$/) ?? [null, job.gres];
   return html`<div class="stats">
     ${job.tasks
       ? html`<${Stat} label="Tasks" value=${count(total(job.tasks))} detail=${tasksText(job.tasks)}>
@@ -41,7 +42,7 @@ function Figures({ job, now }) {
       : html`<${Clock} job=${job} now=${now} />`}
     ${job.nodes > 0 && html`<${Stat} label="Nodes${each}" value=${count(job.nodes)} />`}
     ${job.cpus > 0 && html`<${Stat} label="CPUs${each}" value=${count(job.cpus)} />`}
-    ${job.gres && html`<${Stat} label="GRES${each}" value=${job.gres} />`}
+    ${gres && html`<${Stat} label="GRES${per}" value=${gres} />`}
     ${job.memory_mib > 0 && html`<${Stat} label="Memory${each}" value=${memory(job.memory_mib)} />`}
   </div>`;
 }
@@ -53,8 +54,10 @@ function Clock({ job, now }) {
   }
   const tone = inPhase(job, 'running') ? 'busy' : 'idle';
   return html`<${Stat} label="Run time" value=${duration(job.elapsed_seconds)}>
-    ${limit > 0 && html`<${Bar} parts=${[{ tone, value: job.elapsed_seconds }]} total=${limit}
-      label="of a time limit of ${duration(limit)}" />`}
+    ${limit > 0 && html`<div class="gauge">
+      <${Bar} parts=${[{ tone, value: job.elapsed_seconds }]} total=${limit} label="Time limit used" />
+      of ${duration(limit)}
+    </div>`}
   <//>`;
 }
 
@@ -71,7 +74,9 @@ function Tasks({ id, query: { offset, sort = 'id' } }) {
 }
 
 const time = (seconds) => seconds && html`<${Time} time=${seconds} />`;
-const code = (text) => text && html`<code>${text}</code>`;
+/** Long paths and lists break after a separator. */
+const code = (text) =>
+  text && html`<code>${text.match(/[^,/]*[,/]?/g).map((part) => html`${part}<wbr />`)}</code>`;
 /** A link to the queue, filtered by one value. */
 const others = (name, value) => value && html`<a href=${href([], { [name]: value })}>${value}</a>`;
 

@@ -9,7 +9,7 @@ import { html } from '../lib/ui.js';
 
 const COLUMNS = [
   { title: 'Job', cell: (job) => html`<a href=${href(['jobs', job.id])}>${job.id}</a>` },
-  { title: 'Name', class: 'grow', cell: (job) => job.name },
+  { title: 'Name', class: 'grow', cell: (job) => html`<bdi class="job-name" title=${job.name}>${job.name}</bdi>` },
   { title: 'User', cell: (job) => html`<span class="clip">${job.user}</span>` },
   { title: 'State', class: 'wide', cell: (job) => html`<${JobState} state=${job.state} />` },
   { title: 'CPUs', class: 'number', cell: (job) => count(job.cpus) },

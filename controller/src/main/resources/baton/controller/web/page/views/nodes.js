@@ -18,7 +18,7 @@ export function Nodes({ query }) {
   const partitions = answer.data?.partitions.map(({ name }) => name).filter(Boolean) ?? [];
   return html`<${Page} title="Nodes" subtitle=${answer.data && plural(answer.data.names.length, 'node')} />
     <div class="toolbar">
-      <${Search} label="Name, reason or GPU type" value=${search} onChange=${(text) => filter({ search: text })} />
+      <${Search} label="Name, reason or GPU" value=${search} onChange=${(text) => filter({ search: text })} />
       <select aria-label="Partition" value=${partition} onChange=${({ target }) => filter({ partition: target.value })}>
         <option value="">All partitions</option>
         ${partitions.map((name) => html`<option value=${name}>${name}</option>`)}
@@ -29,12 +29,6 @@ export function Nodes({ query }) {
       <${Grids} grid=${grid} partition=${partition} state=${query.state} gpus=${Boolean(gpus)} />
       <${NodeTable} query=${query} />`}
     <//>`;
-}
-
-/** Pixels from cell to cell: the more nodes, the smaller. A digit needs more room than a mark. */
-function cellSize(cells, gpus) {
-  if (cells <= 300) return 30;
-  return gpus || cells <= 2000 ? 18 : 12;
 }
 
 function Grids({ grid, partition, state, gpus }) {
@@ -49,7 +43,7 @@ function Grids({ grid, partition, state, gpus }) {
       .filter(({ nodes }) => nodes.length);
     return { groups: shown, counts: byState };
   }, [grid, partition, state]);
-  const size = cellSize(groups.reduce((sum, { nodes }) => sum + nodes.length, 0), gpus);
+  const total = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   return html`<${Card}>
     <div class="legend" role="group" aria-label="Filter by state">
       ${Object.keys(STATES).filter((one) => counts[one] || one === state).map((one) => html`
@@ -58,7 +52,7 @@ function Grids({ grid, partition, state, gpus }) {
         </button>`)}
     </div>
     ${groups.map(({ name = 'Other nodes', nodes }) => html`
-      <${NodeGrid} key=${name} title=${name} grid=${grid} nodes=${nodes} size=${size} gpus=${gpus} />`)}
+      <${NodeGrid} key=${name} title=${name} grid=${grid} nodes=${nodes} total=${total} gpus=${gpus} />`)}
     ${groups.length === 0 && html`<${Empty} title="No node matches"><a href=${href(['nodes'])}>Show all nodes</a><//>`}
   <//>`;
 }
@@ -75,12 +69,18 @@ const COLUMNS = [
 ];
 
 function NodeTable({ query: { search, partition, state, free_gpus, offset } }) {
-  const { data } = useApi('nodes', { query: { search, partition, state, free_gpus, offset, limit: PAGE_SIZE }, pause: 2 });
-  if (!data?.total) return null;
-  const anyGpus = data.nodes.some((node) => node.gpus.total);
+  const answer = useApi('nodes', { query: { search, partition, state, free_gpus, offset, limit: PAGE_SIZE }, pause: 2 });
+  return html`<${Loaded} answer=${answer}>${(data) => data.total > 0 && html`<${NodeRows} data=${data} />`}<//>`;
+}
+
+function NodeRows({ data }) {
+  const useful = {
+    'Free GPUs': data.nodes.some((node) => node.gpus.total),
+    'GPU type': data.nodes.some((node) => node.gpu_types.length),
+  };
   return html`<${Card} flush>
     <${Table} label="Nodes" rows=${data.nodes} rowKey=${(node) => node.name}
-      columns=${COLUMNS.filter(({ title }) => anyGpus || !title.includes('GPU'))} />
+      columns=${COLUMNS.filter(({ title }) => useful[title] ?? true)} />
     <${Pager} total=${data.total} offset=${data.offset} limit=${PAGE_SIZE} onOffset=${(to) => setQuery({ offset: to || '' })} />
   <//>`;
 }

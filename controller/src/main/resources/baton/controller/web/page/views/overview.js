@@ -15,6 +15,8 @@ const WITHHELD = 'Only operators may see this (PrivateData).';
 
 export function Overview({ query }) {
   const cluster = useApi('cluster', { pause: 2 });
+  const range = query.range === 'week' ? 'week' : 'day';
+  const history = useApi('history', { query: { range }, every: 60, pause: 30 });
   const { name, release, nodes } = cluster.data ?? {};
   const subtitle = name && [name, nodes && plural(nodes.total, 'node'), `Slurm ${release}`].filter(Boolean).join(' · ');
   return html`<${Page} title="Overview" subtitle=${subtitle} />
@@ -25,7 +27,7 @@ export function Overview({ query }) {
       <//>`}
       <${Totals} ...${data} />
       ${data.partitions?.length > 0 && html`<${Partitions} ...${data} />`}
-      <${History} range=${query.range === 'week' ? 'week' : 'day'} />`}
+      <${History} range=${range} answer=${history} />`}
     <//>`;
 }
 
@@ -76,8 +78,7 @@ function roundCount(highest) {
 
 const roundWait = (highest) => ROUND_WAITS.find((top) => top >= highest) ?? 86400 * roundCount(highest / 86400);
 
-function History({ range }) {
-  const answer = useApi('history', { query: { range }, every: 60, pause: 30 });
+function History({ range, answer }) {
   return html`<div class="section-head">
       <h2>History</h2>
       <${Choice} label="Range" options=${RANGES} value=${range} onChange=${(to) => setQuery({ range: to })} />

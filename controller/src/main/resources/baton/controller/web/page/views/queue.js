@@ -35,7 +35,7 @@ export function Queue({ query }) {
     <div class="toolbar">
       <${Choice} label="Phase" options=${tabs} value=${phase}
         onChange=${(value) => filterBy({ phase: value })} />
-      <${Search} label="Search by id, name or user" value=${query.q}
+      <${Search} label="Id, name or user" value=${query.q}
         onChange=${(q) => filterBy({ q })} />
       ${session.value.authenticated && html`<label class="check">
         <input type="checkbox" checked=${Boolean(query.mine)}
