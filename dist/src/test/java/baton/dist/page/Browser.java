@@ -12,7 +12,10 @@ import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
+import org.openqa.selenium.ElementNotInteractableException;
+import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.OutputType;
+import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.AddHasCdp;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -52,6 +55,7 @@ final class Browser implements AutoCloseable {
             .addArguments(
                 "--headless",
                 "--disable-gpu",
+                "--hide-scrollbars",
                 "--disable-quic",
                 "--no-first-run",
                 "--disable-background-networking",
@@ -140,9 +144,22 @@ final class Browser implements AutoCloseable {
 
   /** Clicks the link or button with this text, in the open dialog if there is one. */
   void click(String label) {
+    await("'" + label + "' to click", () -> tryClick(label));
+  }
+
+  /** False if it is not there yet, or if the page has redrawn or covered it meanwhile. */
+  private boolean tryClick(String label) {
     String within = holds("document.querySelector('dialog[open]')") ? "//dialog" : "";
-    find(By.xpath(within + "//*[self::a or self::button][normalize-space()='" + label + "']"))
-        .click();
+    By control =
+        By.xpath(within + "//*[self::a or self::button][normalize-space()='" + label + "']");
+    try {
+      driver.findElement(control).click();
+      return true;
+    } catch (NoSuchElementException
+        | StaleElementReferenceException
+        | ElementNotInteractableException notNow) {
+      return false;
+    }
   }
 
   void await(String what, BooleanSupplier condition) {

@@ -50,8 +50,9 @@ class LivePageIT {
 
   @AfterEach
   void theConsoleHasNoErrors() {
-    browser.forgetCookies();
+    // In this order: a page that lost its cookie would log refusals.
     browser.driver().get("about:blank");
+    browser.forgetCookies();
     assertEquals(List.of(), browser.errors());
   }
 
@@ -105,6 +106,7 @@ class LivePageIT {
     String id = cluster.submit("alice", "--begin=now+1day", "--wrap", "true");
     logInByLink("alice", id);
     browser.awaitText(".explanation", "BeginTime");
+    browser.find(By.cssSelector("[aria-label='When it starts'] time"));
     confirm("Hold");
     browser.awaitText(".explanation", "JobHeldUser");
     assertEquals("JobHeldUser", squeue(id, "%r"));
@@ -117,6 +119,8 @@ class LivePageIT {
   void theJobOfAnotherUserCannotBeCancelled() throws Exception {
     String id = cluster.submit("alice", "-H", "--wrap", "true");
     logInByLink("bob", id);
+    browser.awaitText("header nav", "Controllers");
+    assertFalse(browser.text("header nav").contains("Migration"));
     confirm("Cancel");
     browser.find(By.cssSelector("dialog [role=alert]"));
     assertEquals("PENDING", squeue(id, "%T"));

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code Screenshots CLUSTER SCRATCH PREFIX TOKEN PATTERN [NAME=FRAGMENT...]}: pictures of the
- * navigation's views and the named ones, if their names match. {@code bin/tools/screenshots} starts
- * it.
+ * {@code Screenshots CLUSTER SCRATCH PREFIX TOKEN OPERATOR_TOKEN PATTERN [NAME=FRAGMENT...]}:
+ * pictures of the navigation's views and the named ones, if their names match. The migration and
+ * the views after it are the operator's. {@code bin/tools/screenshots} starts it.
  */
 final class Screenshots {
   private static final int WIDE = 1360;
   private static final int PHONE = 390;
   private static final int SHORTEST = 720;
-  private static final int TALLEST = 1500;
+  private static final int TALLEST = 1800;
 
   /** Notes when a view first has content, and when its last part has arrived. */
   private static final String STOPWATCH =
@@ -42,11 +42,15 @@ final class Screenshots {
       browser.open("#token=" + words[3]);
       Screenshots screenshots = new Screenshots(browser, words[2]);
       Map<String, String> views = screenshots.navigation();
-      for (String named : List.of(words).subList(5, words.length)) {
+      for (String named : List.of(words).subList(6, words.length)) {
         views.put(named.split("=", 2)[0], named.split("=", 2)[1]);
       }
-      views.keySet().removeIf(name -> !name.matches(words[4]));
+      views.keySet().removeIf(name -> !name.matches(words[5]));
       for (Map.Entry<String, String> view : views.entrySet()) {
+        if (view.getValue().equals("#/migration")) {
+          browser.open("#token=" + words[4]);
+          browser.awaitText("header nav", "Migration");
+        }
         screenshots.take(view.getKey(), view.getValue());
       }
     }
@@ -71,10 +75,15 @@ final class Screenshots {
       browser.forgetCookies();
     }
     browser.open(fragment);
+    browser.await("first data of " + name, () -> browser.holds("window.firstMs"));
+    if (browser.holds("document.querySelector('.card .loading')")) {
+      browser.screenshot(Path.of(String.join("-", prefix, name, "loading") + ".png"));
+    }
     browser.await("data of " + name, () -> browser.holds("window.allMs"));
     System.out.printf(
         "%-14s first data after %5d ms, all after %5d ms%n",
         name, number("window.firstMs"), number("window.allMs"));
+    browser.text("[role=alert]").lines().forEach(alert -> System.out.println("  WRONG: " + alert));
     for (int width : List.of(WIDE, PHONE)) {
       browser.resize(width, SHORTEST);
       browser.resize(width, Math.min(TALLEST, number("document.documentElement.scrollHeight")));
