@@ -49,16 +49,17 @@ divide_cpus() {
   [ -n "$client_cpus" ] || die "one processor cannot be split: set WATCH_CPUS=shared"
 }
 
-# pin_cluster NAME CPUS: all threads of its controller, munged and nodes.
+# pin_cluster NAME CPUS: all threads of its controller, munged and nodes. `taskset -a` gives up when a thread ends meanwhile, as
+# slurmctld's do all the time. The second pass finds the threads that began during the first.
 pin_cluster() {
-  local pid try
-  for pid in $(cat "$(cluster dir "$1")/run/controller.pid") $(ip netns pids "$1"); do
-    # taskset fails if a thread ends meanwhile.
-    for try in {1..10}; do
-      if taskset -acp "$2" "$pid" >/dev/null 2>&1 || [ ! -e "/proc/$pid" ]; then break; fi
-      [ "$try" -lt 10 ] || die "cannot move process $pid to processors $2"
-    done
-  done
+  # shellcheck disable=SC2046  # several ids
+  python3 - "$2" $(cat "$(cluster dir "$1")/run/controller.pid") $(ip netns pids "$1") <<'PYTHON'
+import contextlib, glob, os, sys
+for pid in sys.argv[2:] * 2:
+    for task in glob.glob(f"/proc/{pid}/task/*"):
+        with contextlib.suppress(ProcessLookupError):
+            os.sched_setaffinity(int(os.path.basename(task)), map(int, sys.argv[1].split(",")))
+PYTHON
 }
 
 record_queue() {
