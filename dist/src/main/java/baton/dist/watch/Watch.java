@@ -43,13 +43,19 @@ final class Watch implements ApiClient.Listener {
   /** The data that was printed last for each record, the least recent first. */
   private final Map<String, String> printed = new LinkedHashMap<>();
 
-  private Instant confirmedAt = Instant.now();
+  /**
+   * In epoch seconds, how far the stream has certainly come. The time of reading does not tell: a
+   * reader that was suspended, or whose output is blocked, reads old bookmarks.
+   */
+  private long seenUntil;
+
   private long skipsEndsBefore;
   private boolean inSnapshot;
   private boolean interrupted;
   private int exitCode = ExitCode.DONE;
 
-  Watch(List<JobSelector> named, Until until, EventLines lines, PrintWriter err) {
+  Watch(List<JobSelector> named, Until until, EventLines lines, PrintWriter err, Instant started) {
+    this.seenUntil = started.getEpochSecond();
     this.until = until;
     this.lines = lines;
     this.err = err;
@@ -60,9 +66,9 @@ final class Watch implements ApiClient.Listener {
     return exitCode;
   }
 
-  /** Later snapshots leave out the jobs that had ended while the stream was still up. */
+  /** Later snapshots leave out the jobs that had ended before the last end that was seen. */
   void skipOlderEnds() {
-    skipsEndsBefore = confirmedAt.minus(CLOCK_SLACK).getEpochSecond();
+    skipsEndsBefore = seenUntil - CLOCK_SLACK.toSeconds();
   }
 
   @Override
@@ -103,6 +109,9 @@ final class Watch implements ApiClient.Listener {
       if (event.name().equals("job")) {
         JobEvent job = event.as(JobEvent.class);
         awaited.add(job);
+        if (job.isFinal() && job.endTime() != null) {
+          seenUntil = Math.max(seenUntil, job.endTime());
+        }
         if (!isOldEnd(job) && isNews("job " + job.key(), event)) {
           lines.job(job, event);
         }
@@ -115,7 +124,6 @@ final class Watch implements ApiClient.Listener {
     }
     unconfirmed.clear();
     interrupted = false;
-    confirmedAt = Instant.now();
   }
 
   private boolean isOldEnd(JobEvent job) {

@@ -107,7 +107,7 @@ public final class WatchCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     EventLines lines =
         new EventLines(out, json, spec.commandLine().getColorScheme().ansi(), Instant::now);
-    Watch watch = new Watch(named, once ? Watch.Until.SYNCED : until(), lines, err);
+    Watch watch = new Watch(named, once ? Watch.Until.SYNCED : until(), lines, err, Instant.now());
     try {
       follow(controllers.client(), watch);
       return watch.exitCode();

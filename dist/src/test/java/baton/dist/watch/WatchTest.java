@@ -18,15 +18,24 @@ import picocli.CommandLine.Help.Ansi;
 class WatchTest {
   private static final ServerEvent BOOKMARK = new ServerEvent("0-1", "bookmark", "{}");
 
+  private static final ServerEvent SNAPSHOT = new ServerEvent("", "snapshot", "{}");
+  private static final ServerEvent SYNCED = new ServerEvent("0-1", "synced", "{\"unknown\":[]}");
+  private static final long STARTED = 10_000;
+
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
   private Watch waitingFor(String id) {
+    return watch(List.of(JobSelector.parse(id).orElseThrow()), Watch.Until.ENDED);
+  }
+
+  private Watch watch(List<JobSelector> named, Watch.Until until) {
     return new Watch(
-        List.of(JobSelector.parse(id).orElseThrow()),
-        Watch.Until.ENDED,
+        named,
+        until,
         new EventLines(new PrintWriter(out), false, Ansi.OFF, () -> Instant.EPOCH),
-        new PrintWriter(err));
+        new PrintWriter(err),
+        Instant.ofEpochSecond(STARTED));
   }
 
   private static ServerEvent job(int id, String state, String more) {
@@ -81,6 +90,35 @@ class WatchTest {
         List.of("STATE", "PENDING", "RUNNING", "FAILED"),
         out.toString().lines().map(row -> row.split(" +", -1)[2]).toList());
     assertEquals(ExitCode.DIFFERENT, watch.exitCode());
+  }
+
+  /** As after Ctrl-Z, or behind a slow pipe: it reads its last bookmark long after it was sent. */
+  @Test
+  void aReaderThatFellBehindGetsTheEndsThatItMissed() throws IOException {
+    Watch watch = watch(List.of(), Watch.Until.INTERRUPTED);
+    send(watch, SNAPSHOT, SYNCED, BOOKMARK);
+    watch.skipOlderEnds();
+    send(watch, SNAPSHOT, endedAt(1, STARTED - 600), endedAt(2, STARTED + 600), SYNCED);
+
+    assertEquals(List.of("ID", "2"), printedIds());
+  }
+
+  @Test
+  void endsBeforeTheLastEventAreNotListedAgain() throws IOException {
+    Watch watch = watch(List.of(), Watch.Until.INTERRUPTED);
+    send(watch, SNAPSHOT, SYNCED, endedAt(2, STARTED + 600), BOOKMARK);
+    watch.skipOlderEnds();
+    send(watch, SNAPSHOT, endedAt(1, STARTED + 300), endedAt(3, STARTED + 590), SYNCED);
+
+    assertEquals(List.of("ID", "2", "3"), printedIds());
+  }
+
+  private static ServerEvent endedAt(int id, long time) {
+    return job(id, "FAILED", ",\"end_time\":" + time);
+  }
+
+  private List<String> printedIds() {
+    return out.toString().lines().map(row -> row.split(" +", -1)[1]).toList();
   }
 
   @Test
