@@ -7,6 +7,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,28 @@ final class SharingSeparationTest {
     assertEquals(JobState.RUNNING, scheduled("main"));
     cluster.configure(config -> config.partitions(List.of(like(main, "main", after))));
     assertEquals(expected, scheduled("main"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 10, 32", "false, 100, 10", "true, 10, 0"})
+  void onlyMemoryOrAPlainJobKeepsAnArrayFromFillingEveryRow(
+      boolean plainJob, long memoryMiB, long running) {
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(config -> config.partitions(List.of(main, like(main, "force", 0x8008))));
+    if (plainJob) {
+      assertEquals(JobState.RUNNING, scheduled("main"));
+    }
+    cluster.accepted(
+        Fixture.batch()
+            .partitions(List.of(PartitionName.of("force")))
+            .memoryMiB(memoryMiB)
+            .arrayIndexes("1-40"));
+    cluster.schedule();
+    assertEquals(
+        running,
+        cluster.state().jobs().values().stream()
+            .filter(job -> JobArrays.isTask(job) && job.state() == JobState.RUNNING)
+            .count());
   }
 
   private static Partition like(Partition main, String name, int maxShare) {
