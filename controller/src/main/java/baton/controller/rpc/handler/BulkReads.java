@@ -27,7 +27,7 @@ public final class BulkReads {
   /** What those share that have arrived since a state was last read. Guarded by this. */
   private Group waiting = new Group();
 
-  /** Those that wait for the end of a rest; null if nobody does. Guarded by this. */
+  /** Those that wait for the end of a rest; may be null. Guarded by this. */
   private Gathering gathering;
 
   /** A state, and when it was current: a client asks what has changed since that time. */
@@ -37,7 +37,11 @@ public final class BulkReads {
     private View view;
   }
 
-  private record Gathering(Group group, CompletableFuture<Boolean> over) {}
+  /**
+   * @param over completes when the rest ends; nobody joins afterwards
+   * @param group the one that waits for the readers at that moment
+   */
+  private record Gathering(CompletableFuture<Boolean> over, CompletionStage<Group> group) {}
 
   public BulkReads(Supplier<ClusterState> states, Supplier<Instant> clock, Executor readers) {
     this(states, clock, readers, true);
@@ -66,35 +70,34 @@ public final class BulkReads {
     if (rest.isZero() || !rests) {
       return read(answer);
     }
-    Gathering joined = gather(rest);
-    return joined.over().thenApplyAsync(over -> answer.apply(viewOf(joined.group())), readers);
+    return gather(rest).thenApplyAsync(group -> answer.apply(viewOf(group)), readers);
   }
 
-  private synchronized Gathering gather(Duration rest) {
-    // The readers may have refused the last one.
+  /**
+   * Those who have rested join those who wait already. With a state of their own they would push
+   * the others' answer out of the cache, and a backlog would grow with each answer.
+   */
+  private synchronized CompletionStage<Group> gather(Duration rest) {
     if (gathering == null || gathering.over().isDone()) {
-      gathering =
-          new Gathering(
-              new Group(),
-              new CompletableFuture<Boolean>()
-                  .completeOnTimeout(true, rest.toNanos(), TimeUnit.NANOSECONDS));
+      CompletableFuture<Boolean> over =
+          new CompletableFuture<Boolean>()
+              .completeOnTimeout(true, rest.toNanos(), TimeUnit.NANOSECONDS);
+      gathering = new Gathering(over, over.thenApply(ended -> join()));
     }
-    return gathering;
+    return gathering.group();
   }
 
   private synchronized Group join() {
     return waiting;
   }
 
-  @SuppressWarnings("ReferenceEquality") // a group is its identity
   private synchronized View viewOf(Group group) {
     if (group.view == null) {
       Instant time = clock.get();
       group.view = new View(states.get(), time);
-      if (group == waiting) {
-        waiting = new Group();
-      } else if (gathering != null && group == gathering.group()) {
-        gathering = null;
+      waiting = new Group();
+      if (gathering != null && gathering.over().isDone()) {
+        gathering = null; // or it would keep an old state alive
       }
     }
     return group.view;

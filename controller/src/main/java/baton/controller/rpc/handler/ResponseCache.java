@@ -11,8 +11,12 @@ import java.lang.ref.WeakReference;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Whole answers about the latest state, as they go over the wire. Those who ask the same of one
@@ -25,6 +29,26 @@ public final class ResponseCache {
   private final Map<Audience, Kept> answers = new HashMap<>();
   private WeakReference<ClusterState> answered = new WeakReference<>(null);
   private long bytes;
+
+  /** At most one for each thread that asks. */
+  private final Map<Question, CompletableFuture<EncodedBody>> underWay = new ConcurrentHashMap<>();
+
+  /** What one answer serves. States are immutable, so they are compared by reference. */
+  private record Question(ClusterState state, Audience audience, Instant now) {
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public boolean equals(Object other) {
+      return other instanceof Question that
+          && state == that.state
+          && audience.equals(that.audience)
+          && now.equals(that.now);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(System.identityHashCode(state), audience, now);
+    }
+  }
 
   /**
    * Who gets the same answer.
@@ -61,6 +85,32 @@ public final class ResponseCache {
             answered.get() == state ? answers.get(Audience.of(state, requester)) : null)
         .filter(kept -> kept.only().isEmpty() || kept.only().get().equals(requester.now()))
         .map(Kept::body);
+  }
+
+  /**
+   * A kept answer, or else a new one. A thread waits for another only if that is making the very
+   * same answer, and then gets it even if it is too large to keep.
+   *
+   * @param make may {@link #keep} what it makes
+   */
+  public EncodedBody findOrMake(
+      ClusterState state, Requester requester, Supplier<EncodedBody> make) {
+    Question question = new Question(state, Audience.of(state, requester), requester.now());
+    CompletableFuture<EncodedBody> own = new CompletableFuture<>();
+    CompletableFuture<EncodedBody> others = underWay.putIfAbsent(question, own);
+    if (others != null) {
+      return others.join();
+    }
+    try {
+      EncodedBody body = find(state, requester).orElseGet(make);
+      own.complete(body);
+      return body;
+    } catch (RuntimeException | Error cause) {
+      own.completeExceptionally(cause);
+      throw cause;
+    } finally {
+      underWay.remove(question, own);
+    }
   }
 
   /**

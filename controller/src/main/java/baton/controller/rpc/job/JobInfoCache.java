@@ -73,9 +73,6 @@ final class JobInfoCache {
 
   private final ResponseCache answers;
 
-  /** Held while a shared answer is made, or each reader thread would make its own. */
-  private final Object making = new Object();
-
   // guarded by this
   private final Map<Kind, Shelf> shelves = new HashMap<>();
   private long turn;
@@ -161,22 +158,16 @@ final class JobInfoCache {
    * @param onShareable gets the size of an answer that had to be made and is not personal
    */
   EncodedBody all(ClusterState state, Requester requester, LongConsumer onShareable) {
-    Optional<EncodedBody> known = answers.find(state, requester);
-    if (known.isPresent()) {
-      return known.get();
-    }
-    if (JobAnswers.arePersonal(state, requester)) {
-      return makeAll(state, requester);
-    }
-    synchronized (making) {
-      known = answers.find(state, requester);
-      if (known.isPresent()) {
-        return known.get();
-      }
-      EncodedBody made = makeAll(state, requester);
-      onShareable.accept(made.bytes());
-      return made;
-    }
+    return answers.findOrMake(
+        state,
+        requester,
+        () -> {
+          EncodedBody made = makeAll(state, requester);
+          if (!JobAnswers.arePersonal(state, requester)) {
+            onShareable.accept(made.bytes());
+          }
+          return made;
+        });
   }
 
   private EncodedBody makeAll(ClusterState state, Requester requester) {

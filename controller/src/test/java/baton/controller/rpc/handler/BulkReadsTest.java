@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import baton.controller.apply.Fixture;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
@@ -47,9 +48,9 @@ final class BulkReadsTest {
     BlockingQueue<Runnable> due = new LinkedBlockingQueue<>();
     BulkReads resting = new BulkReads(cluster::state, cluster::now, due::add);
     CompletionStage<BulkReads.View> other = resting.read(view -> view);
+    due.take().run();
     CompletionStage<BulkReads.View> first = resting.readAfter(REST, view -> view);
     CompletionStage<BulkReads.View> second = resting.readAfter(REST, view -> view);
-    due.take().run();
     cluster.accepted(Fixture.batch());
     due.take().run();
     cluster.accepted(Fixture.batch());
@@ -61,6 +62,29 @@ final class BulkReadsTest {
     assertEquals(
         List.of(0, 1, 2),
         Stream.of(other, second, late)
+            .map(view -> view.toCompletableFuture().join().state().jobs().size())
+            .toList());
+  }
+
+  /** Several states in one backlog would push each other's answers out of the cache. */
+  @Test
+  void aBacklogSharesOneStateWhetherOrNotItsRequestsHaveRested() throws InterruptedException {
+    BlockingQueue<Runnable> due = new LinkedBlockingQueue<>();
+    BulkReads busy = new BulkReads(cluster::state, cluster::now, due::add);
+    List<CompletionStage<BulkReads.View>> views = new ArrayList<>();
+    List<Runnable> backlog = new ArrayList<>();
+    for (int millis : new int[] {0, 1, 0, 1, 0}) {
+      views.add(busy.readAfter(Duration.ofMillis(millis), view -> view));
+      backlog.add(due.take());
+    }
+    for (Runnable answer : backlog) {
+      cluster.accepted(Fixture.batch());
+      answer.run();
+    }
+
+    assertEquals(
+        List.of(1, 1, 1, 1, 1),
+        views.stream()
             .map(view -> view.toCompletableFuture().join().state().jobs().size())
             .toList());
   }

@@ -1,6 +1,7 @@
 package baton.controller.rpc.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,10 +26,16 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** Nobody gets an answer that was made for another, or for a state that has passed. */
@@ -106,6 +113,63 @@ final class JobInfoCacheTest {
     EncodedBody first = ask(state, ALICE);
     assertSame(first, ask(state, BOB));
     assertSame(first, answers.all(state, asker(BOB, false, NOW.plusSeconds(60))));
+  }
+
+  /**
+   * @param waited whether the second request waited for the first
+   */
+  private record Overlap(EncodedBody first, EncodedBody second, boolean waited) {}
+
+  /** Another thread asks while Alice's answer is being made. No answer is small enough to keep. */
+  private Overlap overlap(ClusterState first, ClusterState second, Requester other) {
+    AtomicReference<Runnable> meanwhile = new AtomicReference<>();
+    JobInfoCache cache =
+        new JobInfoCache(
+            () -> {
+              meanwhile.getAndSet(() -> {}).run();
+              return null;
+            },
+            0,
+            PLENTY,
+            quarantine);
+    CompletableFuture<EncodedBody> answer = new CompletableFuture<>();
+    Thread thread = new Thread(() -> answer.complete(cache.all(second, other)));
+    AtomicBoolean waited = new AtomicBoolean();
+    meanwhile.set(
+        () -> {
+          thread.start();
+          while (thread.isAlive() && !waitsInCache(thread)) {
+            LockSupport.parkNanos(1_000_000);
+          }
+          waited.set(!answer.isDone());
+        });
+    return new Overlap(cache.all(first, asker(ALICE, false, NOW)), answer.join(), waited.get());
+  }
+
+  /** The JVM's own locks, as for loading a class, do not count. */
+  private static boolean waitsInCache(Thread thread) {
+    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId(), 1);
+    return LockSupport.getBlocker(thread) != null
+        || (info != null
+            && info.getThreadState() == Thread.State.BLOCKED
+            && info.getStackTrace()[0].getClassName().endsWith("Cache"));
+  }
+
+  @Test
+  void anAnswerThatIsBeingMadeIsSharedEvenIfItCannotBeKept() {
+    ClusterState state = open();
+    Overlap both = overlap(state, state, asker(BOB, false, NOW));
+    assertSame(both.first(), both.second());
+  }
+
+  @Test
+  void anAnswerDoesNotWaitForADifferentOne() {
+    ClusterState state = open();
+    assertFalse(overlap(state, open(), asker(BOB, false, NOW)).waited());
+    assertFalse(overlap(state, state, asker(BOB, true, NOW)).waited());
+    ClusterState secret =
+        state(ClusterConfig.builder().privateData(PRIVATE_JOBS).build(), main().build());
+    assertFalse(overlap(secret, secret, asker(BOB, false, NOW)).waited());
   }
 
   @Test
