@@ -74,8 +74,11 @@ public final class ForecastWords {
           case OTHER_PARTITION -> "Use partition " + change.value() + ".";
           case OTHER_QOS -> "Use QOS " + change.value() + ".";
         };
+    String cut =
+        change.cutLimit() == null ? "" : " That cuts its time limit to " + change.cutLimit() + ".";
     String doubt = change.forecast().certainty() == Certainty.OPEN ? " The gain is not sure." : "";
-    return new Explanation.Suggestion(text + doubt, change.command(), seconds(change.forecast()));
+    return new Explanation.Suggestion(
+        text + cut + doubt, change.command(), seconds(change.forecast()));
   }
 
   private static Explanation.ExpectedStart expected(

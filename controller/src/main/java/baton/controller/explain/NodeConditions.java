@@ -87,7 +87,9 @@ final class NodeConditions {
     boolean onlyNamed =
         !required.isEmpty() && required.size() >= Math.max(request.minNodes(), request.maxNodes());
     List<GresNeed> needs = GresRequest.of(request).needs();
+    Set<String> excluded = new HashSet<>(NodeSelector.hosts(request.excludedNodes()).hosts());
     return attainable.stream()
+        .filter(node -> !excluded.contains(node.name().value()))
         .filter(
             node ->
                 onlyNamed
@@ -237,9 +239,9 @@ final class NodeConditions {
             .filter(node -> NodeLifecycle.isAvailable(state, node))
             .filter(node -> job.request().reservation() == null || reserved.isOpen(node.name()))
             .toList();
+    Optional<Allocation> prospect = inquiry.prospect(job, partition);
     JobTres need =
-        inquiry
-            .prospect(job, partition)
+        prospect
             .map(likely -> JobTres.of(state, job, partition, likely))
             .orElseGet(() -> JobTres.asked(state, job.request(), partition));
     List<String> lines = new ArrayList<>();
@@ -262,6 +264,11 @@ final class NodeConditions {
     GresRequest.of(job.request())
         .needs()
         .forEach(one -> gres.put(one.kind(), one.total(job.request())));
+    // without a selection, only the least number of nodes is known
+    boolean mayNeedMore =
+        prospect.isEmpty()
+            && job.request().maxNodes() != need.tres().nodes()
+            && need.tres().cpus() > need.tres().nodes();
     String text =
         "The job needs %s on %s, and that much is not free."
             .formatted(
@@ -269,7 +276,7 @@ final class NodeConditions {
                     gres::get,
                     need.tres().cpus(),
                     need.tres().memoryMiB() == 0 ? -1 : need.tres().memoryMiB()),
-                Words.count(need.tres().nodes(), "node"));
+                Words.count(need.tres().nodes(), "node") + (mayNeedMore ? " or more" : ""));
     return condition(JobReason.RESOURCES, text).with(lines);
   }
 

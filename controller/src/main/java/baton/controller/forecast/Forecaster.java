@@ -13,6 +13,8 @@ import baton.controller.model.Partition;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Privilege;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.queue.RequestShape;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -159,7 +161,8 @@ public final class Forecaster {
     for (Found found : helpful) {
       Suggestion one = found.suggestion();
       Forecast checked = crossChecked(one.forecast(), found.changed());
-      suggestions.add(new Suggestion(one.kind(), one.value(), one.command(), checked));
+      suggestions.add(
+          new Suggestion(one.kind(), one.value(), one.command(), one.cutLimit(), checked));
     }
     suggestions.sort(
         Comparator.comparing(
@@ -241,9 +244,34 @@ public final class Forecaster {
         ? Optional.of(
             new Found(
                 new Suggestion(
-                    candidate.kind(), candidate.value(), candidate.command(target), forecast),
+                    candidate.kind(),
+                    candidate.value(),
+                    candidate.command(target),
+                    cutLimit(candidate, outcome.next()),
+                    forecast),
                 outcome.next()))
         : Optional.empty();
+  }
+
+  /** A job that named no time limit takes that of its new partition or QOS, and is ended by it. */
+  private String cutLimit(Candidate candidate, ClusterState changed) {
+    if (candidate.kind() == Kind.SHORTER_TIME_LIMIT) {
+      return null;
+    }
+    long before = longestMinutes(state, job);
+    return target
+        .waiting(changed)
+        .map(one -> longestMinutes(changed, one))
+        .filter(after -> after > 0 && after < before)
+        .map(LimitText::of)
+        .orElse(null);
+  }
+
+  private static long longestMinutes(ClusterState state, Job job) {
+    return JobQueue.byTier(state, job).stream()
+        .mapToLong(partition -> RequestShape.time(job, partition).toMinutes())
+        .max()
+        .orElse(0);
   }
 
   /** True if waiting could not help the job, and can after the change. */

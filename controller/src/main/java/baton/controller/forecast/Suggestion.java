@@ -5,9 +5,11 @@ package baton.controller.forecast;
  *
  * @param value the new value as scontrol takes it; empty for a release, or for no dependency
  * @param command the line to type into a shell
+ * @param cutLimit the shorter time limit that comes with another partition or QOS; null if none
  * @param forecast the start if the change is made now
  */
-public record Suggestion(Kind kind, String value, String command, Forecast forecast) {
+public record Suggestion(
+    Kind kind, String value, String command, String cutLimit, Forecast forecast) {
 
   /** What is changed. */
   public enum Kind {

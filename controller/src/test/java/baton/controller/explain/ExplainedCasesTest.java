@@ -37,6 +37,7 @@ import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.rules.share.UsageSums;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -81,6 +82,38 @@ class ExplainedCasesTest {
 
     partitions(main -> main, other -> other.maxTimeMinutes(5));
     assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+  }
+
+  @Test
+  void aSuggestedPartitionThatCutsTheTimeLimitSaysSo() {
+    JobId both = inBoth(job());
+    partitions(main -> main.maxTimeMinutes(120), other -> other.maxTimeMinutes(15));
+    JobId byDefault = cluster.accepted(job().timeLimitMinutes(NoVal.NO_VAL));
+    JobId limited = cluster.accepted(job());
+    partitions(main -> main.stateUp(1), other -> other);
+    assertEquals(
+        "Use partition other. That cuts its time limit to 00:15:00.",
+        explain(byDefault).suggestions().get(0).text());
+    assertEquals("Use partition other.", explain(limited).suggestions().get(0).text());
+    assertEquals(List.of(), explain(both).suggestions());
+  }
+
+  @Test
+  void anExcludedNodeIsNotSuitable() {
+    cluster.accepted(job().requiredNodes("n1").minCpus(4));
+    JobId id = cluster.accepted(job().excludedNodes("n2"));
+    cluster.schedule();
+    assertShows("idle: 0 of 1 suitable node", text(explain(id)));
+    assertShows("free on these nodes: 0 CPUs", text(explain(id)));
+  }
+
+  @Test
+  void tasksThatNeedADrainedNodeTooAreNotSaidToFitOnOne() {
+    cluster.accepted(job().requiredNodes("n2"));
+    cluster.schedule();
+    JobId id = cluster.accepted(job().minCpus(6));
+    drain(N1);
+    assertShows("on 1 node or more", text(explain(id)));
   }
 
   @Test

@@ -887,7 +887,8 @@ public final class NodeSelector {
     return (int) Math.min(MOST_NODES, Math.min(partition.maxNodes(), asked));
   }
 
-  static HostList hosts(String expression) {
+  /** The hosts of an accepted job's list; none for null. */
+  public static HostList hosts(String expression) {
     if (expression == null) {
       return HostList.empty();
     }
