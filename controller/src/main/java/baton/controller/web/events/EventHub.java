@@ -10,6 +10,7 @@ import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
 import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
+import baton.controller.web.ApiError;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -47,6 +49,12 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
   private final EndedJobsFile file;
   private final Watchers watchers;
   private final Room room;
+
+  /**
+   * One for each stream, from its request until its connection closes. Counted on the hub's thread,
+   * a crowd would hold all of the port's connections while it waits to be refused.
+   */
+  private final Semaphore places = new Semaphore(Watchers.MOST);
 
   // guarded by this
   private List<News> waiting = new ArrayList<>();
@@ -133,6 +141,13 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
 
   CompletionStage<HttpAnswer> open(ApiCall call) {
     Subscription subscription = new Subscription(call);
+    if (!places.tryAcquire()) {
+      return CompletableFuture.failedStage(
+          new ApiError(
+              HttpAnswer.UNAVAILABLE,
+              "This controller serves %d streams already. Ask another one."
+                  .formatted(Watchers.MOST)));
+    }
     CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
     thread.execute(() -> admit(subscription, answer, 0));
     return answer;
@@ -150,8 +165,9 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
                 TimeUnit.MILLISECONDS);
         return;
       }
-      answer.complete(watchers.admit(subscription, ended.all()));
+      answer.complete(watchers.admit(subscription, ended.all(), places::release));
     } catch (RuntimeException refused) {
+      places.release();
       answer.completeExceptionally(refused);
     }
   }

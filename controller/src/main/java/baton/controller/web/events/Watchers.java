@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /** The open streams: who may have one, whose turn it is, and when they end. */
 final class Watchers {
   static final int MOST_PER_USER = 32;
-  private static final int MOST = 1_500;
+  static final int MOST = 1_500;
 
   /** Longer than an election, so that a follower's streams outlast a failover. */
   private static final Duration QUORUM_WITHIN = Duration.ofSeconds(3);
@@ -64,9 +64,10 @@ final class Watchers {
   /**
    * Answers with a stream.
    *
+   * @param closed run on any thread when the stream's connection has closed
    * @throws ApiError if there can be none
    */
-  HttpAnswer admit(Subscription asked, Collection<ShownJob> forgotten) {
+  HttpAnswer admit(Subscription asked, Collection<ShownJob> forgotten, Runnable closed) {
     Optional<ApiError> refusal = refusal(asked);
     if (refusal.isPresent()) {
       throw refusal.get();
@@ -94,18 +95,15 @@ final class Watchers {
     }
     return HttpAnswer.stream(
             "text/event-stream; charset=utf-8",
-            stream -> thread.execute(() -> attach(stream, asked, snapshot, position)))
+            stream -> {
+              stream.onClose(closed);
+              thread.execute(() -> attach(stream, asked, snapshot, position));
+            })
         .withHeader("Cache-Control", "no-store")
         .withHeader("X-Accel-Buffering", "no"); // for nginx as a proxy
   }
 
   private Optional<ApiError> refusal(Subscription asked) {
-    if (open.size() >= MOST) {
-      return Optional.of(
-          new ApiError(
-              HttpAnswer.UNAVAILABLE,
-              "This controller serves %d streams already. Ask another one.".formatted(MOST)));
-    }
     if (!asked.sharesLimit
         && open.values().stream().filter(asked.user::equals).count() >= MOST_PER_USER) {
       return Optional.of(

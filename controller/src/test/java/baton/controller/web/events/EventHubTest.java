@@ -216,6 +216,21 @@ class EventHubTest {
   }
 
   @Test
+  void aStreamCountsFromItsRequestUntilItsConnectionCloses() {
+    assertEquals(404, refusal(first, ALICE, "id=9"));
+    Client leaving = first.watch(ALICE, "kind=job");
+    for (int i = 1; i < 1_500; i++) {
+      first.hub.open(first.call(BOB, "kind=job")).toCompletableFuture().join();
+    }
+
+    assertEquals(503, refusal(first, ALICE, "kind=job"));
+    leaving.whenClosed.run();
+    submit();
+    first.tick();
+    assertEquals(List.of("1 PENDING"), first.watch(ALICE, "kind=job").jobs());
+  }
+
+  @Test
   void aSlowReaderLosesNothingOrIsToldSo() {
     WatchedCluster small = controller(new Room(20_000, Room.MOST.endedBytes()));
     Client patient = first.watch(ALICE, "kind=job");

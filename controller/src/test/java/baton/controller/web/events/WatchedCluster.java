@@ -144,7 +144,7 @@ final class WatchedCluster implements AutoCloseable, TimeSource, FaultHandler {
   static final class Client implements HttpStream {
     volatile boolean reads = true;
     volatile boolean closed;
-    private volatile Runnable whenClosed = () -> {};
+    volatile Runnable whenClosed = () -> {};
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
     <T> List<T> all(String event, Class<T> type) {
@@ -192,7 +192,14 @@ final class WatchedCluster implements AutoCloseable, TimeSource, FaultHandler {
 
     @Override
     public void onClose(Runnable callback) {
-      whenClosed = callback;
+      Runnable earlier = whenClosed;
+      whenClosed =
+          () -> {
+            if (earlier != null) {
+              earlier.run();
+            }
+            callback.run();
+          };
     }
 
     @Override
