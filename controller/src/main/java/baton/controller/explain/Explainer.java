@@ -10,9 +10,11 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobWords;
+import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -148,9 +150,21 @@ public final class Explainer {
             : Character.toLowerCase(main.text().charAt(0)) + main.text().substring(1);
     int end = cause.indexOf(". ");
     String others = conditions.size() == 1 ? "" : " (1 of " + conditions.size() + " conditions)";
-    return "%s %s: %s%s."
+    return "%s %s: %s%s.%s"
         .formatted(
-            subject, verdict, cause.substring(0, end < 0 ? cause.length() - 1 : end), others);
+            subject,
+            verdict,
+            cause.substring(0, end < 0 ? cause.length() - 1 : end),
+            others,
+            outlook == Outlook.NEVER ? "" : timeLeft());
+  }
+
+  /** Other jobs may end early, so nobody can tell whether this time is enough. */
+  private String timeLeft() {
+    return StartDeadline.latestStart(job)
+        .map(latest -> Duration.between(inquiry.now, latest))
+        .map(left -> " To meet its deadline, it must start within " + Words.span(left) + ".")
+        .orElse("");
   }
 
   private Explanation answer(

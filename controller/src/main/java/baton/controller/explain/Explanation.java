@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param job the id as Slurm prints it
  * @param reason what squeue shows
- * @param summary the answer in one sentence
+ * @param summary the answer in one sentence, and a second if a deadline limits the wait
  * @param waitingHelps null unless the job waits
  * @param conditions all that keep it waiting, the most lasting first
  * @param queue its place in each partition where it competes for nodes

@@ -12,6 +12,7 @@ import baton.controller.query.Requester;
 import baton.controller.query.ReservationAnswers;
 import baton.controller.query.Visibility;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.scheduler.queue.RequestShape;
@@ -89,6 +90,15 @@ final class Inquiry {
   boolean shows(Reservation reservation) {
     return !ReservationAnswers.areWithheld(state, requester)
         || ReservationAccess.isFor(state, reservation, requester.uid(), userName);
+  }
+
+  /** For a job that may not start before a time: no use in waiting, if its deadline comes first. */
+  static Condition notBefore(Instant earliest, Job job, Condition waits) {
+    if (StartDeadline.latestStart(job).filter(earliest::isAfter).isEmpty()) {
+      return waits;
+    }
+    String cause = waits.text().substring(0, waits.text().length() - 1);
+    return condition(JobReason.DEADLINE, cause + ", too late for the job's deadline.");
   }
 
   /** A condition in the reason's general words. */

@@ -83,7 +83,10 @@ final class OwnConditions {
         job.restartCount() > 0
             ? "The job was requeued, and may start again %s."
             : "The job's begin time is %s.";
-    return condition(JobReason.BEGIN_TIME, text.formatted(Words.when(begin, inquiry.now)));
+    return Inquiry.notBefore(
+        begin,
+        job,
+        condition(JobReason.BEGIN_TIME, text.formatted(Words.when(begin, inquiry.now))));
   }
 
   private List<Condition> dependencies() {

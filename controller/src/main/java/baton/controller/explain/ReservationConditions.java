@@ -80,12 +80,13 @@ final class ReservationConditions {
   }
 
   private Condition notBegun(Reservation own) {
-    String when =
-        inquiry.shows(own)
-            ? "begins " + Words.when(Reservations.span(own, now).start(), now)
-            : "has not begun";
-    return condition(
-        JobReason.RESERVATION, "Its reservation %s %s.".formatted(own.name().value(), when));
+    Instant start = Reservations.span(own, now).start();
+    String when = inquiry.shows(own) ? "begins " + Words.when(start, now) : "has not begun";
+    return Inquiry.notBefore(
+        start,
+        job,
+        condition(
+            JobReason.RESERVATION, "Its reservation %s %s.".formatted(own.name().value(), when)));
   }
 
   private Condition unusable(String why) {

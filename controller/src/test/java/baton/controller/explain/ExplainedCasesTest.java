@@ -17,6 +17,7 @@ import baton.controller.model.Association;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
 import baton.controller.model.GresLine;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
@@ -168,6 +169,42 @@ class ExplainedCasesTest {
     cluster.pass(3600);
     assertEquals(List.of(), reasons(explain(id)));
     assertStarts(id);
+  }
+
+  @Test
+  void waitingDoesNotHelpIfTheReservationBeginsTooLateForTheDeadline() {
+    reserve("course", "n1", "lab", 3600);
+    JobRequest.Builder request = job().account("lab").reservation("course");
+    JobId late = cluster.accepted(request.deadline(cluster.now().plusSeconds(3900)));
+    JobId inTime = cluster.accepted(request.deadline(cluster.now().plusSeconds(4500)));
+    assertEquals(Outlook.NEVER, explain(late).waitingHelps());
+    assertShows("too late for the job's deadline", explain(late).summary());
+    assertEquals(Outlook.YES, explain(inTime).waitingHelps());
+  }
+
+  @Test
+  void waitingDoesNotHelpIfTheBeginTimeIsTooLateForTheDeadline() {
+    JobId id =
+        cluster.accepted(
+            job()
+                .beginTime(cluster.now().plusSeconds(60))
+                .deadline(cluster.now().plusSeconds(1200)));
+    assertEquals(Outlook.YES, explain(id).waitingHelps());
+    Job job = cluster.job(id);
+    JobRequest postponed =
+        job.request().toBuilder().beginTime(cluster.now().plusSeconds(900)).build();
+    assertEquals(
+        Outlook.NEVER,
+        Explainer.outlook(
+            cluster.state(), job.toBuilder().request(postponed).build(), cluster.now()));
+  }
+
+  @Test
+  void aJobBehindOthersIsToldHowLongItsDeadlineLetsItWait() {
+    cluster.accepted(job().minCpus(8).timeLimitMinutes(60));
+    cluster.schedule();
+    JobId id = cluster.accepted(job().deadline(cluster.now().plusSeconds(1800)));
+    assertShows("To meet its deadline, it must start within 20 min.", explain(id).summary());
   }
 
   @Test

@@ -3,6 +3,7 @@ package baton.controller.rules.job;
 import baton.controller.model.Job;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Whether a waiting job can still end before the deadline that its owner gave (--deadline). */
 public final class StartDeadline {
@@ -26,6 +27,12 @@ public final class StartDeadline {
     boolean mayStart =
         job.priority() != 0 && job.eligibleTime() != null && !job.eligibleTime().isAfter(now);
     return mayStart && deadline.isBefore(now.plusSeconds(leastMinutes(job) * SECONDS_PER_MINUTE));
+  }
+
+  /** The last start with which the job meets its deadline; empty if it has none. */
+  public static Optional<Instant> latestStart(Job job) {
+    return Optional.ofNullable(job.request().deadline())
+        .map(deadline -> deadline.minusSeconds(leastMinutes(job) * SECONDS_PER_MINUTE));
   }
 
   private static long leastMinutes(Job job) {
