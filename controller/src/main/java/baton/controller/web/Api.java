@@ -7,6 +7,8 @@ import baton.controller.http.HttpRoutes;
 import baton.controller.http.HttpStream;
 import baton.controller.model.ClusterState;
 import baton.controller.query.Requester;
+import baton.controller.query.ReservationAnswers;
+import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
@@ -93,6 +95,23 @@ public final class Api {
                 .thenCompose(viewer -> serve(request, viewer, endpoint))
                 .exceptionally(failure -> refusal(pattern, failure));
     routes.add(method, pattern, handler);
+  }
+
+  /**
+   * The viewer's user name, by which private reservations admit users. Null if it is not needed or
+   * not known; the viewer then sees fewer reservations.
+   */
+  public CompletionStage<String> nameForReservations(ApiCall call) {
+    Viewer viewer = call.viewer();
+    if (!viewer.authenticated()
+        || !ReservationAnswers.areWithheld(call.state(), call.requester())) {
+      return CompletableFuture.completedStage(null);
+    }
+    return context
+        .identities()
+        .of(viewer.uid(), viewer.gid())
+        .thenApply(found -> found.map(Identities.Identity::name).orElse(null))
+        .exceptionally(outage -> null);
   }
 
   private CompletionStage<HttpAnswer> serve(

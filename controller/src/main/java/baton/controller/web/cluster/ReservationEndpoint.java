@@ -6,13 +6,11 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.ReservationAnswers;
-import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiJson;
-import baton.controller.web.Viewer;
 import baton.protocol.message.ReservationInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,8 +20,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
@@ -46,7 +42,7 @@ public final class ReservationEndpoint {
     api.add(
         "GET",
         "/api/v1/reservations",
-        call -> userName(call).thenApplyAsync(name -> answer(call, name), threads));
+        call -> api.nameForReservations(call).thenApplyAsync(name -> answer(call, name), threads));
   }
 
   private HttpAnswer answer(ApiCall call, String userName) {
@@ -54,20 +50,6 @@ public final class ReservationEndpoint {
     ReservationList list = list(call, userName, ZoneId.systemDefault(), failures);
     context.quarantine().failed(failures.all());
     return ApiJson.answer(list);
-  }
-
-  /** Null if the name is not needed or not known; the viewer then sees fewer reservations. */
-  private CompletionStage<String> userName(ApiCall call) {
-    Viewer viewer = call.viewer();
-    if (!viewer.authenticated()
-        || !ReservationAnswers.areWithheld(call.state(), call.requester())) {
-      return CompletableFuture.completedStage(null);
-    }
-    return context
-        .identities()
-        .of(viewer.uid(), viewer.gid())
-        .thenApply(found -> found.map(Identities.Identity::name).orElse(null))
-        .exceptionally(outage -> null);
   }
 
   static ReservationList list(ApiCall call, String userName, ZoneId zone, Failures failures) {

@@ -13,22 +13,17 @@ import baton.controller.http.HttpAnswer;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.query.Requester;
-import baton.controller.query.ReservationAnswers;
 import baton.controller.query.Visibility;
-import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
 import baton.controller.web.ApiJson;
-import baton.controller.web.Viewer;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
@@ -60,7 +55,9 @@ public final class ExplanationEndpoint implements AutoCloseable {
           ExecutorService thread = forecast ? forecasts : conditions;
           return turns.take(
               call.viewer().uid(),
-              () -> userName(call).thenApplyAsync(name -> answer(call, name, forecast), thread));
+              () ->
+                  api.nameForReservations(call)
+                      .thenApplyAsync(name -> answer(call, name, forecast), thread));
         });
     return this;
   }
@@ -138,20 +135,6 @@ public final class ExplanationEndpoint implements AutoCloseable {
     return explanation.with(
         ForecastWords.of(prospects.forecast(), state, visibility, requester.now()),
         prospects.suggestions().stream().map(ForecastWords::of).toList());
-  }
-
-  /** Null if the name is not needed or not known; fewer reservations are named then. */
-  private CompletionStage<String> userName(ApiCall call) {
-    Viewer viewer = call.viewer();
-    if (!viewer.authenticated()
-        || !ReservationAnswers.areWithheld(call.state(), call.requester())) {
-      return CompletableFuture.completedStage(null);
-    }
-    return context
-        .identities()
-        .of(viewer.uid(), viewer.gid())
-        .thenApply(found -> found.map(Identities.Identity::name).orElse(null))
-        .exceptionally(outage -> null);
   }
 
   @Override
