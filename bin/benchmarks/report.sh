@@ -28,6 +28,7 @@ summary() {
      polled: (of("polled") | map({side, perSecond, squeuesPerSecond})),
      watch: (of("watch") | group_by([.side, .beside]) | map({side: .[0].side, beside: .[0].beside, rounds: map(.perSecond),
        perSecond: each(.perSecond), seconds: each(.seconds), controllerCpuMs: each(.controllerCpuMs),
+       nodesCpuMs: each(.nodesCpuMs), nodesShare: each(.nodesShare), nodesShares: map(.nodesShare),
        squeuesPerSecond: each(.squeuesPerSecond), events: (map(.events) | max), missed: (map(.missed) | add)})
        | sort_by(.side, ({nothing: 0, watchers: 1, squeue: 2, both: 3}[.beside]))),
      large: (of("large") | . as $all | map(select(.side == "baton") | .what as $what

@@ -73,7 +73,7 @@ step_back='{ echo 2 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 2 "$@"'
 # start_queue SIDE JOBS nothing|watchers|squeue|both: fills a closed partition with empty jobs and opens it.
 # JSON for the time from then until the last job has run.
 start_queue() {
-  local name dir ended from seconds polls cpu shell=$BASHPID helpers=() deadline=$((SECONDS + 900))
+  local name dir ended drained shell=$BASHPID helpers=()
   name=$(cluster_of "$1")
   dir=$(cluster dir "$name")
   rm -f "$dir"/run/{ids,watching,enough,polled}
@@ -100,23 +100,29 @@ start_queue() {
     helpers+=($!)
     sleep 2
   fi
-  : >"$dir/run/polled"
-  cpu=$(controller_ticks "$1")
-  from=$EPOCHREALTIME
-  set_partitions "$name" UP
-  until [ "$(grep -c '^end' "$dir/log/runs")" -ge "$ended" ]; do
-    [ $SECONDS -lt $deadline ] || die "jobs do not end with $1"
-    sleep 0.05
-  done
-  seconds=$(jq -n "$EPOCHREALTIME - $from")
-  polls=$(wc -l <"$dir/run/polled")
-  cpu=$(($(controller_ticks "$1") - cpu))
+  drained=$(with_cpu "$1" drain_queue "$name" "$ended")
   touch "$dir/run/enough"
   [ ${#helpers[@]} = 0 ] || wait "${helpers[@]}"
   taskset -cp "$all_cpus" "$shell" >/dev/null
   pin_cluster "$name" "$all_cpus"
-  jq -ce ". + {jobs: $2, seconds: $seconds, perSecond: ($2 / $seconds), squeuesPerSecond: ($polls / $seconds),
-    controllerCpuMs: (10 * $cpu / $2)}" "$dir/run/watched"
+  jq -ce --argjson jobs "$2" --argjson drained "$drained" '. + ($drained | {$jobs, seconds, perSecond: ($jobs / .seconds),
+    squeuesPerSecond: (.polls / .seconds), controllerCpuMs: (1000 * .controllerCpuSeconds / $jobs),
+    nodesCpuMs: (1000 * .nodesCpuSeconds / $jobs), nodesShare: (.nodesCpuSeconds / .seconds)})' "$dir/run/watched"
+}
+
+# drain_queue NAME ENDS: opens the partitions, and waits until the nodes have ended that many jobs in all.
+drain_queue() {
+  local dir from cpu deadline=$((SECONDS + 900))
+  dir=$(cluster dir "$1")
+  : >"$dir/run/polled"
+  cpu=$(ticks "$dir/log/nodes.pid") from=$EPOCHREALTIME
+  set_partitions "$1" UP
+  until [ "$(grep -c '^end' "$dir/log/runs")" -ge "$2" ]; do
+    [ $SECONDS -lt $deadline ] || die "jobs do not end in cluster $1"
+    sleep 0.05
+  done
+  jq -nc "{seconds: ($EPOCHREALTIME - $from), polls: $(wc -l <"$dir/run/polled"),
+    nodesCpuSeconds: ($(($(ticks "$dir/log/nodes.pid") - cpu)) / 100)}"
 }
 
 set_partitions() {
@@ -126,8 +132,11 @@ set_partitions() {
 watch_rows() {
   printf '\nQueued jobs started and ended a second, beside 500 watchers of /events and 64 loops of squeue every two seconds\n'
   printf 'Processors of clients and cluster: %s. The loops ask at most 32 times a second.\n' "${WATCH_CPUS:-split}"
-  rows "$1" "$2"'.watch as $all | (["", "beside", "jobs a second", "loss, %", "seconds", "CPU ms a job", "squeue a second", "events", "final states missed"],
-    (.watch[] | .side as $side | ($all[] | select(.side == $side and .beside == "nothing") | .perSecond) as $alone
-      | [.side, .beside, (.perSecond | n(0)), (100 - 100 * .perSecond / $alone | n(0)), (.seconds | n(1)),
-         (.controllerCpuMs | n(2)), (.squeuesPerSecond | n(0)), (.events | n(0)), (.missed | n(0))])) | @tsv'
+  printf 'The nodes do the same work for each job, so their CPU time shows the speed of the machine. The corrected loss allows for it.\n'
+  rows "$1" "$2"'.watch as $all | (["", "beside", "jobs a second", "loss, %", "corrected, %", "CPU ms a job", "of the nodes",
+      "squeue a second", "events", "final states missed"],
+    (.watch[] | .side as $side | ($all[] | select(.side == $side and .beside == "nothing")) as $alone
+      | [.side, .beside, (.perSecond | n(0)), (100 - 100 * .perSecond / $alone.perSecond | n(0)),
+         (100 - 100 * .nodesShare / $alone.nodesShare | n(0)), (.controllerCpuMs | n(2)), (.nodesCpuMs | n(2)),
+         (.squeuesPerSecond | n(0)), (.events | n(0)), (.missed | n(0))])) | @tsv'
 }

@@ -31,7 +31,8 @@ start_nodes() {
   dir=$(cluster dir "$name")
   route_to_nodes "$name"
   # shellcheck disable=SC2016  # expanded by the inner shell
-  cluster exec "$name" setsid sh -c '{ echo 2 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 2 "$@"' sh "$bin/lib/nodes" --controller "$2" --nodes "$3" --cpus "$4" --memory "$5" "${@:6}" \
+  cluster exec "$name" setsid sh -c '{ echo 2 >/proc/self/autogroup; } 2>/dev/null; echo $$ >"$0"; exec nice -n 2 "$@"' \
+    "$dir/log/nodes.pid" "$bin/lib/nodes" --controller "$2" --nodes "$3" --cpus "$4" --memory "$5" "${@:6}" \
     --munge-socket "$dir/munge/socket" --stop "$dir/run/stop-nodes" \
     >"$dir/log/nodes.json" 2>"$dir/log/nodes.out" </dev/null &
   nodes_process=$!
