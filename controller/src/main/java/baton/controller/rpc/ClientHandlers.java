@@ -24,6 +24,7 @@ import baton.controller.rpc.job.JobHandlers;
 import baton.controller.rpc.job.JobInfoHandlers;
 import baton.controller.rpc.job.KillJobsHandlers;
 import baton.controller.rpc.job.PriorityHandlers;
+import baton.controller.rpc.job.QueuePacing;
 import baton.controller.rpc.job.SubmissionScreening;
 import baton.controller.rpc.job.SubmitHosts;
 import baton.controller.rpc.job.UpdateScreening;
@@ -60,17 +61,18 @@ public final class ClientHandlers {
    * @param readers where answers about all jobs or nodes are made
    */
   public void register(HandlerTable.Builder table, Executor readers) {
-    register(table, new BulkReads(context.snapshots()::current, context.time()::now, readers));
+    register(table, readers, new QueuePacing(context.time()::monotonicNanos));
   }
 
   /** The same where no server runs: all answers are made on the caller's thread. */
   public void register(HandlerTable.Builder table) {
-    register(table, BulkReads.inline(context.snapshots()::current, context.time()::now));
+    register(table, Runnable::run, QueuePacing.withoutRests());
   }
 
-  private void register(HandlerTable.Builder table, BulkReads reads) {
+  private void register(HandlerTable.Builder table, Executor readers, QueuePacing pacing) {
+    BulkReads reads = new BulkReads(context.snapshots()::current, context.time()::now, readers);
     SubmissionScreening screening = new SubmissionScreening(context, hosts, plugins);
-    new JobInfoHandlers(context).register(table, reads);
+    new JobInfoHandlers(context, pacing).register(table, reads);
     new PriorityHandlers(context).register(table);
     new NodeInfoHandlers(context).register(table, reads);
     new LicenseHandlers(context).register(table);

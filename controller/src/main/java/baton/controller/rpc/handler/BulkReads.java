@@ -22,7 +22,6 @@ public final class BulkReads {
   private final Supplier<ClusterState> states;
   private final Supplier<Instant> clock;
   private final Executor readers;
-  private final boolean rests;
 
   /** What those share that have arrived since a state was last read. Guarded by this. */
   private Group waiting = new Group();
@@ -44,17 +43,6 @@ public final class BulkReads {
   private record Gathering(CompletableFuture<Boolean> over, CompletionStage<Group> group) {}
 
   public BulkReads(Supplier<ClusterState> states, Supplier<Instant> clock, Executor readers) {
-    this(states, clock, readers, true);
-  }
-
-  /** For one caller at a time, who is answered on its own thread and has nobody to wait for. */
-  public static BulkReads inline(Supplier<ClusterState> states, Supplier<Instant> clock) {
-    return new BulkReads(states, clock, Runnable::run, false);
-  }
-
-  private BulkReads(
-      Supplier<ClusterState> states, Supplier<Instant> clock, Executor readers, boolean rests) {
-    this.rests = rests;
     this.states = states;
     this.clock = clock;
     this.readers = readers;
@@ -67,7 +55,7 @@ public final class BulkReads {
 
   /** The same after a rest. All that come to rest meanwhile share its end, and their state. */
   public <T> CompletionStage<T> readAfter(Duration rest, Function<View, T> answer) {
-    if (rest.isZero() || !rests) {
+    if (rest.isZero()) {
       return read(answer);
     }
     return gather(rest).thenApplyAsync(group -> answer.apply(viewOf(group)), readers);

@@ -147,13 +147,8 @@ final class JobInfoCache {
     this.quarantine = quarantine;
   }
 
-  /** All jobs that the asker may see. */
-  EncodedBody all(ClusterState state, Requester requester) {
-    return all(state, requester, bytes -> {});
-  }
-
   /**
-   * The same.
+   * All jobs that the asker may see.
    *
    * @param onShareable gets the size of an answer that had to be made and is not personal
    */

@@ -26,9 +26,9 @@ public final class JobInfoHandlers {
   private final QueuePacing pacing;
   private final JobInfoCache answers;
 
-  public JobInfoHandlers(RpcContext context) {
+  public JobInfoHandlers(RpcContext context, QueuePacing pacing) {
     this.context = context;
-    this.pacing = new QueuePacing(context.time()::monotonicNanos);
+    this.pacing = pacing;
     this.answers =
         new JobInfoCache(
             () -> context.administration().scheduling().lastPlan(),

@@ -95,11 +95,11 @@ final class JobInfoCacheTest {
   }
 
   private EncodedBody ask(ClusterState state, Uid user) {
-    return answers.all(state, asker(user, false, NOW));
+    return answers.all(state, asker(user, false, NOW), bytes -> {});
   }
 
   private EncodedBody askLater(ClusterState state, Uid user) {
-    return answers.all(state, asker(user, false, NOW.plusSeconds(1)));
+    return answers.all(state, asker(user, false, NOW.plusSeconds(1)), bytes -> {});
   }
 
   /** The bytes of the one job that an answer about it alone has. */
@@ -112,7 +112,7 @@ final class JobInfoCacheTest {
     ClusterState state = open();
     EncodedBody first = ask(state, ALICE);
     assertSame(first, ask(state, BOB));
-    assertSame(first, answers.all(state, asker(BOB, false, NOW.plusSeconds(60))));
+    assertSame(first, answers.all(state, asker(BOB, false, NOW.plusSeconds(60)), bytes -> {}));
   }
 
   /**
@@ -133,7 +133,7 @@ final class JobInfoCacheTest {
             PLENTY,
             quarantine);
     CompletableFuture<EncodedBody> answer = new CompletableFuture<>();
-    Thread thread = new Thread(() -> answer.complete(cache.all(second, other)));
+    Thread thread = new Thread(() -> answer.complete(cache.all(second, other, bytes -> {})));
     AtomicBoolean waited = new AtomicBoolean();
     meanwhile.set(
         () -> {
@@ -143,7 +143,8 @@ final class JobInfoCacheTest {
           }
           waited.set(!answer.isDone());
         });
-    return new Overlap(cache.all(first, asker(ALICE, false, NOW)), answer.join(), waited.get());
+    return new Overlap(
+        cache.all(first, asker(ALICE, false, NOW), bytes -> {}), answer.join(), waited.get());
   }
 
   /** The JVM's own locks, as for loading a class, do not count. */
@@ -185,7 +186,7 @@ final class JobInfoCacheTest {
     ClusterState state = state(config, main().build()).with(labelled);
     Requester member =
         new Requester(BOB, Gid.of(100), false, Release.V22_05, 0, NOW, Set.of("lab"));
-    assertTrue(answers.all(state, member).bytes() > HEAD_BYTES);
+    assertTrue(answers.all(state, member, bytes -> {}).bytes() > HEAD_BYTES);
     assertEquals(HEAD_BYTES, ask(state, BOB).bytes());
   }
 
@@ -193,10 +194,10 @@ final class JobInfoCacheTest {
   void anOperatorGetsHisOwn() {
     ClusterState state = open();
     EncodedBody users = ask(state, ALICE);
-    EncodedBody operators = answers.all(state, asker(Uid.ROOT, true, NOW));
+    EncodedBody operators = answers.all(state, asker(Uid.ROOT, true, NOW), bytes -> {});
     assertNotSame(users, operators);
     assertSame(users, ask(state, ALICE));
-    assertSame(operators, answers.all(state, asker(BOB, true, NOW)));
+    assertSame(operators, answers.all(state, asker(BOB, true, NOW), bytes -> {}));
   }
 
   @Test
@@ -256,15 +257,15 @@ final class JobInfoCacheTest {
   void noMoreIsKeptThanTheBound() {
     ClusterState state = open();
     JobInfoCache none = new JobInfoCache(() -> null, HEAD_BYTES - 1, PLENTY, quarantine);
-    EncodedBody tooLong = none.all(state, asker(ALICE, false, NOW));
+    EncodedBody tooLong = none.all(state, asker(ALICE, false, NOW), bytes -> {});
     assertEquals(HEAD_BYTES, tooLong.bytes());
-    assertNotSame(tooLong, none.all(state, asker(ALICE, false, NOW)));
+    assertNotSame(tooLong, none.all(state, asker(ALICE, false, NOW), bytes -> {}));
 
     JobInfoCache one = new JobInfoCache(() -> null, 2 * HEAD_BYTES - 1, PLENTY, quarantine);
-    EncodedBody fits = one.all(state, asker(ALICE, false, NOW));
-    EncodedBody beyond = one.all(state, asker(ALICE, true, NOW));
-    assertSame(fits, one.all(state, asker(ALICE, false, NOW)));
-    assertNotSame(beyond, one.all(state, asker(ALICE, true, NOW)));
+    EncodedBody fits = one.all(state, asker(ALICE, false, NOW), bytes -> {});
+    EncodedBody beyond = one.all(state, asker(ALICE, true, NOW), bytes -> {});
+    assertSame(fits, one.all(state, asker(ALICE, false, NOW), bytes -> {}));
+    assertNotSame(beyond, one.all(state, asker(ALICE, true, NOW), bytes -> {}));
   }
 
   @Test
@@ -345,6 +346,6 @@ final class JobInfoCacheTest {
     ClusterState state =
         state(ClusterConfig.builder().build(), physics).toBuilder().jobs(of(job().build())).build();
     Requester outside = new Requester(ALICE, Gid.of(101), false, Release.V22_05, 0, NOW);
-    assertTrue(ask(state, ALICE).bytes() > answers.all(state, outside).bytes());
+    assertTrue(ask(state, ALICE).bytes() > answers.all(state, outside, bytes -> {}).bytes());
   }
 }

@@ -105,8 +105,8 @@ final class ManyJobs {
   private void ask() {
     for (Release release : List.of(Release.V22_05, Release.V24_11)) {
       Requester requester = new Requester(Uid.of(2001), Gid.of(100), false, release, 0, time.now());
-      leader.answers.all(log.state(), requester);
-      follower.answers.all(log.state(), requester);
+      leader.answers.all(log.state(), requester, bytes -> {});
+      follower.answers.all(log.state(), requester, bytes -> {});
     }
   }
 
