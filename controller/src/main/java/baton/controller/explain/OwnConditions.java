@@ -9,6 +9,7 @@ import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.job.JobWords;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.scheduler.queue.ArrayRun;
@@ -124,7 +125,11 @@ final class OwnConditions {
     String id =
         term.jobId() + (isArray || term.arrayTask() == NoVal.NO_VAL ? "" : "_" + term.arrayTask());
     String awaited = (isArray ? "array " : "job ") + id + " to " + event(term);
-    Job other = JobFinder.find(state, id).filter(inquiry.visibility::showsOwner).orElse(null);
+    Job other =
+        JobSelector.parse(id)
+            .flatMap(named -> JobFinder.find(state, named))
+            .filter(inquiry.visibility::showsOwner)
+            .orElse(null);
     String standing = other == null || isArray ? "" : "; that job is " + JobWords.state(other);
     if (term.failed()) {
       return condition(

@@ -99,18 +99,6 @@ public final class Forecaster {
     return new Forecaster(state, job, task, now, zone, new Work(WORK_UNITS, inTime), verdict);
   }
 
-  /** The prospects without a limit on time, and so the same on every call. */
-  public static Prospects prospects(
-      ClusterState state,
-      Job job,
-      OptionalLong task,
-      Instant now,
-      ZoneId zone,
-      Predicate<Partition> visible,
-      Verdict verdict) {
-    return of(state, job, task, now, zone, verdict, () -> true).prospects(visible);
-  }
-
   /**
    * The forecast, and the changes that help.
    *

@@ -44,4 +44,8 @@ public final class ApiError extends RuntimeException {
         ? answer.withHeader("WWW-Authenticate", "Bearer")
         : answer;
   }
+
+  public static ApiError malformedJobId() {
+    return new ApiError(HttpAnswer.BAD_REQUEST, "A job id looks like 7, 7_3 or 7+1.");
+  }
 }

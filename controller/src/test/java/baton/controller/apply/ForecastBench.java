@@ -28,14 +28,15 @@ public final class ForecastBench {
     for (int place : new int[] {0, 0, 10, 100, 400, jobs / 2, jobs - 1}) {
       long before = threads.getCurrentThreadCpuTime();
       Prospects prospects =
-          Forecaster.prospects(
-              state,
-              queue.get(place),
-              OptionalLong.empty(),
-              state.facts().now(),
-              ZoneOffset.UTC,
-              partition -> true,
-              Explainer::waitingHelps);
+          Forecaster.of(
+                  state,
+                  queue.get(place),
+                  OptionalLong.empty(),
+                  state.facts().now(),
+                  ZoneOffset.UTC,
+                  Explainer::waitingHelps,
+                  () -> true)
+              .prospects(partition -> true);
       long millis = TimeUnit.NANOSECONDS.toMillis(threads.getCurrentThreadCpuTime() - before);
       System.out.println("place " + (place + 1) + ": " + millis + " ms, " + prospects);
     }

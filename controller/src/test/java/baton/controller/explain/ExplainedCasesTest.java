@@ -525,14 +525,15 @@ class ExplainedCasesTest {
             cluster.now());
     Visibility visibility = new Visibility(state, requester);
     Prospects prospects =
-        Forecaster.prospects(
-            state,
-            cluster.job(id),
-            OptionalLong.empty(),
-            cluster.now(),
-            ZoneOffset.UTC,
-            partition -> !visibility.partitionsDenied(),
-            Explainer::waitingHelps);
+        Forecaster.of(
+                state,
+                cluster.job(id),
+                OptionalLong.empty(),
+                cluster.now(),
+                ZoneOffset.UTC,
+                Explainer::waitingHelps,
+                () -> true)
+            .prospects(partition -> !visibility.partitionsDenied());
     assertEquals(List.of(), prospects.failures());
     return Explainer.of(state, requester, null, cluster.job(id))
         .with(

@@ -64,14 +64,16 @@ final class ForecastTrial {
     for (Job job : state.pendingJobs()) {
       String who = "seed " + seed + ", job " + job.id();
       Prospects prospects =
-          Forecaster.prospects(
-              state,
-              job,
-              OptionalLong.empty(),
-              now,
-              ZoneOffset.UTC,
-              partition -> !partition.name().value().equals(BusyCluster.HIDDEN_PARTITION),
-              Explainer::waitingHelps);
+          Forecaster.of(
+                  state,
+                  job,
+                  OptionalLong.empty(),
+                  now,
+                  ZoneOffset.UTC,
+                  Explainer::waitingHelps,
+                  () -> true)
+              .prospects(
+                  partition -> !partition.name().value().equals(BusyCluster.HIDDEN_PARTITION));
       prospects.failures().forEach(failure -> falsehoods.add(who + ": " + failure));
       note("waiting");
       Optional<Instant> start = cluster.startOf(job);

@@ -53,7 +53,7 @@ public final class ExplainCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (!JobFinder.isId(job)) {
+    if (JobFinder.parse(job).isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),
           "JOB must be an id such as 7, 7_3 or 7+1. `squeue --me` lists yours.");

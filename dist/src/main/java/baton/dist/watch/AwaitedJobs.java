@@ -1,7 +1,7 @@
 package baton.dist.watch;
 
+import baton.controller.rules.job.JobSelector;
 import baton.controller.web.events.JobEvent;
-import baton.controller.web.events.JobSelector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ final class AwaitedJobs {
   void add(JobEvent job) {
     records.forEach(
         (id, known) -> {
-          if (id.selects(job)) {
+          if (job.matches(id)) {
             known.put(job.key(), job);
           } else {
             known.remove(job.key()); // the task has left its array's record

@@ -1,8 +1,8 @@
 package baton.dist.watch;
 
 import baton.controller.rules.SafeText;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.web.events.JobEvent;
-import baton.controller.web.events.JobSelector;
 import baton.controller.web.events.NodeEvent;
 import baton.controller.web.events.Synced;
 import baton.dist.client.ApiClient;

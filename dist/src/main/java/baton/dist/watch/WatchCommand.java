@@ -1,7 +1,7 @@
 package baton.dist.watch;
 
 import baton.controller.http.HttpAnswer;
-import baton.controller.web.events.JobSelector;
+import baton.controller.rules.job.JobSelector;
 import baton.dist.client.ApiClient;
 import baton.dist.client.ApiFailure;
 import baton.dist.client.ClientOptions;

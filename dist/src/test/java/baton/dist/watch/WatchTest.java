@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.web.events.JobSelector;
+import baton.controller.rules.job.JobSelector;
 import baton.dist.client.ServerEvent;
 import baton.dist.console.ExitCode;
 import java.io.IOException;

@@ -15,4 +15,13 @@ public enum PartitionStateFlag implements WireFlag {
   public int bit() {
     return bit;
   }
+
+  /** The name that scontrol gives these bits: UP, DOWN, DRAIN or INACTIVE. */
+  public static String stateName(long bits) {
+    boolean starts = SCHEDULE.isIn(bits);
+    if (SUBMIT.isIn(bits)) {
+      return starts ? "UP" : "DOWN";
+    }
+    return starts ? "DRAIN" : "INACTIVE";
+  }
 }

@@ -138,12 +138,10 @@ public final class VisibleCluster {
   }
 
   private PartitionRow row(Partition partition, QueueSummary jobs) {
-    boolean accepts = PartitionStateFlag.SUBMIT.isIn(partition.stateUp());
-    boolean starts = PartitionStateFlag.SCHEDULE.isIn(partition.stateUp());
     long minutes = partition.maxTimeMinutes();
     return new PartitionRow(
         partition.name().value(),
-        accepts ? (starts ? "up" : "down") : (starts ? "drain" : "inactive"),
+        PartitionStateFlag.stateName(partition.stateUp()).toLowerCase(Locale.ROOT),
         PartitionFlag.DEFAULT.isIn(partition.flags()),
         minutes >= NoVal.NO_VAL ? null : Duration.ofMinutes(minutes).toSeconds(),
         summarize(places(partition)),

@@ -7,6 +7,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.job.JobWords;
 import baton.controller.web.ApiError;
 import baton.protocol.type.JobId;
@@ -143,9 +144,9 @@ final class EventFilter {
 
   /** The selectors that name a job. */
   List<JobSelector> selecting(JobEvent job) {
-    return JobSelector.idsOf(job).stream()
+    return job.ids().stream()
         .flatMap(id -> ids.getOrDefault(id, List.of()).stream())
-        .filter(selector -> selector.selects(job))
+        .filter(job::matches)
         .toList();
   }
 
@@ -173,9 +174,9 @@ final class EventFilter {
 
   /** Runs for each watcher and event, so it allocates little. */
   private boolean isSelected(JobEvent job) {
-    for (JobId id : JobSelector.idsOf(job)) {
+    for (JobId id : job.ids()) {
       for (JobSelector selector : ids.getOrDefault(id, List.of())) {
-        if (selector.selects(job)) {
+        if (job.matches(selector)) {
           return true;
         }
       }

@@ -8,6 +8,7 @@ import baton.controller.http.HttpAnswer;
 import baton.controller.model.ClusterState;
 import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
@@ -119,7 +120,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
             .map(ShownJob::of);
     Sight sight = new Sight(call);
     return Stream.concat(now.forgotten().stream(), justForgotten)
-        .filter(job -> job.event().isFinal() && id.selects(job.event()) && sight.shows(job, true))
+        .filter(job -> job.event().isFinal() && job.event().matches(id) && sight.shows(job, true))
         .map(ShownJob::event)
         .toList();
   }

@@ -1,6 +1,11 @@
 package baton.controller.web.events;
 
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobSelector;
+import baton.protocol.type.JobId;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -45,5 +50,39 @@ public record JobEvent(
   /** Equal for all events of one record, while {@link #id} changes as an array's tasks start. */
   public String key() {
     return jobId == null ? arrayJobId + "_" + arrayTasks : jobId.toString();
+  }
+
+  /** The numbers by which a selector can name this job. */
+  List<JobId> ids() {
+    List<JobId> ids = new ArrayList<>(2);
+    Long family = arrayJobId == null ? hetJobId : arrayJobId;
+    if (family != null) {
+      ids.add(JobId.of(family));
+    }
+    if (jobId != null && !jobId.equals(family)) {
+      ids.add(JobId.of(jobId));
+    }
+    return ids;
+  }
+
+  public boolean matches(JobSelector selector) {
+    Long named = selector.job().value();
+    if (selector.task() != null) {
+      return named.equals(arrayJobId)
+          && (selector.task().equals(arrayTaskId) || standsFor(selector.task()));
+    }
+    if (selector.offset() != null) {
+      return named.equals(hetJobId) && selector.offset().equals(hetJobOffset);
+    }
+    return ids().contains(selector.job());
+  }
+
+  /** A list that was cut short may hold any task. */
+  private boolean standsFor(long task) {
+    if (arrayTasks == null) {
+      return false;
+    }
+    BitSet all = JobArrays.tasks(arrayTasks, Integer.MAX_VALUE);
+    return all == null || all.get((int) task);
   }
 }

@@ -3,6 +3,7 @@ package baton.controller.web.events;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
+import baton.controller.rules.job.JobSelector;
 import baton.protocol.type.JobId;
 import java.util.Collection;
 import java.util.Collections;

@@ -70,9 +70,9 @@ final class TickUpdates {
   }
 
   private void add(Update.OfJob job) {
-    List<JobId> ids = new ArrayList<>(JobSelector.idsOf(job.after.event()));
+    List<JobId> ids = new ArrayList<>(job.after.event().ids());
     if (job.before != null) {
-      JobSelector.idsOf(job.before).stream().filter(id -> !ids.contains(id)).forEach(ids::add);
+      job.before.ids().stream().filter(id -> !ids.contains(id)).forEach(ids::add);
     }
     ids.forEach(id -> places.computeIfAbsent(id, first -> new ArrayList<>()).add(updates.size()));
     updates.add(job);

@@ -92,10 +92,7 @@ final class Watcher {
         out.writeBytes(update.frame());
       }
     }
-    position = log.head();
-    if (out.size() > 0 || isQuiet(nowNanos)) {
-      out.writeBytes(bookmark());
-    }
+    catchUp(log, out, false, nowNanos);
     write(out.toByteArray(), nowNanos);
     return true;
   }
@@ -138,11 +135,16 @@ final class Watcher {
         return true;
       }
     }
+    catchUp(log, out, unmarked, nowNanos);
+    return false;
+  }
+
+  /** Ends a turn that has reached the log's head. */
+  private void catchUp(EventLog log, ByteArrayOutputStream out, boolean unmarked, long nowNanos) {
     position = log.head();
     if (unmarked || out.size() > 0 || isQuiet(nowNanos)) {
       out.writeBytes(bookmark());
     }
-    return false;
   }
 
   private void notifyOfChanges(EventLog log, long nowNanos) {

@@ -16,6 +16,7 @@ import baton.controller.query.Requester;
 import baton.controller.query.Visibility;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
@@ -93,28 +94,26 @@ public final class ExplanationEndpoint implements AutoCloseable {
       String id,
       boolean forecast,
       Consumer<List<Failure>> quarantine) {
-    if (!JobFinder.isId(id)) {
-      throw new ApiError(HttpAnswer.BAD_REQUEST, "A job id looks like 7, 7_3 or 7+1.");
-    }
+    JobSelector selector = JobFinder.parse(id).orElseThrow(ApiError::malformedJobId);
     Visibility visibility = new Visibility(state, requester);
     // a private job and one that does not exist get the same answer
-    Job job =
-        JobFinder.find(state, id)
+    Job named =
+        JobFinder.find(state, selector)
             .filter(visibility::showsOwner)
             .orElseThrow(
                 () ->
                     new ApiError(
                         HttpAnswer.NOT_FOUND,
                         "There is no such job that you may see. For a job that has ended, try sacct."));
-    OptionalLong task = JobArrays.isUnsplit(job) ? JobFinder.task(id) : OptionalLong.empty();
-    Job named =
-        task.isEmpty()
-            ? job
-            : job.toBuilder().arrayPendingTasks(null).arrayTaskId(task.getAsLong()).build();
     Explanation explanation = Explainer.of(state, requester, userName, named);
     if (!forecast || explanation.waitingHelps() == null) {
       return explanation;
     }
+    Job job = state.jobs().require(named.id());
+    OptionalLong task =
+        JobArrays.isUnsplit(job) && selector.task() != null
+            ? OptionalLong.of(selector.task())
+            : OptionalLong.empty();
     long deadline = System.nanoTime() + FORECAST_TIME.toNanos();
     Forecaster forecaster =
         Forecaster.of(

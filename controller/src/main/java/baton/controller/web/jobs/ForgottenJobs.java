@@ -1,9 +1,9 @@
 package baton.controller.web.jobs;
 
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.web.ApiCall;
 import baton.controller.web.events.JobEvent;
-import baton.controller.web.events.JobSelector;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;

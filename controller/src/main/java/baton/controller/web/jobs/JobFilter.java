@@ -8,6 +8,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.job.JobWords;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
@@ -59,7 +60,9 @@ record JobFilter(
         names(call, "node"),
         names(call, "reservation"),
         mine ? Optional.of(call.viewer().uid()) : Optional.empty(),
-        call.request().parameter("array").map(id -> NamedJobs.parse(id).job()),
+        call.request()
+            .parameter("array")
+            .map(id -> JobSelector.parse(id).orElseThrow(ApiError::malformedJobId).job()),
         words);
   }
 

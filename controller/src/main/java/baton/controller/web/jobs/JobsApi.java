@@ -8,13 +8,13 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.query.Visibility;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.job.JobWords;
 import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
 import baton.controller.web.ApiJson;
 import baton.controller.web.events.JobEvent;
-import baton.controller.web.events.JobSelector;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,10 +98,10 @@ public final class JobsApi {
   }
 
   JobDetail detail(ApiCall call) {
-    JobSelector id = NamedJobs.parse(call.request().variable("id"));
+    JobSelector id =
+        JobSelector.parse(call.request().variable("id")).orElseThrow(ApiError::malformedJobId);
     Visibility visibility = new Visibility(call.state(), call.requester());
-    List<Job> records =
-        NamedJobs.records(call.state(), id).stream().filter(visibility::showsOwner).toList();
+    List<Job> records = id.records(call.state()).stream().filter(visibility::showsOwner).toList();
     if (records.isEmpty()) {
       return ForgottenJobs.row(call, id, finalStates.apply(call, id))
           .map(row -> new JobDetail(now(call), row, null))

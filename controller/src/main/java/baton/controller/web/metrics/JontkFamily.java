@@ -41,7 +41,10 @@ final class JontkFamily {
         .forEach((name, nodes) -> out.gauges(PARTITION, Labels.of("partition", name), nodes));
     for (Partition partition : census.state().partitions().values()) {
       Labels labels = Labels.of("partition", partition.name().value());
-      out.gauge("partition_info", labels.and("state", state(partition)), 1);
+      out.gauge(
+          "partition_info",
+          labels.and("state", PartitionStateFlag.stateName(partition.stateUp())),
+          1);
     }
     census.nodes().forEach(node -> node(out, node));
     census.listedJobs().forEach(job -> job(out, job));
@@ -69,14 +72,6 @@ final class JontkFamily {
             .and("state", JobWords.state(job.state()));
     out.gauge("job_state", labels, job.state() == JobState.RUNNING ? 1 : 0);
     out.gauge("job_info", labels.and("account", BoundedNames.shortened(group.account())), 1);
-  }
-
-  private static String state(Partition partition) {
-    boolean starts = PartitionStateFlag.SCHEDULE.isIn(partition.stateUp());
-    if (PartitionStateFlag.SUBMIT.isIn(partition.stateUp())) {
-      return starts ? "UP" : "DOWN";
-    }
-    return starts ? "DRAIN" : "INACTIVE";
   }
 
   private static long cpus(List<NodeFigures> nodes) {

@@ -17,6 +17,7 @@ import baton.controller.command.TimePassed;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.web.ApiError;
 import baton.controller.web.events.WatchedCluster.Client;
 import baton.protocol.type.JobId;

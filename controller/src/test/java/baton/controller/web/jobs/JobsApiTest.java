@@ -46,7 +46,7 @@ class JobsApiTest {
       new JobsApi(
           time,
           new Quarantine(new Failing(), () -> 0),
-          (call, id) -> forgotten.stream().filter(id::selects).toList());
+          (call, id) -> forgotten.stream().filter(job -> job.matches(id)).toList());
 
   @Test
   void runningJobsComeFirstThenPendingThenEnded() throws IOException {

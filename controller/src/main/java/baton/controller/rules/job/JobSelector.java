@@ -1,18 +1,15 @@
-package baton.controller.web.events;
+package baton.controller.rules.job;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.rules.job.HetGroups;
-import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A job id as users write it. {@code 7} selects a job, a whole array or a whole heterogeneous job;
@@ -38,42 +35,42 @@ public record JobSelector(JobId job, Long task, Long offset) {
     return digits == null ? null : Long.valueOf(digits);
   }
 
-  /** The numbers by which a selector can name this job. */
-  public static List<JobId> idsOf(JobEvent event) {
-    List<JobId> ids = new ArrayList<>(2);
-    Long family = event.arrayJobId() == null ? event.hetJobId() : event.arrayJobId();
-    if (family != null) {
-      ids.add(JobId.of(family));
-    }
-    if (event.jobId() != null && !event.jobId().equals(family)) {
-      ids.add(JobId.of(event.jobId()));
-    }
-    return ids;
-  }
-
-  public boolean selects(JobEvent event) {
-    Long id = job.value();
+  /** The records that it names. A heterogeneous job's own id names its first component. */
+  public List<Job> records(ClusterState state) {
+    Optional<Job> own = state.jobs().get(job);
     if (task != null) {
-      return id.equals(event.arrayJobId())
-          && (task.equals(event.arrayTaskId()) || isAmong(event.arrayTasks()));
+      return state
+          .arrays()
+          .task(job, task)
+          .map(state.jobs()::require)
+          .or(() -> own.flatMap(this::pendingTask))
+          .stream()
+          .toList();
     }
     if (offset != null) {
-      return id.equals(event.hetJobId()) && Objects.equals(offset, event.hetJobOffset());
+      return own.filter(HetGroups::isLeader).stream()
+          .flatMap(leader -> HetGroups.of(state, leader).stream())
+          .filter(component -> component.hetOffset() == offset)
+          .toList();
     }
-    return idsOf(event).contains(job);
+    Stream<Job> otherTasks =
+        state.arrays().tasksOf(job).stream()
+            .filter(id -> !id.equals(job))
+            .map(state.jobs()::require);
+    return Stream.concat(own.stream(), otherTasks).toList();
   }
 
-  /** A list that was cut short may hold any task. */
-  private boolean isAmong(String tasks) {
-    if (tasks == null) {
-      return false;
-    }
-    BitSet all = JobArrays.tasks(tasks, Integer.MAX_VALUE);
-    return all == null || all.get(task.intValue());
+  /** A task that has no record of its own yet is shown as it will look with one. */
+  private Optional<Job> pendingTask(Job array) {
+    return JobArrays.isUnsplit(array)
+            && task < array.arrayPendingTasks().size()
+            && array.arrayPendingTasks().get(task.intValue())
+        ? Optional.of(array.toBuilder().arrayPendingTasks(null).arrayTaskId(task).build())
+        : Optional.empty();
   }
 
   /** The records that it may select, found without a scan. */
-  List<Job> candidates(ClusterState state) {
+  public List<Job> candidates(ClusterState state) {
     List<Job> found = new ArrayList<>();
     state.jobs().get(job).ifPresent(own -> found.addAll(HetGroups.of(state, own)));
     List<JobId> tasks =
