@@ -158,6 +158,15 @@ class JobActionsTest {
     assertTrue(allFinished());
   }
 
+  @Test
+  void cancellingTheFirstComponentCancelsAll() throws IOException {
+    JobDescription one = job().build();
+    Object both = JobDescriptionList.builder().jobs(List.of(one, one)).build();
+    controller.ask(Release.V22_05, MessageType.REQUEST_SUBMIT_BATCH_HET_JOB, both, OWNER);
+    assertEquals(200, act(OWNER, "1+0/cancel").status());
+    assertTrue(allFinished());
+  }
+
   private boolean allFinished() {
     return controller.state().jobs().values().stream().allMatch(JobLifecycle::isFinished);
   }

@@ -30,6 +30,10 @@ record Action(Verb verb, JobRow job) {
     if (job.tasks() != null) {
       return "all tasks of array " + job.id();
     }
+    // As with scancel, the first component takes the others with it.
+    if (verb == Verb.CANCEL && job.id().endsWith("+0")) {
+      return "all components of job " + job.id().replace("+0", "");
+    }
     return (job.id().contains("[") ? "tasks " : "job ") + job.id();
   }
 }

@@ -92,6 +92,15 @@ final class TopTest {
   }
 
   @Test
+  void cancellingTheFirstComponentAsksAboutAll() {
+    queue("7+0");
+    press(Key.CANCEL);
+    assertShows("Cancel all components of job 7 of alice");
+    press(Key.ESCAPE, Key.HOLD);
+    assertShows("Hold job 7+0 of alice");
+  }
+
+  @Test
   void anArrayIsOneRowThatOpensToItsTasks() {
     list(1, 0, job("7", ",'name':'sweep','tasks':{'PENDING':8,'RUNNING':2}"));
     assertShows("array: 8 pending, 2 running");

@@ -34,6 +34,12 @@ const ACTIONS = [
 
 const noun = (job) => (job.tasks ? 'array' : 'job');
 
+/** As with scancel, the first component of a heterogeneous job takes the others with it. */
+const subject = (action, job) =>
+  action.name === 'cancel' && job.id.endsWith('+0')
+    ? `all components of job ${job.id.replace('+0', '')}`
+    : `${noun(job)} ${job.id}`;
+
 /** @param {{ job: import('../lib/jobs.js').JobRow }} props */
 export function JobActions({ job }) {
   const viewer = useStore(session);
@@ -64,7 +70,7 @@ function Question({ action, job, onClose }) {
   return html`<dialog ref=${dialog} onClose=${onClose} aria-labelledby="question"
       aria-describedby="effect">
     <div class="stack">
-      <h2 id="question">${action.verb} ${noun(job)} ${job.id}?</h2>
+      <h2 id="question">${action.verb} ${subject(action, job)}?</h2>
       <p>
         <bdi class="job-name">${job.name}</bdi>${' of '}${job.user}
         ${job.tasks && `: ${tasksText(job.tasks)}`}
