@@ -108,7 +108,12 @@ public final class Explainer {
   }
 
   private static Condition addressed(Condition condition, Job part) {
-    return condition.withRemedy(condition.remedy().replace(ReasonSentences.JOB, Words.id(part)));
+    String array = (JobArrays.isPart(part) ? part.arrayJobId() : part.id()).toString();
+    return condition.withRemedy(
+        condition
+            .remedy()
+            .replace(ReasonSentences.JOB, Words.id(part))
+            .replace(ReasonSentences.ARRAY, array));
   }
 
   private String summary(Outlook outlook, List<Condition> conditions, PartitionName ready) {

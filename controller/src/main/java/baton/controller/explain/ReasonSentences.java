@@ -20,6 +20,9 @@ final class ReasonSentences {
   /** Stands for the job's id in a remedy. */
   static final String JOB = "{job}";
 
+  /** Stands for the id of the job's array. */
+  static final String ARRAY = "{array}";
+
   record Sentence(String text, String remedy, Outlook outlook) {}
 
   private static final String UPDATE = "scontrol update JobId=" + JOB;
@@ -90,7 +93,7 @@ final class ReasonSentences {
         JobReason.ARRAY_TASK_LIMIT,
         YES,
         "The array runs as many tasks at once as it may.",
-        "To run more at once: " + UPDATE + " ArrayTaskThrottle=COUNT");
+        "To run more at once: scontrol update JobId=" + ARRAY + " ArrayTaskThrottle=COUNT");
     put(
         JobReason.CLEANING,
         YES,
