@@ -16,6 +16,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.query.Requester;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
@@ -132,6 +133,30 @@ class ExplainerTest {
 
     cluster.configure(config -> config.privateData(PrivateDataFlag.JOBS.bit()));
     assertEquals(List.of(), explain(ids.get(2), OWNER).queue());
+  }
+
+  @Test
+  void theThrottleIsRaisedOnTheArrayBecauseATaskIgnoresIt() {
+    JobId array = cluster.accepted(job().arrayIndexes("1-2%1"));
+    cluster.schedule();
+    // the last waiting task has a record of its own
+    assertTrue(
+        text(explain(array, OWNER)).contains("JobId=" + array + " ArrayTaskThrottle"),
+        text(explain(array, OWNER)));
+  }
+
+  @Test
+  void anEndedArrayIsExplainedByATaskThatFailed() {
+    JobId array = cluster.accepted(job().arrayIndexes("1-2"));
+    cluster.schedule();
+    JobSelector whole = JobFinder.parse(array.toString()).orElseThrow();
+    JobId failed =
+        JobFinder.find(cluster.state(), JobFinder.parse(array + "_1").orElseThrow())
+            .orElseThrow()
+            .id();
+    cluster.end(failed, 3 << 8);
+    cluster.end(array, 0);
+    assertEquals(failed, JobFinder.find(cluster.state(), whole).orElseThrow().id());
   }
 
   private Explanation explain(JobId id, Uid viewer) {

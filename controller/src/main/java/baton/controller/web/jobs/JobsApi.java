@@ -6,6 +6,7 @@ import baton.controller.fault.Quarantine;
 import baton.controller.http.HttpAnswer;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.query.Visibility;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobSelector;
@@ -107,8 +108,14 @@ public final class JobsApi {
           .map(row -> new JobDetail(now(call), row, null))
           .orElseThrow(() -> unknown(id));
     }
-    Job first = JobOrder.DEFAULT.sorted(records, now(call)).get(0);
-    boolean array = id.task() == null && id.job().equals(first.arrayJobId());
+    List<Job> sorted = JobOrder.DEFAULT.sorted(records, now(call));
+    boolean array = id.task() == null && id.job().equals(sorted.get(0).arrayJobId());
+    // An array counts as completed only if all its tasks have.
+    Job first =
+        sorted.stream()
+            .filter(job -> array && job.state() != JobState.COMPLETE)
+            .findFirst()
+            .orElse(sorted.get(0));
     JobRows maker = new JobRows(call.state(), call.requester());
     return new JobDetail(
         now(call), maker.row(first, array ? tasks(records) : null), maker.submission(first));

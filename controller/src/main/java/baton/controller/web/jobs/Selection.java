@@ -1,6 +1,7 @@
 package baton.controller.web.jobs;
 
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobWords;
 import baton.protocol.type.JobId;
@@ -28,15 +29,23 @@ final class Selection {
    * @param jobs in the order of the rows
    */
   Selection(List<Job> jobs, Predicate<Job> visible, JobFilter filter) {
+    Map<JobId, Job> leads = new HashMap<>();
     for (Job job : jobs) {
       if (filter.admits(job) && visible.test(job)) {
-        add(job, filter);
+        add(job, filter, leads);
       }
     }
+    rows.removeIf(
+        row ->
+            JobArrays.isPart(row)
+                && !leads.getOrDefault(row.arrayJobId(), row).id().equals(row.id()));
     owners = rows.stream().mapToLong(job -> job.request().userId().value()).toArray();
   }
 
-  private void add(Job job, JobFilter filter) {
+  /**
+   * @param leads the task that stands for each array: the first that has not succeeded, if any
+   */
+  private void add(Job job, JobFilter filter, Map<JobId, Job> leads) {
     String state = JobWords.state(job);
     long count = JobArrays.jobCount(job);
     states.merge(state, count, Long::sum);
@@ -48,7 +57,9 @@ final class Selection {
       return;
     }
     Map<String, Long> tasks = arrays.computeIfAbsent(job.arrayJobId(), any -> new TreeMap<>());
-    if (tasks.isEmpty()) {
+    Job lead = leads.get(job.arrayJobId());
+    if (lead == null || (lead.state() == JobState.COMPLETE && job.state() != JobState.COMPLETE)) {
+      leads.put(job.arrayJobId(), job);
       rows.add(job);
     }
     tasks.merge(state, count, Long::sum);

@@ -133,6 +133,21 @@ class JobsApiTest {
   }
 
   @Test
+  void anArrayIsCompletedOnlyIfAllItsTasksAre() throws IOException {
+    cluster.accepted(job("sweep").arrayIndexes("1-3"));
+    cluster.schedule();
+    cluster.end(JobId.of(2), 0);
+    cluster.end(JobId.of(3), 3 << 8);
+    cluster.end(JobId.of(1), 0);
+    for (String query : List.of("", "sort=id", "sort=-id", "sort=state")) {
+      assertEquals(
+          List.of("FAILED"), page(ALICE, query).jobs().stream().map(JobRow::state).toList(), query);
+    }
+    assertEquals("FAILED", detail(ALICE, "1").state());
+    assertEquals(Map.of("COMPLETED", 2L, "FAILED", 1L), page(ALICE, "").jobs().get(0).tasks());
+  }
+
+  @Test
   void privateDataHidesRowsAndCountsAtOnce() throws IOException {
     cluster.accepted(job("secret"));
     ofBob(job("his"));
