@@ -116,6 +116,11 @@ final class EventFilter {
     return ids.keySet();
   }
 
+  /** The number of values in the lists whose length the client chooses. */
+  int size() {
+    return selectors().size() + names.size() + users.size() + partitions.size();
+  }
+
   boolean hasIds() {
     return !ids.isEmpty();
   }

@@ -37,6 +37,9 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
 
   private static final int MOST_WAITING_BATCHES = 8_192;
 
+  /** A filter this short always has room, so long ones cannot keep it out. */
+  private static final int FREE_FILTER_VALUES = 32;
+
   /**
    * @param deltas empty if the state did not come about by commands
    */
@@ -56,6 +59,9 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
    * a crowd would hold all of the port's connections while it waits to be refused.
    */
   private final Semaphore places = new Semaphore(Watchers.MOST);
+
+  /** Held like the places. A list of ids takes forty times the memory of its text. */
+  private final Semaphore filterValues;
 
   // guarded by this
   private List<News> waiting = new ArrayList<>();
@@ -77,6 +83,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
     this.quarantine = quarantine;
     this.file = new EndedJobsFile(directory);
     this.room = room;
+    this.filterValues = new Semaphore(room.filterValues());
     this.ended = new EndedJobs(room.endedBytes());
     this.log = new EventLog(ClusterState.empty(), room.logBytes());
     this.watchers = new Watchers(() -> log, current, time, quarantine, this::later);
@@ -149,9 +156,26 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
               "This controller serves %d streams already. Ask another one."
                   .formatted(Watchers.MOST)));
     }
+    if (!filterValues.tryAcquire(countedValues(subscription))) {
+      places.release();
+      return CompletableFuture.failedStage(
+          new ApiError(
+              HttpAnswer.UNAVAILABLE,
+              "This controller has no room for another long list. Select by user or name, or ask"
+                  + " another one."));
+    }
     CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
     thread.execute(() -> admit(subscription, answer, 0));
     return answer;
+  }
+
+  private static int countedValues(Subscription subscription) {
+    return Math.max(0, subscription.filter.size() - FREE_FILTER_VALUES);
+  }
+
+  private void release(Subscription subscription) {
+    filterValues.release(countedValues(subscription));
+    places.release();
   }
 
   /** The snapshot must hold all that the caller was told before, such as the id of a new job. */
@@ -166,9 +190,9 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
                 TimeUnit.MILLISECONDS);
         return;
       }
-      answer.complete(watchers.admit(subscription, ended.all(), places::release));
+      answer.complete(watchers.admit(subscription, ended.all(), () -> release(subscription)));
     } catch (RuntimeException refused) {
-      places.release();
+      release(subscription);
       answer.completeExceptionally(refused);
     }
   }

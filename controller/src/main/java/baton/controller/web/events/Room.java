@@ -11,6 +11,14 @@ record Room(long logBytes, long endedBytes) {
   static final Room MOST = new Room(32L << 20, 64L << 20);
   private static final long PARTS_OF_HEAP = 16;
 
+  /** For a value in a filter and its copies in a snapshot. */
+  private static final long VALUE_BYTES = 400;
+
+  /** How many values the long filters of all streams may hold: as much memory as ended jobs. */
+  int filterValues() {
+    return (int) (endedBytes / VALUE_BYTES);
+  }
+
   static Room inHeap(long heapBytes) {
     long third = heapBytes / PARTS_OF_HEAP / 3;
     return third < MOST.logBytes ? new Room(third, 2 * third) : MOST;

@@ -2,6 +2,7 @@ package baton.controller.web.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
@@ -10,6 +11,7 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
 import baton.controller.fault.Quarantine;
 import baton.controller.model.ClusterState;
+import baton.controller.web.ApiError;
 import baton.controller.web.events.WatchedCluster.Client;
 import baton.protocol.type.JobId;
 import java.io.IOException;
@@ -18,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +70,27 @@ class EventLimitsTest {
       assertFalse(
           new StateDifference(before, cluster.state(), deltas, Room.MOST.logBytes(), quarantine)
               .isTooLarge());
+    }
+  }
+
+  @Test
+  void longListsShareOneLimitThatShortOnesDoNotMeet() {
+    JobId job = cluster.accepted(Fixture.batch());
+    String values = IntStream.range(1, 1_000).mapToObj(i -> "," + i).collect(Collectors.joining());
+    try (WatchedCluster controller =
+        new WatchedCluster(cluster, directory, new Room(300_000, 600_000))) {
+      Client first = controller.watch(ALICE, "id=" + job + values);
+
+      for (String list : List.of("id=1", "user=1", "partition=1")) {
+        ApiError full = assertThrows(ApiError.class, () -> controller.watch(0, list + values));
+        assertEquals(503, full.status());
+      }
+      assertFalse(controller.watch(ALICE, "id=" + job).closed);
+      first.close();
+      ApiError gone =
+          assertThrows(ApiError.class, () -> controller.watch(0, "after=1-1&id=1" + values));
+      assertEquals(410, gone.status());
+      assertFalse(controller.watch(0, "id=" + job + values).closed);
     }
   }
 
