@@ -26,6 +26,10 @@ final class ForgottenJobs {
             .findFirst()
             .orElse(events.get(0));
     boolean array = id.task() == null && Objects.equals(job.arrayJobId(), id.job().value());
+    boolean lacksFailedTask =
+        array
+            && job.state().equals("COMPLETED")
+            && events.stream().anyMatch(event -> Boolean.TRUE.equals(event.arrayFailed()));
     boolean ran = job.startTime() != null && job.endTime() != null;
     return Optional.of(
         new JobRow(
@@ -36,7 +40,7 @@ final class ForgottenJobs {
             job.account(),
             job.partition(),
             /* qos= */ null,
-            job.state(),
+            lacksFailedTask ? "FAILED" : job.state(),
             job.reason(),
             /* priority= */ 0,
             /* nodes= */ 0,
@@ -50,8 +54,8 @@ final class ForgottenJobs {
             job.endTime(),
             ran ? Math.max(0, job.endTime() - job.startTime()) : 0,
             /* timeLimitSeconds= */ null,
-            job.exitCode(),
-            job.signal(),
+            lacksFailedTask ? null : job.exitCode(),
+            lacksFailedTask ? null : job.signal(),
             array ? tasks(events) : null));
   }
 

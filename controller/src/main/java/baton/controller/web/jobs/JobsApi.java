@@ -16,6 +16,7 @@ import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
 import baton.controller.web.ApiJson;
 import baton.controller.web.events.JobEvent;
+import baton.protocol.type.NoVal;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,15 +111,22 @@ public final class JobsApi {
     }
     List<Job> sorted = JobOrder.DEFAULT.sorted(records, now(call));
     boolean array = id.task() == null && id.job().equals(sorted.get(0).arrayJobId());
-    // An array counts as completed only if all its tasks have.
-    Job first =
-        sorted.stream()
-            .filter(job -> array && job.state() != JobState.COMPLETE)
-            .findFirst()
-            .orElse(sorted.get(0));
+    Job first = array ? standingFor(sorted) : sorted.get(0);
     JobRows maker = new JobRows(call.state(), call.requester());
     return new JobDetail(
         now(call), maker.row(first, array ? tasks(records) : null), maker.submission(first));
+  }
+
+  /** An array counts as completed only if all its tasks have, also those that left the queue. */
+  private static Job standingFor(List<Job> tasks) {
+    Optional<Job> other =
+        tasks.stream().filter(job -> job.state() != JobState.COMPLETE).findFirst();
+    if (other.isPresent()) {
+      return other.get();
+    }
+    return tasks.stream().allMatch(job -> job.arrayHighestExit() == 0)
+        ? tasks.get(0)
+        : tasks.get(0).toBuilder().state(JobState.FAILED).exitCode(NoVal.NO_VAL).build();
   }
 
   /** A hidden job gets the same answer, so that its existence stays private. */

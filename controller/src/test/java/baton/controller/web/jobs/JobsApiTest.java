@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.TimePassed;
 import baton.controller.dispatch.HandTime;
 import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
@@ -145,6 +146,37 @@ class JobsApiTest {
     }
     assertEquals("FAILED", detail(ALICE, "1").state());
     assertEquals(Map.of("COMPLETED", 2L, "FAILED", 1L), page(ALICE, "").jobs().get(0).tasks());
+  }
+
+  @Test
+  void anArrayHasFailedAlsoIfTheFailedTaskHasLeftTheQueue() {
+    cluster.accepted(job("sweep").arrayIndexes("1-2"));
+    cluster.schedule();
+    cluster.end(JobId.of(2), 3 << 8);
+    cluster.pass(400);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals("RUNNING", detail(ALICE, "1").state());
+    cluster.end(JobId.of(1), 0);
+
+    JobRow array = detail(ALICE, "1");
+    assertEquals(Map.of("COMPLETED", 1L), array.tasks());
+    assertEquals("FAILED", array.state());
+    assertNull(array.exitCode());
+    assertEquals("COMPLETED", detail(ALICE, "1_2").state());
+  }
+
+  @Test
+  void anArrayHasFailedAlsoIfTheFailedTasksFinalStateIsGone() throws IOException {
+    String json =
+        "{'array_job_id':9,'array_task_id':2,'state':'COMPLETED','exit_code':0,'array_failed':true}"
+            .replace('\'', '"');
+    forgotten.add(
+        ApiJson.read(Bytes.owning(json.getBytes(StandardCharsets.UTF_8)), JobEvent.class));
+
+    assertEquals("FAILED", detail(ALICE, "9").state());
+    assertNull(detail(ALICE, "9").exitCode());
+    assertEquals("COMPLETED", detail(ALICE, "9_2").state());
   }
 
   @Test
