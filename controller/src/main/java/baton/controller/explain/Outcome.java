@@ -11,6 +11,8 @@ import java.time.Instant;
 final class Outcome {
   private static final int SIGNAL_MASK = 0x7f;
   private static final int STATUS_MASK = 0xff;
+  private static final int CORE_DUMPED = 0x80;
+  private static final int LAST_SIGNAL = 64;
 
   private Outcome() {}
 
@@ -63,7 +65,7 @@ final class Outcome {
   }
 
   private static String failure(Job job) {
-    return switch (job.reason()) {
+    return switch (wasSignalled(job) ? JobReason.RAISED_SIGNAL : job.reason()) {
       case NONE, NON_ZERO_EXIT_CODE, RAISED_SIGNAL -> {
         long signal = job.exitCode() & SIGNAL_MASK;
         yield signal != 0
@@ -74,6 +76,15 @@ final class Outcome {
       case LAUNCH_FAILURE, SYSTEM_FAILURE, SCHEDULING_DEFERRED -> told(job.reason());
       default -> "It failed. " + ReasonSentences.of(job.reason()).text();
     };
+  }
+
+  /**
+   * Slurm records every signal as a failed launch. When a launch does fail, the node reports 1 or
+   * one of Slurm's error numbers in place of a wait status.
+   */
+  private static boolean wasSignalled(Job job) {
+    long signal = job.exitCode() & ~CORE_DUMPED;
+    return job.reason() == JobReason.LAUNCH_FAILURE && signal > 1 && signal <= LAST_SIGNAL;
   }
 
   private static String told(JobReason reason) {

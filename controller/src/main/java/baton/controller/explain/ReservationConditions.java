@@ -82,11 +82,13 @@ final class ReservationConditions {
   private Condition notBegun(Reservation own) {
     Instant start = Reservations.span(own, now).start();
     String when = inquiry.shows(own) ? "begins " + Words.when(start, now) : "has not begun";
-    return Inquiry.notBefore(
-        start,
-        job,
-        condition(
-            JobReason.RESERVATION, "Its reservation %s %s.".formatted(own.name().value(), when)));
+    String text = "Its reservation %s %s".formatted(own.name().value(), when);
+    Condition waits =
+        new ReservationFit(state, start).reason(job.request(), partition) == null
+            ? condition(JobReason.RESERVATION, text + ".")
+            : condition(JobReason.RESERVATION, text + ", and has too few suitable nodes.")
+                .with(Outlook.WHEN_OTHERS_ACT);
+    return Inquiry.notBefore(start, job, waits);
   }
 
   private Condition unusable(String why) {

@@ -172,6 +172,33 @@ class ExplainedCasesTest {
   }
 
   @Test
+  void aReservationThatHasNotBegunMayBeTooSmall() {
+    reserve("course", "n1", "lab", 3600);
+    JobId id = cluster.accepted(job().account("lab").reservation("course").minCpus(8));
+    cluster.schedule();
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+    assertShows("begins in 1 h, and has too few suitable nodes", explain(id).summary());
+    cluster.pass(3600);
+    cluster.schedule();
+    assertEquals(null, cluster.job(id).batchHost());
+  }
+
+  @Test
+  void aScriptThatASignalEndedWasLaunched() {
+    assertShows("Signal 9 ended it.", endedWith(9));
+    assertShows("Signal 11 ended it.", endedWith(0x80 | 11));
+    assertShows("could not be launched", endedWith(1));
+    assertShows("could not be launched", endedWith(4021));
+  }
+
+  private String endedWith(long waitStatus) {
+    JobId id = cluster.accepted(job());
+    cluster.schedule();
+    cluster.end(id, waitStatus);
+    return explain(id).summary();
+  }
+
+  @Test
   void waitingDoesNotHelpIfTheReservationBeginsTooLateForTheDeadline() {
     reserve("course", "n1", "lab", 3600);
     JobRequest.Builder request = job().account("lab").reservation("course");
