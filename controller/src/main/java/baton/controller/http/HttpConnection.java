@@ -137,7 +137,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
     int length = answer.body().length();
     HttpResponse head = head(answer);
-    if (!service.reserve(length)) {
+    if (!service.unsent().reserve(length)) {
       send(context, HttpService.busy());
       return;
     }
@@ -153,7 +153,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         .writeAndFlush(new HttpChunkedInput(body))
         .addListener(
             written -> {
-              service.release(length);
+              service.unsent().release(length);
               if (written.isSuccess() && keepAlive) {
                 awaitRequest(context);
               } else {

@@ -29,20 +29,16 @@ public final class HttpService implements AutoCloseable {
   private static final int MAX_LINE_BYTES = 16 * 1024;
   private static final int MAX_HEADER_BYTES = 32 * 1024;
   private static final int MAX_BODY_BYTES = 32 * 1024;
-  private static final long MAX_UNSENT_BYTES = 256L * 1024 * 1024;
-
-  /** Health checks and refusals must get through while slow clients hold large answers. */
-  private static final int SMALL_ANSWER_BYTES = 16 * 1024;
 
   private final HttpHandler handler;
   private final int maxConnections;
   private final HttpRequest.Port port;
   private final ExecutorService threads;
+  private final UnsentAnswers unsent = new UnsentAnswers(Runtime.getRuntime().maxMemory());
 
   // guarded by this
   private final Set<Channel> open = new LinkedHashSet<>();
   private final Set<Channel> idle = new LinkedHashSet<>();
-  private long unsentBytes;
 
   public HttpService(HttpHandler handler) {
     this(handler, ConnectionLimit.ofThisProcess());
@@ -110,17 +106,8 @@ public final class HttpService implements AutoCloseable {
     }
   }
 
-  /** Reserves room for an answer until {@link #release}. Returns false if there is none. */
-  synchronized boolean reserve(int bytes) {
-    if (bytes > SMALL_ANSWER_BYTES && unsentBytes > MAX_UNSENT_BYTES) {
-      return false;
-    }
-    unsentBytes += bytes;
-    return true;
-  }
-
-  synchronized void release(int bytes) {
-    unsentBytes -= bytes;
+  UnsentAnswers unsent() {
+    return unsent;
   }
 
   /** The stage never fails: a bug costs its request. */
