@@ -8,6 +8,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.ExceededLimit;
 import baton.controller.rules.limit.ExceededLimit.Measure;
 import baton.controller.rules.limit.ExceededLimit.Relief;
@@ -95,10 +96,7 @@ final class LimitConditions {
     Rule rule = limit.rule();
     boolean isShared = rule.scope() != Scope.JOB;
     Long used = isShared && showsUse(job, rule) ? limit.used() : null;
-    boolean isSpent =
-        rule.measure() == Measure.SPENT_MINUTES || rule.measure() == Measure.SPENT_WALL;
-    String use =
-        used == null ? "" : (isSpent ? "; used so far: " : "; in use: ") + amount(limit, used);
+    String use = used == null ? "" : "; %s: %s".formatted(useLabel(rule), amount(limit, used));
     String need =
         rule.measure() == Measure.JOBS ? "" : "; this job needs " + amount(limit, limit.needed());
     String text =
@@ -112,7 +110,7 @@ final class LimitConditions {
                 use,
                 need);
     Holders holders =
-        isShared && !isSpent
+        isShared && !isSpent(rule)
             ? Holders.of(
                 inquiry,
                 other -> rule.counts(inquiry.state, other, job) ? held(limit, other) : 0,
@@ -133,6 +131,18 @@ final class LimitConditions {
                 limit.needed(),
                 holders.largest()))
         .with(lines);
+  }
+
+  private String useLabel(Rule rule) {
+    if (rule.measure() == Measure.SPENT_MINUTES
+        && AccountingSettings.enforcesSafely(inquiry.state.config())) {
+      return "used, or booked by running jobs";
+    }
+    return isSpent(rule) ? "used so far" : "in use";
+  }
+
+  private static boolean isSpent(Rule rule) {
+    return rule.measure() == Measure.SPENT_MINUTES || rule.measure() == Measure.SPENT_WALL;
   }
 
   private long held(ExceededLimit limit, Job running) {

@@ -55,13 +55,30 @@ final class Outcome {
               ? ReasonSentences.of(job.reason()).text()
               : "It was cancelled.";
       case PREEMPTED -> "It was preempted to make room for another job.";
-      case TIMEOUT ->
-          told(job.reason() == JobReason.INACTIVE_LIMIT ? job.reason() : JobReason.TIME_LIMIT);
+      case TIMEOUT -> timeout(job);
       case NODE_FAIL, BOOT_FAIL -> told(JobReason.FAIL_DOWN_NODE);
       case DEADLINE -> told(JobReason.DEADLINE);
       case OUT_OF_MEMORY -> told(JobReason.OUT_OF_MEMORY);
       default -> failure(job);
     };
+  }
+
+  /**
+   * The end of a reservation and a spent budget leave the same state and reason as a time limit.
+   */
+  private static String timeout(Job job) {
+    if (job.reason() == JobReason.INACTIVE_LIMIT) {
+      return told(job.reason());
+    }
+    boolean wasEarly =
+        job.startTime() != null
+            && job.endTime() != null
+            && Duration.between(job.startTime(), job.endTime()).toMinutes()
+                < job.timeLimitMinutes();
+    return wasEarly
+        ? "It was stopped before its time limit. That happens when a job's reservation ends, or"
+            + " when its account or QOS allows no more minutes."
+        : told(JobReason.TIME_LIMIT);
   }
 
   private static String failure(Job job) {
@@ -79,8 +96,8 @@ final class Outcome {
   }
 
   /**
-   * Slurm records every signal as a failed launch. When a launch does fail, the node reports 1 or
-   * one of Slurm's error numbers in place of a wait status.
+   * The state records every signal as a failed launch, as 22.05 does. When a launch does fail, the
+   * node reports 1 or one of Slurm's error numbers in place of a wait status.
    */
   private static boolean wasSignalled(Job job) {
     long signal = job.exitCode() & ~CORE_DUMPED;

@@ -10,6 +10,7 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
 import baton.controller.forecast.Forecaster;
 import baton.controller.forecast.Prospects;
@@ -191,6 +192,20 @@ class ExplainedCasesTest {
     assertShows("could not be launched", endedWith(4021));
   }
 
+  @Test
+  void aLongerTimeLimitIsAdvisedOnlyIfTheJobReachedIt() {
+    reserve("course", "n1", "lab", 0);
+    JobId cut = cluster.accepted(job().account("lab").reservation("course").timeLimitMinutes(90));
+    JobId late = cluster.accepted(job().timeLimitMinutes(61));
+    cluster.schedule();
+    cluster.pass(61 * 60);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.TIMEOUT, cluster.job(cut).state());
+    assertShows("a longer --time", explain(late).summary());
+    assertShows("before its time limit", explain(cut).summary());
+    assertFalse(explain(cut).summary().contains("--time"));
+  }
+
   private String endedWith(long waitStatus) {
     JobId id = cluster.accepted(job());
     cluster.schedule();
@@ -281,6 +296,16 @@ class ExplainedCasesTest {
     assertEquals(Outlook.AS_USAGE_DECAYS, explain(id).waitingHelps());
     used(0);
     assertStarts(id);
+  }
+
+  @Test
+  void whatRunningJobsMayStillUseIsNotCalledUsed() {
+    cluster.configure(config -> config.accountingStorageEnforce(0x13));
+    limited.account(one -> one.groupTresMinutes(TresAmounts.of("1=35")));
+    used(5);
+    cluster.accepted(job());
+    cluster.schedule();
+    assertShows("used, or booked by running jobs: 25", text(explain(cluster.accepted(job()))));
   }
 
   @Test
