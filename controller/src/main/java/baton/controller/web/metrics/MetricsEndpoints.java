@@ -126,7 +126,8 @@ public final class MetricsEndpoints {
       HttpRequest request, Supplier<CompletionStage<String>> text) {
     MetricsAccess access = access();
     if (!access.servesOn(request.origin().port())) {
-      String advice = "Set MetricsType=metrics/openmetrics, or scrape the port of --http.\n";
+      String advice =
+          "Scrape the port of --http. Or set MetricsType=metrics/openmetrics, but only if all clients and daemons are 25.11 or newer: older ones refuse that key.\n";
       return CompletableFuture.completedStage(HttpAnswer.text(HttpAnswer.NOT_FOUND, advice));
     }
     boolean isSilent = request.parameter("only").equals(Optional.of("leader")) && !host.leads();

@@ -197,6 +197,8 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
     port = HttpRequest.Port.SLURM;
     assertEquals("", open());
     assertEveryFamilyAnswers(HttpAnswer.NOT_FOUND);
+    String advice = new String(get("cluster").body().toByteArray(), StandardCharsets.UTF_8);
+    assertTrue(advice.contains("only if all clients and daemons are 25.11"), advice);
     set("MetricsType", "metrics/openmetrics");
     assertEveryFamilyAnswers(HttpAnswer.OK);
   }
