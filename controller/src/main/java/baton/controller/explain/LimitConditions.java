@@ -121,6 +121,10 @@ final class LimitConditions {
       lines.add(
           "That is what the job would get of an idle partition. Other nodes may give it less.");
     }
+    if (countsBookings(rule) && limit.relief() == Relief.JOBS_END) {
+      lines.add(
+          "What running jobs use stays spent. The job fits only if running jobs end before their time limits, or usage decays or is reset.");
+    }
     return condition(limit.reason(), text)
         .with(
             new Condition.Limit(
@@ -134,11 +138,15 @@ final class LimitConditions {
   }
 
   private String useLabel(Rule rule) {
-    if (rule.measure() == Measure.SPENT_MINUTES
-        && AccountingSettings.enforcesSafely(inquiry.state.config())) {
+    if (countsBookings(rule)) {
       return "used, or booked by running jobs";
     }
     return isSpent(rule) ? "used so far" : "in use";
+  }
+
+  private boolean countsBookings(Rule rule) {
+    return rule.measure() == Measure.SPENT_MINUTES
+        && AccountingSettings.enforcesSafely(inquiry.state.config());
   }
 
   private static boolean isSpent(Rule rule) {

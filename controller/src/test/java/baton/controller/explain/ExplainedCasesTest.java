@@ -309,6 +309,22 @@ class ExplainedCasesTest {
   }
 
   @Test
+  void aBookedBudgetReturnsOnlyIfJobsEndEarly() {
+    cluster.configure(config -> config.accountingStorageEnforce(0x13));
+    limited.account(one -> one.groupTresMinutes(TresAmounts.of("1=35")));
+    used(5);
+    assertStarts(cluster.accepted(job()));
+    JobId id = cluster.accepted(job());
+    String text = text(explain(id)).replaceAll("\\s+", " ");
+    assertShows("used, or booked by running jobs: 25 CPU-minutes", text);
+    assertShows("only if running jobs end before their time limits", text);
+
+    used(16);
+    assertEquals(Outlook.AS_USAGE_DECAYS, explain(id).waitingHelps());
+    assertFalse(explain(id).toString().contains("only if running jobs"));
+  }
+
+  @Test
   void privateUsersHideOthersPartInALimit() {
     Association bob =
         Association.builder()
