@@ -38,6 +38,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   private static final int CHUNK_BYTES = 32 * 1024;
 
+  /** Of different names. A short one takes fifty times its text while its request waits. */
+  private static final int MOST_PARAMETERS = 64;
+
   private final HttpService service;
   private final PipelineLimit limit;
   private Future<?> deadline = CompletableFuture.completedFuture(null);
@@ -115,6 +118,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     try {
       QueryStringDecoder target =
           QueryStringDecoder.builder().semicolonIsNormalChar(true).build(message.uri());
+      if (target.parameters().size() > MOST_PARAMETERS) {
+        return Optional.empty();
+      }
       return Optional.of(
           new HttpRequest(
               message.method().equals(HttpMethod.HEAD) ? "GET" : message.method().name(),

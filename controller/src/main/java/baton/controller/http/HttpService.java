@@ -2,6 +2,8 @@ package baton.controller.http;
 
 import baton.controller.clock.Background;
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.stream.ChunkedWriteHandler;
@@ -29,6 +31,9 @@ public final class HttpService implements AutoCloseable {
   private static final int MAX_LINE_BYTES = 16 * 1024;
   private static final int MAX_HEADER_BYTES = 32 * 1024;
   private static final int MAX_BODY_BYTES = 32 * 1024;
+
+  /** A piece of a body keeps the whole buffer that it came in, until the pieces are joined. */
+  private static final int MAX_BODY_PIECES = 4;
 
   private final HttpHandler handler;
   private final int maxConnections;
@@ -74,11 +79,27 @@ public final class HttpService implements AutoCloseable {
     channel
         .pipeline()
         .addLast(
-            new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES),
+            codec(),
             limit,
-            new HttpObjectAggregator(MAX_BODY_BYTES, true),
+            aggregator(),
             new ChunkedWriteHandler(),
             new HttpConnection(this, limit));
+  }
+
+  private static HttpServerCodec codec() {
+    return new HttpServerCodec(
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(MAX_LINE_BYTES)
+            .setMaxHeaderSize(MAX_HEADER_BYTES)
+            .setMaxChunkSize(MAX_BODY_BYTES)
+            .setHeadersFactory(new CountedHeaders(DefaultHttpHeadersFactory.headersFactory()))
+            .setTrailersFactory(new CountedHeaders(DefaultHttpHeadersFactory.trailersFactory())));
+  }
+
+  private static HttpObjectAggregator aggregator() {
+    HttpObjectAggregator aggregator = new HttpObjectAggregator(MAX_BODY_BYTES, true);
+    aggregator.setMaxCumulationBufferComponents(MAX_BODY_PIECES);
+    return aggregator;
   }
 
   private synchronized boolean admit(Channel channel) {

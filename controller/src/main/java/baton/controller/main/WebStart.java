@@ -37,7 +37,10 @@ final class WebStart {
 
   Api start(LoginStart login, MessageHandler handlers) {
     // Viewers must leave most cores to the scheduler and to Slurm's clients.
-    int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+    // Each thread holds an answer while it writes it, so it also needs a GiB of heap.
+    Runtime runtime = Runtime.getRuntime();
+    int threads =
+        (int) Math.max(1, Math.min(runtime.availableProcessors() / 4, runtime.maxMemory() >> 30));
     ExecutorService readers = Background.threads("api", threads, WAITING_REQUESTS);
     toClose.accept(readers::shutdownNow);
     Api api = new Api(routes, context, login.login(), replicator::awaitCurrent, readers);

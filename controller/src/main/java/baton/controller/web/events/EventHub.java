@@ -4,6 +4,7 @@ import baton.controller.apply.change.Delta;
 import baton.controller.clock.Background;
 import baton.controller.clock.TimeSource;
 import baton.controller.fault.Quarantine;
+import baton.controller.http.ConnectionLimit;
 import baton.controller.http.HttpAnswer;
 import baton.controller.model.ClusterState;
 import baton.controller.replication.state.StateAt;
@@ -58,7 +59,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
    * One for each stream, from its request until its connection closes. Counted on the hub's thread,
    * a crowd would hold all of the port's connections while it waits to be refused.
    */
-  private final Semaphore places = new Semaphore(Watchers.MOST);
+  private final Semaphore places;
 
   /** Held like the places. A list of ids takes forty times the memory of its text. */
   private final Semaphore filterValues;
@@ -83,6 +84,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
     this.quarantine = quarantine;
     this.file = new EndedJobsFile(directory);
     this.room = room;
+    this.places = new Semaphore(room.streams());
     this.filterValues = new Semaphore(room.filterValues());
     this.ended = new EndedJobs(room.endedBytes());
     this.log = new EventLog(ClusterState.empty(), room.logBytes());
@@ -98,7 +100,8 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
   public static EventHub start(
       Path directory, Function<Duration, CompletionStage<Boolean>> current, Quarantine quarantine) {
     ScheduledExecutorService thread = Background.timer("events");
-    Room room = Room.inHeap(Runtime.getRuntime().maxMemory());
+    Room room =
+        Room.inHeap(Runtime.getRuntime().maxMemory()).withStreamsUpTo(ConnectionLimit.ofStreams());
     EventHub hub = new EventHub(directory, current, TimeSource.system(), quarantine, thread, room);
     Future<?> unused =
         thread.scheduleWithFixedDelay(
@@ -154,7 +157,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
           new ApiError(
               HttpAnswer.UNAVAILABLE,
               "This controller serves %d streams already. Ask another one."
-                  .formatted(Watchers.MOST)));
+                  .formatted(room.streams())));
     }
     if (!filterValues.tryAcquire(countedValues(subscription))) {
       places.release();

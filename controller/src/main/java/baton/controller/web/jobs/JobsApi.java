@@ -21,15 +21,24 @@ import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** <code>GET /api/v1/jobs</code> and <code>GET /api/v1/jobs/{id}</code>. Thread-safe. */
 public final class JobsApi {
   private static final int DEFAULT_ROWS = 100;
   private static final int MOST_ROWS = 10_000;
+  private static final long SELECTIONS_PART_OF_HEAP = 16;
 
+  /** A character may take six bytes in an answer, which is copied once: a sixteenth of the heap. */
+  private static final long HEAP_PER_CHARACTER = 16 * 6 * 2;
+
+  private static final long MOST_CHARACTERS = 16L << 20;
+
+  private final long heapBytes;
   private final TimeSource time;
   private final Quarantine quarantine;
   private final BiFunction<ApiCall, JobSelector, List<JobEvent>> finalStates;
@@ -45,6 +54,15 @@ public final class JobsApi {
       TimeSource time,
       Quarantine quarantine,
       BiFunction<ApiCall, JobSelector, List<JobEvent>> finalStates) {
+    this(time, quarantine, finalStates, Runtime.getRuntime().maxMemory());
+  }
+
+  JobsApi(
+      TimeSource time,
+      Quarantine quarantine,
+      BiFunction<ApiCall, JobSelector, List<JobEvent>> finalStates,
+      long heapBytes) {
+    this.heapBytes = heapBytes;
     this.finalStates = finalStates;
     this.time = time;
     this.quarantine = quarantine;
@@ -80,6 +98,7 @@ public final class JobsApi {
     failures.each(
         "listing job", jobs, Job::id, job -> rows.add(maker.row(job, selection.tasksOf(job))));
     quarantine.failed(failures.all());
+    requireRoom(rows);
     return new JobPage(
         now(call),
         queue.isBehind(call.state()),
@@ -90,10 +109,29 @@ public final class JobsApi {
         rows);
   }
 
+  /** Users choose these texts, so the number of rows does not bound an answer. */
+  private void requireRoom(List<JobRow> rows) {
+    long left = Math.min(MOST_CHARACTERS, heapBytes / HEAP_PER_CHARACTER);
+    for (int fitting = 0; fitting < rows.size(); fitting++) {
+      JobRow row = rows.get(fitting);
+      left -=
+          Stream.of(row.name(), row.account(), row.partition(), row.gres(), row.nodeList())
+              .filter(Objects::nonNull)
+              .mapToLong(String::length)
+              .sum();
+      if (left < 0 && fitting > 0) {
+        throw new ApiError(
+            HttpAnswer.BAD_REQUEST,
+            "This page is too large for the controller's memory. Ask with limit=%d."
+                .formatted(fitting));
+      }
+    }
+  }
+
   private synchronized QueueSnapshot snapshot(ClusterState state) {
     QueueSnapshot queue = latest.get();
     if (queue == null || !queue.serves(state, time.monotonicNanos())) {
-      queue = new QueueSnapshot(state, time.monotonicNanos());
+      queue = new QueueSnapshot(state, time.monotonicNanos(), heapBytes / SELECTIONS_PART_OF_HEAP);
       latest = new SoftReference<>(queue);
     }
     return queue;

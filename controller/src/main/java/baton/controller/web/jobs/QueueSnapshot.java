@@ -33,13 +33,18 @@ final class QueueSnapshot {
 
   private final ClusterState state;
   private final long madeNanos;
+  private final long mostBytes;
   private final Map<JobOrder, List<Job>> sorted = new HashMap<>();
 
   /** The least recently used comes first. */
   private final Map<Question, Selection> selections =
       new LinkedHashMap<>(MOST_SELECTIONS, 0.75f, true);
 
-  QueueSnapshot(ClusterState state, long madeNanos) {
+  /**
+   * @param mostBytes for the selections that it keeps; the newest stays in any case
+   */
+  QueueSnapshot(ClusterState state, long madeNanos, long mostBytes) {
+    this.mostBytes = mostBytes;
     this.state = state;
     this.madeNanos = madeNanos;
   }
@@ -75,10 +80,14 @@ final class QueueSnapshot {
         selections.computeIfAbsent(
             new Question(audience, filter, order),
             any -> new Selection(jobs(order, now), visibility::shows, filter));
-    if (selections.size() > MOST_SELECTIONS) {
+    while (selections.size() > MOST_SELECTIONS || (selections.size() > 1 && weight() > mostBytes)) {
       selections.remove(selections.keySet().iterator().next());
     }
     return selection;
+  }
+
+  private long weight() {
+    return selections.values().stream().mapToLong(Selection::weight).sum();
   }
 
   private List<Job> jobs(JobOrder order, long now) {

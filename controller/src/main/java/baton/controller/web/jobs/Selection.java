@@ -16,6 +16,9 @@ import java.util.stream.IntStream;
 
 /** The rows that a filter leaves, on all pages. Immutable, so viewers can share it. */
 final class Selection {
+  private static final long ROW_BYTES = 16;
+  private static final long ARRAY_BYTES = 200;
+
   private final List<Job> rows = new ArrayList<>();
   private final Map<String, Long> states = new TreeMap<>();
   private final Map<JobId, Map<String, Long>> arrays = new HashMap<>();
@@ -63,6 +66,11 @@ final class Selection {
       rows.add(job);
     }
     tasks.merge(state, count, Long::sum);
+  }
+
+  /** About how many bytes of memory it takes. */
+  long weight() {
+    return ROW_BYTES * rows.size() + ARRAY_BYTES * arrays.size();
   }
 
   int size() {

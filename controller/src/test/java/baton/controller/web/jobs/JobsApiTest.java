@@ -2,7 +2,9 @@ package baton.controller.web.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class JobsApiTest {
@@ -262,6 +265,36 @@ class JobsApiTest {
 
   private static List<String> names(JobPage page) {
     return page.jobs().stream().map(JobRow::name).toList();
+  }
+
+  @Test
+  void pageThatIsTooLargeForTheHeapNamesALimitThatFits() throws IOException {
+    for (int i = 0; i < 8; i++) {
+      cluster.accepted(whole("x".repeat(1000)));
+    }
+    JobsApi small =
+        new JobsApi(time, new Quarantine(new Failing(), () -> 0), (call, id) -> List.of(), 1 << 20);
+
+    for (String query : List.of("", "format=csv")) {
+      ApiError refusal = assertThrows(ApiError.class, () -> small.list(call(BOB, query, Map.of())));
+      assertTrue(refusal.getMessage().endsWith("limit=5."), refusal.getMessage());
+    }
+    Bytes body = small.list(call(BOB, "limit=5", Map.of())).body();
+    assertEquals(5, ApiJson.read(body, JobPage.class).jobs().size());
+  }
+
+  @Test
+  void keepsOnlyTheSelectionsThatFit() {
+    cluster.accepted(whole("ab"));
+    QueueSnapshot queue = new QueueSnapshot(cluster.state(), 0, 1);
+    ApiCall call = call(BOB, "", Map.of());
+    Supplier<Selection> all =
+        () -> queue.select(call.requester(), JobFilter.of(call), JobOrder.DEFAULT);
+
+    Selection first = all.get();
+    assertSame(first, all.get());
+    queue.select(call.requester(), JobFilter.of(call), JobOrder.parse("name"));
+    assertNotSame(first, all.get());
   }
 
   private JobPage page(Uid viewer, String query) throws IOException {
