@@ -1,5 +1,6 @@
 package baton.shadow;
 
+import baton.controller.snapshot.DurableFile;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -13,9 +14,6 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
@@ -83,15 +81,7 @@ public final class ReportFile {
   /** Puts a report in the place of the last one, whole or not at all. */
   void write(Report report) throws IOException {
     Files.createDirectories(directory);
-    Path file = directory.resolve(NAME);
-    Path next = directory.resolve(NAME + ".new");
-    Files.deleteIfExists(next);
-    Files.createFile(
-        next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    // synced, or a loss of power could leave an empty file under the report's name
-    Files.write(
-        next, json.writeValueAsBytes(report), StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    DurableFile.write(directory.resolve(NAME), json.writeValueAsBytes(report));
   }
 
   /** A report as it stands in the file. */

@@ -1,5 +1,6 @@
 package baton.agent.host;
 
+import baton.controller.process.Programs;
 import baton.controller.replication.identity.Hex;
 import baton.controller.snapshot.Digests;
 import java.io.IOException;

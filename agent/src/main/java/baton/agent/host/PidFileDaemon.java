@@ -1,6 +1,7 @@
 package baton.agent.host;
 
 import baton.controller.clock.Pause;
+import baton.controller.process.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;

@@ -1,5 +1,6 @@
 package baton.agent.host;
 
+import baton.controller.process.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package baton.agent.k3s;
 
-import baton.agent.host.Programs;
+import baton.controller.process.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

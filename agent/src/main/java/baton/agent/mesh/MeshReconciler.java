@@ -1,7 +1,6 @@
 package baton.agent.mesh;
 
 import baton.agent.group.Roster;
-import baton.agent.host.Programs;
 import baton.agent.reconcile.Checks;
 import baton.agent.reconcile.KeyStage;
 import baton.agent.reconcile.Reconciler;
@@ -12,6 +11,7 @@ import baton.controller.model.machine.MachineCheck;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
+import baton.controller.process.Programs;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.util.Collections;

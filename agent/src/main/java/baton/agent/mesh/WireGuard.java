@@ -1,6 +1,6 @@
 package baton.agent.mesh;
 
-import baton.agent.host.Programs;
+import baton.controller.process.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.agent.host.Programs;
+import baton.controller.process.Programs;
 import baton.protocol.auth.MungeDaemon;
 import java.io.IOException;
 import java.io.UncheckedIOException;

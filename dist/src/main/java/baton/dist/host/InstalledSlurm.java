@@ -1,6 +1,6 @@
 package baton.dist.host;
 
-import baton.agent.host.Programs;
+import baton.controller.process.Programs;
 import baton.controller.startup.ControllerOptions;
 import baton.controller.startup.SlurmVersion;
 import baton.protocol.type.Release;

@@ -1,8 +1,7 @@
 package baton.shadow.preflight;
 
+import baton.controller.process.Programs;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,11 +82,8 @@ public final class DiskSpaceCheck implements Check {
 
   private static Optional<Finding> freeFiles(Path there) throws IOException {
     // %c and %d are 0 on file systems that make inodes as they need them
-    Process stat = new ProcessBuilder("stat", "-f", "-c", "%c %d", there.toString()).start();
-    String[] counts;
-    try (InputStream out = stat.getInputStream()) {
-      counts = new String(out.readAllBytes(), StandardCharsets.US_ASCII).strip().split(" ", -1);
-    }
+    String[] counts =
+        Programs.run("stat", "-f", "-c", "%c %d", there.toString()).output().strip().split(" ", -1);
     boolean told = counts.length == 2 && counts[0].matches("[1-9][0-9]*");
     long free = told && counts[1].matches("[0-9]{1,18}") ? Long.parseLong(counts[1]) : GOOD_FILES;
     return free >= GOOD_FILES

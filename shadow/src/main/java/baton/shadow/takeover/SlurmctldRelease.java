@@ -1,10 +1,10 @@
 package baton.shadow.takeover;
 
+import baton.controller.process.Programs;
 import baton.protocol.type.Release;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InterruptedIOException;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,7 +16,6 @@ public final class SlurmctldRelease {
   private static final Pattern PROGRAM =
       Pattern.compile("(?:^|[\\s='\"])(/[^\\s'\"]*/slurmctld)(?=[\\s;'\"]|$)");
   private static final Pattern VERSION = Pattern.compile("\\b([0-9]{2}\\.[0-9]{2})\\.");
-  private static final long ANSWER_SECONDS = 10;
 
   private SlurmctldRelease() {}
 
@@ -100,18 +99,14 @@ public final class SlurmctldRelease {
     return version.find() ? Release.ofLabel(version.group(1)) : Optional.empty();
   }
 
-  /** What a program prints; nothing if it cannot be run. */
+  /** What a program prints; nothing if it cannot be run, or hangs. */
   static String output(String... command) throws InterruptedException {
     try {
-      Process process =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      process.getOutputStream().close();
-      String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (!process.waitFor(ANSWER_SECONDS, TimeUnit.SECONDS)) {
-        process.destroy();
-      }
-      return text;
-    } catch (IOException noSuchProgram) {
+      return Programs.run(command).output();
+    } catch (InterruptedIOException stopped) {
+      Thread.interrupted();
+      throw new InterruptedException(stopped.getMessage());
+    } catch (IOException missingOrHanging) {
       return "";
     }
   }

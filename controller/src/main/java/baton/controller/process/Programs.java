@@ -1,4 +1,4 @@
-package baton.agent.host;
+package baton.controller.process;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public final class Programs {
    * Uses pipes, because on a full disk every program would seem to print nothing. A daemon that the
    * program forks must not keep them: they are closed when the program ends.
    */
-  static Result run(
+  public static Result run(
       Duration patience, Map<String, String> environment, List<String> command, String input)
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);
@@ -77,7 +77,7 @@ public final class Programs {
         drain(err, errors);
       }
       if (output.size() == LONGEST_OUTPUT) {
-        throw new IOException(command.get(0) + " printed more than the agent can read (8 MiB)");
+        throw new IOException(command.get(0) + " printed more than Baton can read (8 MiB)");
       }
       return new Result(
           process.exitValue(),
@@ -127,7 +127,7 @@ public final class Programs {
   }
 
   /** The same for one that may take longer. */
-  static String require(Duration patience, String... command) throws IOException {
+  public static String require(Duration patience, String... command) throws IOException {
     return outputOf(run(patience, Map.of(), List.of(command), ""), command);
   }
 
@@ -143,7 +143,7 @@ public final class Programs {
     return result.output();
   }
 
-  static void prepare(ProcessBuilder builder, Map<String, String> environment) {
+  public static void prepare(ProcessBuilder builder, Map<String, String> environment) {
     Map<String, String> all = builder.environment();
     all.remove("NOTIFY_SOCKET");
     all.put("LC_ALL", "C");

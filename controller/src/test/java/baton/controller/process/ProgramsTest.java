@@ -1,4 +1,4 @@
-package baton.agent.host;
+package baton.controller.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
