@@ -3,7 +3,7 @@ package baton.dist;
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.SystemUsers;
-import baton.controller.conf.text.ConfProblem;
+import baton.protocol.conf.ConfProblem;
 import baton.protocol.type.Release;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package baton.controller.conf;
 
-import baton.controller.conf.text.ConfProblem;
-import baton.controller.conf.text.ConfProblems;
-import baton.controller.conf.text.ConfReader;
 import baton.controller.conf.text.ConfTable;
 import baton.controller.conf.text.ConfValues;
 import baton.protocol.auth.AuthPlugin;
+import baton.protocol.conf.ConfProblem;
+import baton.protocol.conf.ConfProblems;
+import baton.protocol.conf.ConfReader;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package baton.controller.conf;
 
 import baton.controller.conf.text.ConfAssignment;
 import baton.controller.conf.text.ConfKeys;
-import baton.controller.conf.text.ConfProblems;
 import baton.controller.conf.text.ConfSection;
 import baton.controller.conf.text.ConfTable;
 import baton.controller.conf.text.ConfValues;
@@ -13,6 +12,7 @@ import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.setting.JobSubmitType;
+import baton.protocol.conf.ConfProblems;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;

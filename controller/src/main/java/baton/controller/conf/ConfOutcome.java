@@ -1,6 +1,6 @@
 package baton.controller.conf;
 
-import baton.controller.conf.text.ConfProblem;
+import baton.protocol.conf.ConfProblem;
 import java.util.List;
 
 /** What came of reading slurm.conf. */

@@ -1,11 +1,11 @@
 package baton.controller.conf;
 
 import baton.controller.conf.text.ConfKey;
-import baton.controller.conf.text.ConfLine;
-import baton.controller.conf.text.ConfProblems;
-import baton.controller.conf.text.ConfReader;
-import baton.controller.conf.text.ConfText;
 import baton.controller.conf.text.ConfValues;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblems;
+import baton.protocol.conf.ConfReader;
+import baton.protocol.conf.ConfText;
 import baton.protocol.message.ConfigFile;
 import baton.protocol.message.ConfigResponse;
 import baton.protocol.type.Behaviour;

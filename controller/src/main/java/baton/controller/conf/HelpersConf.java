@@ -1,11 +1,11 @@
 package baton.controller.conf;
 
-import baton.controller.conf.text.ConfLine;
-import baton.controller.conf.text.ConfProblems;
-import baton.controller.conf.text.ConfReader;
-import baton.controller.conf.text.KeyValue;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.flag.Words;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblems;
+import baton.protocol.conf.ConfReader;
+import baton.protocol.conf.KeyValue;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;

@@ -2,7 +2,6 @@ package baton.shadow.takeover;
 
 import baton.controller.auth.JwtSettings;
 import baton.controller.conf.ControllerHost;
-import baton.controller.conf.text.ConfReader;
 import baton.controller.model.GangRole;
 import baton.controller.model.Job;
 import baton.controller.report.Samples;
@@ -14,6 +13,7 @@ import baton.importer.read.StateSource;
 import baton.importer.state.StateFormats;
 import baton.importer.write.FileOwner;
 import baton.importer.write.RecordWriter;
+import baton.protocol.conf.ConfReader;
 import baton.protocol.state.TriggerStateHeader;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;

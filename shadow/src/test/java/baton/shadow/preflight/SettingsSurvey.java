@@ -2,8 +2,8 @@ package baton.shadow.preflight;
 
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
-import baton.controller.conf.text.ConfProblem;
 import baton.controller.conf.text.PlacedSetting;
+import baton.protocol.conf.ConfProblem;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;

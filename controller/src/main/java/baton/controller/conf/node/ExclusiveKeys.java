@@ -1,7 +1,7 @@
 package baton.controller.conf.node;
 
 import baton.controller.conf.text.ConfEntry;
-import baton.controller.conf.text.ConfProblems;
+import baton.protocol.conf.ConfProblems;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.Locale;

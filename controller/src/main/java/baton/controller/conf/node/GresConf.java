@@ -1,12 +1,12 @@
 package baton.controller.conf.node;
 
-import baton.controller.conf.text.ConfLine;
-import baton.controller.conf.text.ConfProblem;
-import baton.controller.conf.text.ConfProblems;
-import baton.controller.conf.text.ConfReader;
-import baton.controller.conf.text.KeyValue;
 import baton.controller.model.GresLine;
 import baton.controller.rules.gres.GresFlag;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblem;
+import baton.protocol.conf.ConfProblems;
+import baton.protocol.conf.ConfReader;
+import baton.protocol.conf.KeyValue;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.Release;

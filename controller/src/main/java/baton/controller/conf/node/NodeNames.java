@@ -1,8 +1,8 @@
 package baton.controller.conf.node;
 
-import baton.controller.conf.text.ConfLine;
-import baton.controller.conf.text.ConfProblems;
 import baton.controller.model.flag.Words;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblems;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package baton.controller.conf.node;
 
-import baton.controller.conf.text.ConfLine;
+import baton.protocol.conf.ConfLine;
 
 /**
  * A NodeSet line: a name for nodes, to be used in Nodes= of partitions.

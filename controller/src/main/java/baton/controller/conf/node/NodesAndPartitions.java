@@ -1,9 +1,9 @@
 package baton.controller.conf.node;
 
 import baton.controller.conf.text.ConfEntry;
-import baton.controller.conf.text.ConfProblems;
 import baton.controller.conf.text.ConfSection;
 import baton.controller.conf.text.ConfTable;
+import baton.protocol.conf.ConfProblems;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.Release;

@@ -1,12 +1,12 @@
 package baton.controller.conf.node;
 
 import baton.controller.conf.text.ConfEntry;
-import baton.controller.conf.text.ConfLine;
-import baton.controller.conf.text.ConfProblems;
 import baton.controller.conf.value.MemoryLimit;
 import baton.controller.conf.value.PreemptModes;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.setting.ConfTime;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblems;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.ArrayList;

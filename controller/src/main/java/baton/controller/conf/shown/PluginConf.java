@@ -1,12 +1,12 @@
 package baton.controller.conf.shown;
 
 import baton.controller.conf.text.ConfKey;
-import baton.controller.conf.text.ConfLine;
 import baton.controller.conf.text.ConfNumber;
-import baton.controller.conf.text.ConfText;
 import baton.controller.conf.text.ConfValues;
-import baton.controller.conf.text.KeyValue;
 import baton.controller.model.flag.Words;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfText;
+import baton.protocol.conf.KeyValue;
 import baton.protocol.message.ConfigKeyPair;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;

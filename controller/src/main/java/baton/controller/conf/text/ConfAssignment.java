@@ -1,5 +1,7 @@
 package baton.controller.conf.text;
 
+import baton.protocol.conf.ConfLine;
+
 /**
  * One key as a file sets it.
  *

@@ -1,5 +1,6 @@
 package baton.controller.conf.text;
 
+import baton.protocol.conf.ConfLine;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

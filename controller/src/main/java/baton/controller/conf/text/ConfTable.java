@@ -1,6 +1,11 @@
 package baton.controller.conf.text;
 
-import baton.controller.conf.text.ConfProblem.Severity;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblem.Severity;
+import baton.protocol.conf.ConfProblems;
+import baton.protocol.conf.ConfReader;
+import baton.protocol.conf.ConfText;
+import baton.protocol.conf.KeyValue;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package baton.controller.conf.text;
 
+import baton.protocol.conf.ConfProblems;
+import baton.protocol.conf.ConfReader;
 import baton.protocol.type.Release;
 import java.nio.file.Path;
 import java.util.ArrayList;

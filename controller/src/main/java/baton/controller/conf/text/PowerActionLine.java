@@ -1,5 +1,8 @@
 package baton.controller.conf.text;
 
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblems;
+import baton.protocol.conf.KeyValue;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

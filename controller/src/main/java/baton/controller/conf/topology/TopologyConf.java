@@ -1,15 +1,15 @@
 package baton.controller.conf.topology;
 
 import baton.controller.conf.text.ConfKey;
-import baton.controller.conf.text.ConfLine;
 import baton.controller.conf.text.ConfNumber;
-import baton.controller.conf.text.ConfProblems;
-import baton.controller.conf.text.ConfReader;
-import baton.controller.conf.text.ConfText;
-import baton.controller.conf.text.KeyValue;
 import baton.controller.model.flag.Words;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyUnit;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblems;
+import baton.protocol.conf.ConfReader;
+import baton.protocol.conf.ConfText;
+import baton.protocol.conf.KeyValue;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.List;

@@ -1,7 +1,5 @@
 package baton.controller.conf.topology;
 
-import baton.controller.conf.text.ConfLine;
-import baton.controller.conf.text.ConfProblems;
 import baton.controller.model.topology.BlockLayout;
 import baton.controller.model.topology.NodeLookup;
 import baton.controller.model.topology.RingLayout;
@@ -10,6 +8,8 @@ import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.model.topology.TopologyUnit;
 import baton.controller.model.topology.TorusRegion;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblems;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;

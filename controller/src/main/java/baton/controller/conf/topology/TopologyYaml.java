@@ -1,9 +1,5 @@
 package baton.controller.conf.topology;
 
-import baton.controller.conf.text.ConfLine;
-import baton.controller.conf.text.ConfProblems;
-import baton.controller.conf.text.ConfReader;
-import baton.controller.conf.text.ConfText;
 import baton.controller.model.flag.Words;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyDefinition;
@@ -11,6 +7,10 @@ import baton.controller.model.topology.TopologyUnit;
 import baton.controller.model.topology.TorusGrid;
 import baton.controller.model.topology.TorusRegion;
 import baton.controller.model.topology.TorusShape;
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfProblems;
+import baton.protocol.conf.ConfReader;
+import baton.protocol.conf.ConfText;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;

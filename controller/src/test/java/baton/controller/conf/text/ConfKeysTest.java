@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.protocol.conf.ConfProblems;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;

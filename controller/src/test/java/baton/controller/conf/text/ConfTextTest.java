@@ -3,6 +3,9 @@ package baton.controller.conf.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import baton.protocol.conf.ConfLine;
+import baton.protocol.conf.ConfText;
+import baton.protocol.conf.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

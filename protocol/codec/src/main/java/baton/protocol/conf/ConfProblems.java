@@ -1,6 +1,6 @@
-package baton.controller.conf.text;
+package baton.protocol.conf;
 
-import baton.controller.conf.text.ConfProblem.Severity;
+import baton.protocol.conf.ConfProblem.Severity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,7 +33,7 @@ public final class ConfProblems {
   }
 
   /** Tells something about a key, the first time only. */
-  void key(Severity severity, ConfLine line, ConfSection section, String key, String message) {
+  public void key(Severity severity, ConfLine line, Enum<?> section, String key, String message) {
     if (reportedKeys.add(section + " " + key.toLowerCase(Locale.ROOT))) {
       add(severity, line.file(), line.number(), message);
     }

@@ -1,4 +1,4 @@
-package baton.controller.conf.text;
+package baton.protocol.conf;
 
 import java.nio.file.Path;
 import java.util.Locale;

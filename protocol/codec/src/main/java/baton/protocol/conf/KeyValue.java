@@ -1,4 +1,4 @@
-package baton.controller.conf.text;
+package baton.protocol.conf;
 
 import java.util.Locale;
 
@@ -53,7 +53,7 @@ public record KeyValue(String key, String value, int end) {
     return new KeyValue(key, text.substring(valueStart, end), end);
   }
 
-  static int skipSpace(String text, int start) {
+  public static int skipSpace(String text, int start) {
     int i = start;
     while (i < text.length() && spaceAt(text, i)) {
       i++;
