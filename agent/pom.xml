@@ -5,11 +5,14 @@
   <parent>
     <groupId>baton</groupId>
     <artifactId>baton-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>baton-agent</artifactId>
   <name>Baton: node agent</name>
   <description>What each machine of a cluster runs: identity, mesh, keys, configuration, daemons.</description>
+  <properties>
+    <module.name>baton.agent</module.name>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>baton</groupId>

@@ -5,11 +5,14 @@
   <parent>
     <groupId>baton</groupId>
     <artifactId>baton-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>baton-dist</artifactId>
   <name>Baton: distribution</name>
   <description>The baton command: target/baton holds bin and lib, ready to run.</description>
+  <properties>
+    <module.name>baton.dist</module.name>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>baton</groupId>
@@ -92,6 +95,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <excludeGroupIds>org.bouncycastle</excludeGroupIds>
+              <excludeArtifactIds>ratis-thirdparty-misc</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/baton/lib</outputDirectory>
             </configuration>
           </execution>
@@ -112,19 +116,49 @@
         <version>3.1.0</version>
         <executions>
           <execution>
-            <!-- Without its signatures: a JVM checks them before it takes a class, which is a third of what some commands do. -->
-            <id>bouncycastle</id>
+            <!-- The launcher takes every jar in lib, so those of an earlier version must go. -->
+            <id>empty</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <delete dir="${project.build.directory}/baton/lib"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>repack</id>
             <phase>package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
+                <property name="time" value="${project.build.outputTimestamp}"/>
+                <!-- Without its signatures: a JVM checks them before it takes a class, which is a third of what some commands do. -->
                 <property name="signatures" value="META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.RSA"/>
-                <jar destfile="${project.build.directory}/baton/lib/bouncycastle-${bouncycastle.version}.jar" duplicate="preserve">
-                  <manifest><attribute name="Multi-Release" value="true"/></manifest>
+                <jar destfile="${project.build.directory}/baton/lib/bouncycastle-${bouncycastle.version}.jar" duplicate="preserve"
+                     modificationtime="${time}">
+                  <manifest>
+                    <attribute name="Created-By" value="Baton"/>
+                    <attribute name="Multi-Release" value="true"/>
+                  </manifest>
                   <zipfileset src="${org.bouncycastle:bcprov-jdk18on:jar}" excludes="${signatures}"/>
                   <zipfileset src="${org.bouncycastle:bcutil-jdk18on:jar}" excludes="${signatures}"/>
                   <zipfileset src="${org.bouncycastle:bcpkix-jdk18on:jar}" excludes="${signatures}"/>
                 </jar>
+                <!-- Without gRPC and its copy of Netty, since Baton has its own transport. Closing a Raft log needs netty.util. -->
+                <basename property="thirdparty" file="${org.apache.ratis:ratis-thirdparty-misc:jar}"/>
+                <zip destfile="${project.build.directory}/baton/lib/${thirdparty}" modificationtime="${time}">
+                  <zipfileset src="${org.apache.ratis:ratis-thirdparty-misc:jar}">
+                    <include name="org/apache/ratis/thirdparty/com/**"/>
+                    <include name="org/apache/ratis/thirdparty/io/netty/util/**"/>
+                    <include name="META-INF/LICENSE"/>
+                    <include name="META-INF/NOTICE"/>
+                    <include name="META-INF/maven/com.google.*/**"/>
+                    <include name="META-INF/maven/io.dropwizard.metrics/**"/>
+                    <include name="META-INF/maven/io.netty/netty-common/**"/>
+                    <include name="META-INF/maven/org.*/**"/>
+                  </zipfileset>
+                </zip>
                 <!-- Beside the jars, so that no start needs room to unpack it. -->
                 <unzip src="${net.java.dev.jna:jna:jar}" dest="${project.build.directory}/baton/lib/native">
                   <patternset includes="com/sun/jna/linux-x86-64/*.so,com/sun/jna/linux-aarch64/*.so"/>
@@ -157,4 +191,52 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- For bin/package. -->
+      <id>package</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>man-page-generator</id>
+                <phase>package</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>info.picocli</groupId>
+                      <artifactId>picocli-codegen</artifactId>
+                      <version>${picocli.version}</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/codegen</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -5,11 +5,14 @@
   <parent>
     <groupId>baton</groupId>
     <artifactId>baton-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>baton-importer</artifactId>
   <name>Baton: importer</name>
   <description>StateSaveLocation, read and written.</description>
+  <properties>
+    <module.name>baton.importer</module.name>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>baton</groupId>

@@ -5,11 +5,14 @@
   <parent>
     <groupId>baton</groupId>
     <artifactId>baton-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>baton-shadow</artifactId>
   <name>Baton: shadow</name>
   <description>Beside a live slurmctld: compares, looks ahead, takes over, hands back.</description>
+  <properties>
+    <module.name>baton.shadow</module.name>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>baton</groupId>

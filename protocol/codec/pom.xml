@@ -5,10 +5,14 @@
   <parent>
     <groupId>baton</groupId>
     <artifactId>baton-protocol-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>baton-protocol</artifactId>
   <name>Baton: wire protocol</name>
+  <description>Slurm's messages and state files, as baton-client uses them. Its own API is not stable.</description>
+  <properties>
+    <module.name>baton.protocol</module.name>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.netty</groupId>
@@ -16,7 +20,7 @@
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
+      <artifactId>netty-transport</artifactId>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
@@ -130,6 +134,10 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- Other modules depend on it, even in a build that compiles no tests. -->
+              <skip>false</skip>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -5,10 +5,13 @@
   <parent>
     <groupId>baton</groupId>
     <artifactId>baton-protocol-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>baton-protocol-generator</artifactId>
   <name>Baton: schema generator</name>
+  <properties>
+    <module.name>baton.generator</module.name>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

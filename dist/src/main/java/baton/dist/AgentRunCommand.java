@@ -11,6 +11,7 @@ import baton.controller.model.machine.MachineCheck;
 import baton.dist.console.ExitCode;
 import baton.dist.console.HostPort;
 import baton.dist.console.Signals;
+import baton.dist.console.Version;
 import baton.protocol.net.server.ListenFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -67,6 +68,7 @@ final class AgentRunCommand implements Callable<Integer> {
     HostFile.directory(HostPaths.DEBIAN.run(), "rwx------", null);
     try (NodeAgent agent = new NodeAgent(host.options());
         HttpEndpoint pages = address.isPresent() ? serve(address.get(), agent) : null) {
+      LOG.info("the agent of Baton {} has started", Version.NUMBER);
       LOG.info("metrics endpoint: {}", pages == null ? "none" : pages.address());
       boolean hasBegun = false;
       while (true) {

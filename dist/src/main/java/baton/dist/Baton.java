@@ -2,6 +2,7 @@ package baton.dist;
 
 import baton.controller.replication.group.FailureText;
 import baton.dist.console.ExitCode;
+import baton.dist.console.Version;
 import baton.dist.explain.ExplainCommand;
 import baton.dist.top.TopCommand;
 import baton.dist.watch.WatchCommand;
@@ -24,7 +25,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "baton",
     mixinStandardHelpOptions = true,
-    version = "baton 0.1.0",
     description = "A controller that takes a running Slurm cluster over from slurmctld.",
     synopsisSubcommandLabel = "COMMAND",
     footer = {
@@ -76,8 +76,15 @@ public final class Baton implements Runnable {
       COMMANDS.forEach(commandLine::addSubcommand);
       commandLine.addSubcommand(new GenerateCompletion()).addSubcommand(new HelpCommand());
     }
+    setVersion(commandLine);
     commandLine.registerConverter(LocalDate.class, Baton::date);
     return commandLine.setParameterExceptionHandler((wrong, all) -> sayWhatIsWrong(wrong));
+  }
+
+  /** Each command has --version, and its manual names the version. */
+  private static void setVersion(CommandLine command) {
+    command.getCommandSpec().version("baton " + Version.NUMBER);
+    command.getSubcommands().values().forEach(Baton::setVersion);
   }
 
   private static LocalDate date(String text) {

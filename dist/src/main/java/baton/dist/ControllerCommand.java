@@ -19,6 +19,7 @@ import baton.dist.console.HostPort;
 import baton.dist.console.Journal;
 import baton.dist.console.LogSetup;
 import baton.dist.console.Signals;
+import baton.dist.console.Version;
 import baton.dist.console.WebFlags;
 import baton.dist.host.InstalledSlurm;
 import baton.protocol.error.SlurmError;
@@ -209,6 +210,7 @@ final class ControllerCommand implements Callable<Integer> {
       if (found != null) {
         found.follow(controller);
       }
+      LOG.info("Baton {} has started", Version.NUMBER);
       out.println("ready: " + controller.description());
       out.flush();
       stopped.await();

@@ -5,6 +5,7 @@ import baton.dist.console.ExitCode;
 import baton.dist.console.HostPort;
 import baton.dist.console.Progress;
 import baton.dist.console.Signals;
+import baton.dist.console.Version;
 import baton.shadow.AcceptedDifferences;
 import baton.shadow.Playback;
 import baton.shadow.Readiness;
@@ -23,6 +24,7 @@ import java.time.ZoneId;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -248,6 +250,8 @@ final class ShadowCommand implements Callable<Integer> {
     try (Shadow shadow = Shadow.start(options, failed)) {
       Signals.on("TERM", stopped::countDown);
       Signals.on("INT", stopped::countDown);
+      LoggerFactory.getLogger(ShadowCommand.class)
+          .info("the shadow of Baton {} has started", Version.NUMBER);
       out.println("ready: " + shadow.description());
       out.flush();
       stopped.await();

@@ -95,6 +95,13 @@ final class BatonTest {
   }
 
   @Test
+  void eachCommandPrintsTheVersionOfTheBuild() throws IOException {
+    String revision = Files.readString(Path.of("../pom.xml")).split("</?revision>", -1)[1];
+    assertEquals(ExitCode.DONE, run("cluster", "add", "--version"));
+    assertEquals("baton " + revision, out.toString().strip());
+  }
+
+  @Test
   void theVersionIsACommandToo() {
     assertEquals(ExitCode.DONE, run("--version"));
     String version = out.toString();

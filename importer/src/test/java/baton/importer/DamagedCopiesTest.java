@@ -198,10 +198,10 @@ class DamagedCopiesTest {
     inspect(whole, whole.fixture.with(path, bytes), path, "flipped, copy " + copies);
   }
 
-  /** Reads what may have changed, and judges it; gives the jobs. */
   /** What a copy yields. */
   private record Read(List<SavedJob> jobs, List<Fault> faults) {}
 
+  /** Reads what may have changed, and judges it. */
   private Read inspect(Whole whole, Fixture copy, String path, String damage) {
     copies++;
     StateDirectory state = StateDirectory.open(copy).orElseThrow();
