@@ -13,5 +13,6 @@
   <modules>
     <module>generator</module>
     <module>codec</module>
+    <module>client</module>
   </modules>
 </project>

@@ -181,6 +181,7 @@ final class DocumentationTest {
     return Stream.of(
             "protocol/generator",
             "protocol/codec",
+            "protocol/client",
             "controller",
             "importer",
             "shadow",

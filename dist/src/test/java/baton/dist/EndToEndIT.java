@@ -137,6 +137,12 @@ class EndToEndIT {
   }
 
   @Test
+  @Order(8)
+  void theClientLibraryDoesWhatSbatchDoes() throws Exception {
+    run(20, "bin/e2e/client");
+  }
+
+  @Test
   void tokensGetSlurmctldsAnswers() throws Exception {
     run(20, "bin/e2e/tokens");
   }

@@ -40,6 +40,14 @@ public enum Behaviour {
   SBCAST_ASKS_FOR_EACH_COMPONENT(V25_05),
   /** A client leaves a job's owner to its credential by naming nobody, user 99; before, NO_VAL. */
   UNNAMED_OWNERS_ARE_NOBODY(V23_02),
+  /** sbatch names the number of tasks that --ntasks-per-node implies (sbatch/opt.c). */
+  SBATCH_COUNTS_IMPLIED_TASKS(V22_05, V22_05),
+  /** sbatch names the number of nodes that --ntasks and --ntasks-per-node imply (slurm_opt.c). */
+  SBATCH_COUNTS_IMPLIED_NODES(V23_11),
+  /** sbatch sets variables that make mpirun start its daemons with --external-launcher (env.c). */
+  SBATCH_PREPARES_MPIRUN(V23_11),
+  /** sbatch repeats --cpus-per-task as cpu=N among the TRES of each task (slurm_opt.c). */
+  CPUS_PER_TASK_ARE_A_TRES(V24_05),
   /** User 99 and group 99 may not submit a batch job, nor ask when one would start (proc_req.c). */
   NOBODY_IS_REFUSED(V25_11),
   /** A host that calls itself loopback is known by its connection (interfaces/auth.c). */

@@ -1,0 +1,154 @@
+package baton.client;
+
+import baton.protocol.message.JobDescription;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.Gid;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
+import java.util.stream.Stream;
+
+/** Describes jobs and updates as sbatch and scontrol of a release would. */
+final class JobDescriptions {
+  /** Slurm 22.05 cannot decode a description that names no select plugin. Any one will do. */
+  private static final long SELECT_CONS_TRES = 109;
+
+  private static final long DISTRIBUTION_UNKNOWN = 0x2000;
+  private static final long NOBODY = 99;
+  private static final long MEMORY_PER_CPU = 1L << 63;
+  private static final long TASKS_SET = 1L << 14;
+  private static final long CPUS_SET = 1L << 15;
+  private static final long DEFAULT_ACCOUNT = 1L << 25;
+  private static final long DEFAULT_PARTITION = 1L << 26;
+  private static final long DEFAULT_QOS = 1L << 27;
+  private static final long DEFAULT_WCKEY = 1L << 28;
+
+  private final BatchJob job;
+  private final Release release;
+  private final JobSize size;
+  private final JobDescription.Builder out;
+
+  private JobDescriptions(BatchJob job, Release release) {
+    this.job = job;
+    this.release = release;
+    this.size = JobSize.of(job, release);
+    this.out = fromCaller(JobDescription.builder(), release);
+  }
+
+  static JobDescription of(BatchJob job, Release release) {
+    return new JobDescriptions(job, release).describe();
+  }
+
+  static JobDescription of(JobId id, JobUpdate update, Release release) {
+    return fromCaller(update.changes().toBuilder(), release).jobIdString(id.toString()).build();
+  }
+
+  /** The credential names the owner. With a token, that need not be this process's user. */
+  private static JobDescription.Builder fromCaller(JobDescription.Builder job, Release release) {
+    long unnamed = Behaviour.UNNAMED_OWNERS_ARE_NOBODY.in(release) ? NOBODY : NoVal.NO_VAL;
+    return job.userId(Uid.of(unnamed)).groupId(Gid.of(unnamed)).selectPluginId(SELECT_CONS_TRES);
+  }
+
+  private JobDescription describe() {
+    String name = job.option(SbatchOption.JOB_NAME).orElseThrow();
+    out.script(job.text())
+        .jobName(name)
+        .allocSid(ProcessHandle.current().pid())
+        .submitLine("baton-client")
+        .environment(JobEnvironment.of(job, size, release))
+        .contiguous(0)
+        .taskDistribution(DISTRIBUTION_UNKNOWN)
+        .memoryBindType(0)
+        .mailType(job.option(SbatchOption.MAIL_TYPE).map(OptionValues::mailEvents).orElse(0))
+        .bitFlags(flags());
+    if (!job.arguments().isEmpty()) {
+      out.arguments(Stream.concat(Stream.of(name), job.arguments().stream()).toList());
+    }
+    names();
+    files();
+    resources();
+    job.option(SbatchOption.HOLD).ifPresent(set -> out.priority(0));
+    job.option(SbatchOption.REQUEUE).ifPresent(set -> out.requeue(1));
+    job.option(SbatchOption.NO_REQUEUE).ifPresent(set -> out.requeue(0));
+    return out.build();
+  }
+
+  private long flags() {
+    return (size.tasks().isPresent() ? TASKS_SET : 0)
+        | (size.cpusPerTask().isPresent() ? CPUS_SET : 0)
+        | unless(SbatchOption.ACCOUNT, DEFAULT_ACCOUNT)
+        | unless(SbatchOption.PARTITION, DEFAULT_PARTITION)
+        | unless(SbatchOption.QOS, DEFAULT_QOS)
+        | unless(SbatchOption.WCKEY, DEFAULT_WCKEY);
+  }
+
+  private long unless(SbatchOption option, long flag) {
+    return job.option(option).isPresent() ? 0 : flag;
+  }
+
+  private void names() {
+    job.option(SbatchOption.ACCOUNT).ifPresent(out::account);
+    job.option(SbatchOption.ARRAY).ifPresent(out::arrayIndexes);
+    job.option(SbatchOption.COMMENT).ifPresent(out::comment);
+    job.option(SbatchOption.CONSTRAINT).ifPresent(out::features);
+    job.option(SbatchOption.DEPENDENCY).ifPresent(out::dependency);
+    job.option(SbatchOption.LICENSES).ifPresent(out::licenses);
+    job.option(SbatchOption.MAIL_USER).ifPresent(out::mailUser);
+    job.option(SbatchOption.PARTITION).ifPresent(out::partition);
+    job.option(SbatchOption.QOS).ifPresent(out::qos);
+    job.option(SbatchOption.RESERVATION).ifPresent(out::reservation);
+    job.option(SbatchOption.WCKEY).ifPresent(out::wckey);
+  }
+
+  /** The paths are the nodes', whatever system this process runs on. */
+  private void files() {
+    String here = System.getProperty("user.dir");
+    String workDir = job.option(SbatchOption.CHDIR).map(path -> below(here, path)).orElse(here);
+    out.workDir(workDir)
+        .standardInput(below(workDir, job.option(SbatchOption.INPUT).orElse("/dev/null")));
+    job.option(SbatchOption.OUTPUT).ifPresent(path -> out.standardOutput(below(workDir, path)));
+    job.option(SbatchOption.ERROR).ifPresent(path -> out.standardError(below(workDir, path)));
+  }
+
+  private static String below(String directory, String path) {
+    if (path.equalsIgnoreCase("none")) {
+      return "/dev/null";
+    }
+    return path.startsWith("/") ? path : directory + "/" + path;
+  }
+
+  private void resources() {
+    out.minCpus(size.cpus());
+    size.leastNodes().ifPresent(out::minNodes);
+    size.mostNodes().ifPresent(out::maxNodes);
+    size.tasks().ifPresent(out::numTasks);
+    size.tasksPerNode().ifPresent(out::ntasksPerNode);
+    size.cpusPerTask().ifPresent(cpus -> out.cpusPerTask(cpus).minCpusPerNode(cpus));
+    if (Behaviour.CPUS_PER_TASK_ARE_A_TRES.in(release)) {
+      size.cpusPerTask().ifPresent(cpus -> out.tresPerTask("cpu=" + cpus));
+    }
+    job.option(SbatchOption.MEM).map(OptionValues::mebibytes).ifPresent(out::minMemory);
+    job.option(SbatchOption.MEM_PER_CPU)
+        .ifPresent(text -> out.minMemory(OptionValues.mebibytes(text) | MEMORY_PER_CPU));
+    job.option(SbatchOption.TIME).ifPresent(text -> out.timeLimit(OptionValues.minutes(text)));
+    job.option(SbatchOption.EXCLUSIVE).ifPresent(set -> out.shared(0));
+    job.option(SbatchOption.NODELIST)
+        .ifPresent(list -> out.requiredNodes(OptionValues.hosts(list).ranged()));
+    job.option(SbatchOption.EXCLUDE).ifPresent(out::excludedNodes);
+    out.tresPerJob(tres(gres(SbatchOption.GPUS, "gpu:")));
+    out.tresPerNode(
+        tres(Stream.concat(gres(SbatchOption.GPUS_PER_NODE, "gpu:"), gres(SbatchOption.GRES, ""))));
+  }
+
+  private Stream<String> gres(SbatchOption option, String kind) {
+    return job.option(option).filter(list -> !list.equalsIgnoreCase("none")).stream()
+        .flatMap(list -> WireValues.list(list).stream())
+        .map(one -> kind + one);
+  }
+
+  /** Null for none. */
+  private String tres(Stream<String> gres) {
+    String prefix = Behaviour.GRES_ARE_ASKED_WITH_SLASHES.in(release) ? "gres/" : "gres:";
+    return gres.map(one -> prefix + one).reduce((one, other) -> one + "," + other).orElse(null);
+  }
+}

@@ -1,0 +1,76 @@
+package baton.client;
+
+import baton.protocol.net.OwnHost;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The variables that sbatch adds to a job's environment. slurmd and srun rely on them. */
+final class JobEnvironment {
+  private static final Path PROCESS_STATUS = Path.of("/proc/self/status");
+  private static final Pattern UMASK = Pattern.compile("(?m)^Umask:\\s*(\\d+)$");
+
+  private static final String EXTERNAL_LAUNCHER = "--external-launcher";
+  private static final Map<String, String> FOR_MPIRUN =
+      Map.of(
+          "HYDRA_BOOTSTRAP", "slurm",
+          "HYDRA_LAUNCHER_EXTRA_ARGS", EXTERNAL_LAUNCHER,
+          "I_MPI_HYDRA_BOOTSTRAP", "slurm",
+          "I_MPI_HYDRA_BOOTSTRAP_EXEC_EXTRA_ARGS", EXTERNAL_LAUNCHER,
+          "OMPI_MCA_plm_slurm_args", EXTERNAL_LAUNCHER,
+          "PRTE_MCA_plm_slurm_args", EXTERNAL_LAUNCHER);
+
+  private JobEnvironment() {}
+
+  static List<String> of(BatchJob job, JobSize size, Release release) {
+    Map<String, String> all = new TreeMap<>(job.environment());
+    job.option(SbatchOption.JOB_NAME).ifPresent(name -> all.put("SLURM_JOB_NAME", name));
+    job.option(SbatchOption.DEPENDENCY).ifPresent(text -> all.put("SLURM_JOB_DEPENDENCY", text));
+    size.tasks().ifPresent(count -> all.put("SLURM_NTASKS", count.toString()));
+    size.tasks().ifPresent(count -> all.put("SLURM_NPROCS", count.toString()));
+    size.tasksPerNode().ifPresent(count -> all.put("SLURM_NTASKS_PER_NODE", count.toString()));
+    size.cpusPerTask().ifPresent(count -> all.put("SLURM_CPUS_PER_TASK", count.toString()));
+    if (Behaviour.CPUS_PER_TASK_ARE_A_TRES.in(release)) {
+      size.cpusPerTask().ifPresent(count -> all.put("SLURM_TRES_PER_TASK", "cpu=" + count));
+    }
+    if (Behaviour.SBATCH_PREPARES_MPIRUN.in(release)) {
+      addForMpirun(all);
+    }
+    all.put("SLURM_PRIO_PROCESS", "0");
+    all.put("SLURM_SUBMIT_DIR", System.getProperty("user.dir"));
+    all.putAll(ofThisProcess());
+    return all.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList();
+  }
+
+  /** Hydra would pass srun's option to another launcher that the user has chosen, such as ssh. */
+  private static void addForMpirun(Map<String, String> all) {
+    FOR_MPIRUN.forEach(
+        (name, value) -> {
+          String launcher = name.startsWith("I_MPI") ? "I_MPI_HYDRA_BOOTSTRAP" : "HYDRA_BOOTSTRAP";
+          if (!name.contains("HYDRA") || all.getOrDefault(launcher, "slurm").equals("slurm")) {
+            all.putIfAbsent(name, value);
+          }
+        });
+  }
+
+  private static Map<String, String> ofThisProcess() {
+    try {
+      Matcher umask = UMASK.matcher(Files.readString(PROCESS_STATUS, StandardCharsets.ISO_8859_1));
+      return Map.of(
+          "SLURM_SUBMIT_HOST",
+          OwnHost.name(),
+          "SLURM_UMASK",
+          umask.find() ? umask.group(1) : "0022");
+    } catch (IOException notLinux) {
+      return Map.of();
+    }
+  }
+}

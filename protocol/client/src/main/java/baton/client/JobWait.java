@@ -1,0 +1,66 @@
+package baton.client;
+
+import baton.protocol.error.SlurmError;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Follows a job until it has ended. Used once. */
+final class JobWait {
+  /** First what is still under way, then what went wrong, then what ended last. */
+  static final Comparator<Job> MOST_TELLING =
+      Comparator.comparing(Job::isFinal)
+          .thenComparing(job -> job.state() == JobState.COMPLETED)
+          .thenComparing(job -> job.endTime().orElse(Instant.MIN), Comparator.reverseOrder());
+
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+
+  private final Slurm slurm;
+  private final JobId id;
+
+  /** The controller forgets an array's early tasks long before the last one ends. */
+  private final Map<Long, Job> seen = new HashMap<>();
+
+  JobWait(Slurm slurm, JobId id) {
+    this.slurm = slurm;
+    this.id = id;
+  }
+
+  Optional<Job> within(Deadline deadline) throws SlurmException, InterruptedException {
+    Duration pause = FIRST_PAUSE;
+    Optional<Job> ended = look();
+    while (ended.isEmpty() && deadline.pause(pause)) {
+      Duration longer = pause.plus(pause.dividedBy(2));
+      pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
+      ended = look();
+    }
+    return ended;
+  }
+
+  private Optional<Job> look() throws SlurmException, InterruptedException {
+    List<Job> known;
+    try {
+      known = slurm.jobs(id);
+    } catch (UnavailableException outage) {
+      return Optional.empty();
+    }
+    known.forEach(job -> seen.put(job.recordNumber(), job));
+    if (!known.stream().allMatch(Job::isFinal)) {
+      return Optional.empty();
+    }
+    Optional<Job> result = seen.values().stream().min(MOST_TELLING);
+    if (result.filter(Job::isFinal).isEmpty()) {
+      String missed =
+          result
+              .map(job -> job.id() + " was forgotten before its end was seen")
+              .orElse(id + " is not known");
+      throw Replies.refusal(SlurmError.ESLURM_INVALID_JOB_ID, "job " + missed + ". Ask sacct.");
+    }
+    return result;
+  }
+}

@@ -1,0 +1,145 @@
+package baton.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobInfo;
+import baton.protocol.message.JobInfoResponse;
+import baton.protocol.message.MessageType;
+import baton.protocol.message.SubmitBatchJobResponse;
+import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.Request;
+import baton.protocol.type.Release;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class FailoverTest {
+  private static final BatchJob JOB = BatchJob.command("true").build();
+  private static final long PENDING = 0;
+  private static final long COMPLETED = 3;
+  private static final long FAILED = 5;
+  private static final long COMPLETING = 1 << 15;
+
+  private ScriptedController first;
+  private ScriptedController second;
+  private Slurm slurm;
+
+  @BeforeEach
+  void connect() throws Exception {
+    first = new ScriptedController("25.05.3");
+    second = new ScriptedController("26.05.1");
+    slurm = ScriptedController.connect(first, second);
+    second.script =
+        request ->
+            Answer.of(
+                MessageType.RESPONSE_SUBMIT_BATCH_JOB,
+                SubmitBatchJobResponse.builder().jobId(wireId(7)).build());
+  }
+
+  @AfterEach
+  void close() {
+    slurm.close();
+    first.close();
+    second.close();
+  }
+
+  private static baton.protocol.type.JobId wireId(long number) {
+    return baton.protocol.type.JobId.of(number);
+  }
+
+  private static Answer noReply(Request request) {
+    throw new IllegalStateException("lost before the reply to " + request.type());
+  }
+
+  private static JobInfo task(int index, long state) {
+    return JobInfo.builder()
+        .jobId(wireId(7 + index))
+        .arrayJobId(wireId(7))
+        .arrayTaskId(index)
+        .jobState(state)
+        .build();
+  }
+
+  private static Answer jobs(JobInfo... jobs) {
+    return Answer.of(
+        MessageType.RESPONSE_JOB_INFO,
+        JobInfoResponse.builder().recordCount(jobs.length).jobs(List.of(jobs)).build());
+  }
+
+  private void answerInTurn(Answer... answers) {
+    first.script = request -> answers[first.received.size() - 1];
+  }
+
+  @Test
+  void aSubmissionWithoutReplyIsNeverSentAgain() {
+    first.script = FailoverTest::noReply;
+    assertThrows(OutcomeUnknownException.class, () -> slurm.submit(JOB));
+    assertEquals(1, first.received.size());
+    assertEquals(List.of(), second.received);
+  }
+
+  @Test
+  void aQuestionWithoutReplyGoesToTheNextController() throws Exception {
+    first.script = FailoverTest::noReply;
+    second.script = request -> jobs(task(1, PENDING));
+    assertEquals(JobId.parse("7_1"), slurm.jobs().get(0).id());
+  }
+
+  @Test
+  void aSubmissionPassesAControllerThatStandsByAndSpeaksTheNextOnesRelease() throws Exception {
+    first.script = request -> Answer.returnCode(SlurmError.ESLURM_IN_STANDBY_MODE);
+    assertEquals("25.05", slurm.release());
+    assertEquals(JobId.of(7), slurm.submit(JOB));
+    assertEquals(Release.V26_05, second.received.get(0).release());
+  }
+
+  @Test
+  void aSubmissionPassesAControllerThatIsDown() throws Exception {
+    first.stop();
+    assertEquals(JobId.of(7), slurm.submit(JOB));
+    second.stop();
+    assertThrows(UnavailableException.class, () -> slurm.submit(JOB));
+  }
+
+  @Test
+  void aRefusalIsFinalAndHasSlurmsWords() {
+    first.script = request -> Answer.returnCode(SlurmError.ESLURM_INVALID_QOS);
+    RefusedException refused = assertThrows(RefusedException.class, () -> slurm.submit(JOB));
+    assertEquals("Invalid qos specification", refused.getMessage());
+    assertEquals("ESLURM_INVALID_QOS", refused.errorName());
+    assertEquals(List.of(), second.received);
+  }
+
+  @Test
+  void waitingRemembersAFailedTaskThatTheControllerHasForgotten() throws Exception {
+    answerInTurn(jobs(task(1, FAILED), task(2, PENDING)), jobs(task(2, COMPLETED)));
+    assertEquals(JobId.parse("7_1"), slurm.await(JobId.of(7)).id());
+  }
+
+  @Test
+  void waitingOutlastsARequeueAndAnOutage() throws Exception {
+    second.stop();
+    answerInTurn(
+        jobs(task(1, FAILED | COMPLETING)),
+        Answer.returnCode(SlurmError.ESLURM_IN_STANDBY_MODE),
+        jobs(task(1, COMPLETED)));
+    assertEquals(JobState.COMPLETED, slurm.await(JobId.of(7)).state());
+  }
+
+  @Test
+  void aTaskThatVanishedUnseenIsNotTakenForSuccess() {
+    answerInTurn(jobs(task(1, PENDING), task(2, PENDING)), jobs(task(2, COMPLETED)));
+    assertThrows(RefusedException.class, () -> slurm.await(JobId.of(7)));
+  }
+
+  @Test
+  void waitingEndsAtItsTimeout() {
+    first.script = request -> jobs(task(1, PENDING));
+    assertThrows(TimeoutException.class, () -> slurm.await(JobId.of(7), Duration.ZERO));
+  }
+}

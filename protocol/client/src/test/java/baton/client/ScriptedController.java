@@ -1,0 +1,79 @@
+package baton.client;
+
+import baton.protocol.auth.Authenticator;
+import baton.protocol.message.ClusterConfiguration;
+import baton.protocol.message.MessageType;
+import baton.protocol.net.EventLoops;
+import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.Request;
+import baton.protocol.net.server.ServerLimits;
+import baton.protocol.net.server.SlurmServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/** A real server on loopback, which takes any token and answers as a test says. */
+final class ScriptedController implements AutoCloseable {
+  private static final String LOOPBACK = "127.0.0.1";
+
+  final List<Request> received = new CopyOnWriteArrayList<>();
+  private final EventLoops loops = new EventLoops(1);
+  private final Authenticator authenticator = Credentials.tokens(() -> "").authenticator();
+  private final SlurmServer server;
+
+  /** For all but pings and the question about the release. If it throws, the connection closes. */
+  volatile Function<Request, Answer> script = request -> Answer.success();
+
+  ScriptedController(String version) throws IOException {
+    server =
+        SlurmServer.bind(
+            loops,
+            new InetSocketAddress(LOOPBACK, 0),
+            authenticator,
+            ServerLimits.DEFAULT,
+            request ->
+                CompletableFuture.completedStage(request)
+                    .thenApply(asked -> answer(asked, version)));
+  }
+
+  private Answer answer(Request request, String version) {
+    return switch (request.type()) {
+      case REQUEST_PING -> Answer.success();
+      case REQUEST_BUILD_INFO ->
+          Answer.of(
+              MessageType.RESPONSE_BUILD_INFO,
+              ClusterConfiguration.builder().version(version).build());
+      default -> {
+        received.add(request);
+        yield script.apply(request);
+      }
+    };
+  }
+
+  static Slurm connect(ScriptedController... controllers) throws Exception {
+    Connector connector =
+        new Connector(Map.of("SLURM_JWT", "token"))
+            .retryFor(Duration.ZERO)
+            .messageTimeout(Duration.ofMinutes(1));
+    for (ScriptedController controller : controllers) {
+      connector.controller(LOOPBACK, controller.server.address().getPort());
+    }
+    return connector.connect();
+  }
+
+  void stop() {
+    server.close();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+    authenticator.close();
+    loops.close();
+  }
+}
