@@ -9,7 +9,10 @@ COPY . /src
 RUN [ -d /src/dist/target/baton/lib ] || { \
       DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends maven \
       && cd /src && mvn -B -q -ntp -P fast -DskipTests package; }
-RUN cp -r /src/dist/target/baton/lib /src/dist/src/main/bin /opt/baton
+# Only bin/package puts the list of classes there, with the licences and the SBOM.
+RUN cp -r /src/dist/target/baton/. /src/dist/src/main/bin /opt/baton \
+ && rm -rf /opt/baton/classes.jsa /opt/baton/man \
+ && if [ -e /opt/baton/classes.list ]; then /opt/baton/bin/make-class-archive; fi
 
 FROM debian:bookworm-slim
 # The number that Debian's Slurm has for its user; munge's is known to image-entry.

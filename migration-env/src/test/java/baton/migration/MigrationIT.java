@@ -4,15 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,27 +28,14 @@ final class MigrationIT {
   private static final String CONTROLLER = "baton-controller";
   private static final Duration UP_WITHIN = Duration.ofMinutes(10);
 
-  /** Where a machine lets no Docker engine run, that is said, and the test counts as not run. */
   @BeforeAll
   static void startEngine() throws IOException, InterruptedException {
-    String said = engine("start");
-    Assumptions.assumeTrue(said.endsWith("ready"), said);
-    engine("clean");
+    Engine.start();
   }
 
   @AfterAll
   static void stopEngine() throws IOException, InterruptedException {
-    engine("stop");
-  }
-
-  private static String engine(String verb) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder("scripts/engine", verb)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    process.waitFor(10, TimeUnit.MINUTES);
-    return said.strip();
+    Engine.stop();
   }
 
   @Test
