@@ -9,6 +9,7 @@ import baton.protocol.net.server.Request;
 import baton.protocol.net.server.ServerLimits;
 import baton.protocol.net.server.SlurmServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 
 /** A real server on loopback, which takes any token and answers as a test says. */
 final class ScriptedController implements AutoCloseable {
-  private static final String LOOPBACK = "127.0.0.1";
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   final List<Request> received = new CopyOnWriteArrayList<>();
   private final EventLoops loops = new EventLoops(1);
@@ -61,7 +62,7 @@ final class ScriptedController implements AutoCloseable {
             .retryFor(Duration.ZERO)
             .messageTimeout(Duration.ofMinutes(1));
     for (ScriptedController controller : controllers) {
-      connector.controller(LOOPBACK, controller.server.address().getPort());
+      connector.controller(LOOPBACK.getHostAddress(), controller.server.address().getPort());
     }
     return connector.connect();
   }
