@@ -6,6 +6,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.PartitionName;
 import baton.controller.query.Requester;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -30,6 +31,8 @@ public final class Explainer {
   private static final Set<JobReason> FROM_PLANS =
       EnumSet.of(
           JobReason.PRIORITY, JobReason.RESOURCES, JobReason.LICENSES, JobReason.MAX_POWERED_NODES);
+
+  private static final int LONGEST_TASK_LIST = 1000;
 
   private final Inquiry inquiry;
   private final Job job;
@@ -108,12 +111,24 @@ public final class Explainer {
   }
 
   private static Condition addressed(Condition condition, Job part) {
+    if (Cron.isOf(part) && condition.remedy().contains(ReasonSentences.JOB)) {
+      return condition.withRemedy("A scrontab job cannot be updated. To edit its entry: scrontab");
+    }
     String array = (JobArrays.isPart(part) ? part.arrayJobId() : part.id()).toString();
     return condition.withRemedy(
         condition
             .remedy()
-            .replace(ReasonSentences.JOB, Words.id(part))
+            .replace(ReasonSentences.JOB, commandId(part))
             .replace(ReasonSentences.ARRAY, array));
+  }
+
+  /** The array's id would also change the tasks that run, and a lower time limit would end them. */
+  private static String commandId(Job job) {
+    if (!JobArrays.isUnsplit(job)) {
+      return Words.id(job);
+    }
+    String tasks = JobArrays.text(job.arrayPendingTasks().toBitSet(), LONGEST_TASK_LIST);
+    return "'%s_[%s]'".formatted(job.id(), tasks.endsWith("...") ? "WAITING_TASKS" : tasks);
   }
 
   private String summary(Outlook outlook, List<Condition> conditions, PartitionName ready) {

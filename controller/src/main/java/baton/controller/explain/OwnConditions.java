@@ -8,6 +8,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.job.JobWords;
@@ -72,6 +73,12 @@ final class OwnConditions {
           .withRemedy("Correct its request, then: scontrol release " + ReasonSentences.JOB);
     }
     Condition held = condition(reason);
+    if (DoubtfulHolds.isOn(job)) {
+      held =
+          held.withRemedy(
+              "It may have run already. Check its output and sacct, and cancel it if it has. If not: "
+                  + held.remedy());
+    }
     return job.stateDescription() == null ? held : held.with(List.of(job.stateDescription()));
   }
 

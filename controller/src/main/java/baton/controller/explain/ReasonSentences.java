@@ -109,7 +109,7 @@ final class ReasonSentences {
         JobReason.BURST_BUFFER_RESOURCES,
         WHEN_OTHERS_ACT,
         "The job needs a burst buffer, which this controller does not provide.",
-        "Submit it without a burst buffer, or ask an administrator.");
+        "Cancel it and submit it without a burst buffer, or ask an administrator.");
     put(
         JobReason.BURST_BUFFER_STAGING,
         WHEN_OTHERS_ACT,
@@ -153,7 +153,7 @@ final class ReasonSentences {
         JobReason.MAX_MEMORY_PER_LIMIT,
         NEVER,
         "The job asks for more memory per node or CPU than the partition allows.",
-        "Submit it again with less memory, more CPUs, or another partition.");
+        "Cancel it, and submit it with less memory, more CPUs, or another partition.");
     put(
         JobReason.QOS_NOT_ALLOWED,
         NEVER,
@@ -278,7 +278,7 @@ final class ReasonSentences {
         JobReason.BAD_CONSTRAINTS,
         NEVER,
         "No nodes of the partition could run the job, even if all were idle.",
-        "Submit it again with a request that the nodes can meet, or to another partition.");
+        "Cancel it, and submit it with a request that the nodes can meet, or to another partition.");
     put(
         JobReason.CONSTRAINTS,
         WHEN_OTHERS_ACT,

@@ -8,6 +8,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
@@ -55,7 +56,9 @@ final class Candidates {
 
   private List<Candidate> release() {
     JobChanges changes = JobChanges.builder().priority(NoVal.INFINITE).build();
-    return job.priority() == 0 ? List.of(new Candidate(Kind.RELEASE, "", changes)) : List.of();
+    return job.priority() == 0 && !DoubtfulHolds.isOn(job)
+        ? List.of(new Candidate(Kind.RELEASE, "", changes))
+        : List.of();
   }
 
   private List<Candidate> livingDependencies() {

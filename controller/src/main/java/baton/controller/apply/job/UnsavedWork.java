@@ -11,6 +11,7 @@ import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
@@ -30,10 +31,9 @@ import java.util.List;
  * job_mgr.c, which kills them.
  */
 public final class UnsavedWork {
-  static final String BEGUN = "slurmctld may have started it before it died";
+  static final String BEGUN = DoubtfulHolds.BEGUN;
 
-  static final String UNSENT =
-      "slurmctld may have run it before it ended; release it if it has not";
+  static final String UNSENT = DoubtfulHolds.UNSENT;
 
   /** Nodes say within seconds what they run. Nothing that waited is started before. */
   private static final long SECONDS_TO_SPEAK = 15;

@@ -1,0 +1,22 @@
+package baton.controller.rules.job;
+
+import baton.controller.model.Job;
+import java.util.Set;
+
+/** Holds on jobs that may have run already. Releasing such a job can run it twice. */
+public final class DoubtfulHolds {
+  public static final String BEGUN = "slurmctld may have started it before it died";
+
+  public static final String UNSENT =
+      "slurmctld may have run it before it ended; release it if it has not";
+
+  private static final Set<String> ALL = Set.of(BEGUN, UNSENT, BackedUpRuns.IN_DOUBT);
+
+  private DoubtfulHolds() {}
+
+  public static boolean isOn(Job job) {
+    return job.priority() == 0
+        && job.stateDescription() != null
+        && ALL.contains(job.stateDescription());
+  }
+}
