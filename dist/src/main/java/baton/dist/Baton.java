@@ -7,6 +7,7 @@ import baton.dist.explain.ExplainCommand;
 import baton.dist.top.TopCommand;
 import baton.dist.watch.WatchCommand;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
@@ -77,8 +78,19 @@ public final class Baton implements Runnable {
       commandLine.addSubcommand(new GenerateCompletion()).addSubcommand(new HelpCommand());
     }
     setVersion(commandLine);
+    commandLine.setOut(withErrorsOf(System.out, commandLine.getOut()));
     commandLine.registerConverter(LocalDate.class, Baton::date);
     return commandLine.setParameterExceptionHandler((wrong, all) -> sayWhatIsWrong(wrong));
+  }
+
+  /** A PrintStream keeps its errors to itself, so picocli's writer never sees a closed pipe. */
+  private static PrintWriter withErrorsOf(PrintStream stream, PrintWriter writer) {
+    return new PrintWriter(writer, true) {
+      @Override
+      public boolean checkError() {
+        return super.checkError() || stream.checkError();
+      }
+    };
   }
 
   /** Each command has --version, and its manual names the version. */

@@ -159,12 +159,13 @@ final class Watch implements ApiClient.Listener {
   }
 
   private boolean goesOn() {
-    if (!lines.flush()) {
-      // Nobody reads any more, as after "| head".
-      exitCode = until == Until.ENDED ? ExitCode.FAILED : exitCode;
-      return false;
+    // False if nobody reads any more, as after "| head".
+    boolean isRead = lines.flush();
+    if (until != Until.ENDED) {
+      return isRead;
     }
-    if (until == Until.ENDED && awaited.haveEnded()) {
+    // A script depends on the exit code, so a wait outlasts its output.
+    if (awaited.haveEnded()) {
       exitCode = awaited.haveSucceeded() ? ExitCode.DONE : ExitCode.DIFFERENT;
       return false;
     }

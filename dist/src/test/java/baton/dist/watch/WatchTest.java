@@ -122,6 +122,22 @@ class WatchTest {
   }
 
   @Test
+  void aClosedOutputEndsAWatchButNotAWait() throws IOException {
+    PrintWriter closed = new PrintWriter(out);
+    closed.close();
+    EventLines lines = new EventLines(closed, false, Ansi.OFF, () -> Instant.EPOCH);
+    PrintWriter errors = new PrintWriter(err);
+    List<JobSelector> named = List.of(JobSelector.parse("7").orElseThrow());
+    Watch watch = new Watch(named, Watch.Until.INTERRUPTED, lines, errors, Instant.EPOCH);
+    Watch wait = new Watch(named, Watch.Until.ENDED, lines, errors, Instant.EPOCH);
+
+    assertFalse(send(watch, job(7, "RUNNING", ""), BOOKMARK));
+    assertTrue(send(wait, job(7, "RUNNING", ""), BOOKMARK));
+    assertFalse(send(wait, job(7, "COMPLETED", ""), BOOKMARK));
+    assertEquals(ExitCode.DONE, wait.exitCode());
+  }
+
+  @Test
   void anUnknownJobEndsTheWait() throws IOException {
     Watch watch = waitingFor("7");
 
