@@ -65,13 +65,14 @@ final class PackageScriptsTest {
     assertEquals(0, run("baton.prerm", "remove"), said);
   }
 
-  @Test
-  void itsDataMayStandElsewhere() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"/srv/jobs", "/srv/jobs  # the SSD", "\"/srv/jobs\"", "'/srv/jobs' "})
+  void itsDataMayStandElsewhere(String value) throws Exception {
     Path elsewhere = Files.createDirectories(root.resolve("srv/jobs"));
     Files.writeString(elsewhere.resolve("runs-cluster"), "fresh\n");
     Files.writeString(
         Files.createDirectories(root.resolve("etc/baton")).resolve("baton.yaml"),
-        "# ours\ndata: /srv/jobs\n");
+        "# ours\ndata: " + value + "\n");
     assertEquals(1, run("baton.prerm", "remove"));
     assertTrue(isActive());
   }
@@ -96,6 +97,15 @@ final class PackageScriptsTest {
     Files.delete(data.resolve("runs-cluster"));
     assertEquals(0, run("baton.postrm", "purge"), said);
     assertFalse(Files.exists(data));
+  }
+
+  @Test
+  void aPurgeKeepsADataDirectoryBelowTheUsualOne() throws Exception {
+    Path mark = Files.createDirectories(data.resolve("data")).resolve("runs-cluster");
+    Files.writeString(mark, "fresh\n");
+    assertEquals(0, run("baton.postrm", "purge"), said);
+    assertTrue(Files.exists(mark));
+    assertTrue(said.contains("the cluster fresh,"), said);
   }
 
   /** With a condition on /etc/slurm/slurm.conf, systemctl start said 0 and started nothing. */
