@@ -3,6 +3,7 @@ package baton.client;
 import baton.protocol.message.JobDescription;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Gid;
+import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -124,20 +125,25 @@ final class JobDescriptions {
     size.tasks().ifPresent(out::numTasks);
     size.tasksPerNode().ifPresent(out::ntasksPerNode);
     size.cpusPerTask().ifPresent(cpus -> out.cpusPerTask(cpus).minCpusPerNode(cpus));
-    if (Behaviour.CPUS_PER_TASK_ARE_A_TRES.in(release)) {
-      size.cpusPerTask().ifPresent(cpus -> out.tresPerTask("cpu=" + cpus));
-    }
+    size.tresPerTask(release).ifPresent(out::tresPerTask);
     job.option(SbatchOption.MEM).map(OptionValues::mebibytes).ifPresent(out::minMemory);
     job.option(SbatchOption.MEM_PER_CPU)
         .ifPresent(text -> out.minMemory(OptionValues.mebibytes(text) | MEMORY_PER_CPU));
     job.option(SbatchOption.TIME).ifPresent(text -> out.timeLimit(OptionValues.minutes(text)));
     job.option(SbatchOption.EXCLUSIVE).ifPresent(set -> out.shared(0));
     job.option(SbatchOption.NODELIST)
-        .ifPresent(list -> out.requiredNodes(OptionValues.hosts(list).ranged()));
+        .ifPresent(list -> out.requiredNodes(required(OptionValues.hosts(list)).ranged()));
     job.option(SbatchOption.EXCLUDE).ifPresent(out::excludedNodes);
     out.tresPerJob(tres(gres(SbatchOption.GPUS, "gpu:")));
     out.tresPerNode(
         tres(Stream.concat(gres(SbatchOption.GPUS_PER_NODE, "gpu:"), gres(SbatchOption.GRES, ""))));
+  }
+
+  private HostList required(HostList listed) {
+    return size.tasks()
+        .filter(tasks -> tasks < listed.size() && Behaviour.SBATCH_DROPS_SURPLUS_HOSTS.in(release))
+        .map(tasks -> HostList.of(listed.hosts().subList(0, tasks)))
+        .orElse(listed);
   }
 
   private Stream<String> gres(SbatchOption option, String kind) {

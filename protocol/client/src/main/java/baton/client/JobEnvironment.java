@@ -38,9 +38,7 @@ final class JobEnvironment {
     size.tasks().ifPresent(count -> all.put("SLURM_NPROCS", count.toString()));
     size.tasksPerNode().ifPresent(count -> all.put("SLURM_NTASKS_PER_NODE", count.toString()));
     size.cpusPerTask().ifPresent(count -> all.put("SLURM_CPUS_PER_TASK", count.toString()));
-    if (Behaviour.CPUS_PER_TASK_ARE_A_TRES.in(release)) {
-      size.cpusPerTask().ifPresent(count -> all.put("SLURM_TRES_PER_TASK", "cpu=" + count));
-    }
+    size.tresPerTask(release).ifPresent(tres -> all.put("SLURM_TRES_PER_TASK", tres));
     if (Behaviour.SBATCH_PREPARES_MPIRUN.in(release)) {
       addForMpirun(all);
     }

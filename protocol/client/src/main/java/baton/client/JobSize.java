@@ -26,14 +26,15 @@ record JobSize(
     Optional<Integer> perTask = job.option(SbatchOption.CPUS_PER_TASK).map(Integer::valueOf);
     // A node without a task would be of no use.
     int useful = tasks.orElse(Integer.MAX_VALUE);
-    Optional<Integer> most = asked.map(range -> Math.min(range.most(), useful));
-    Optional<Integer> least =
+    Optional<Integer> listed =
+        job.option(SbatchOption.NODELIST).map(list -> OptionValues.hosts(list).size());
+    Optional<Integer> most =
         asked
-            .map(OptionValues.Range::least)
-            .or(
-                () ->
-                    job.option(SbatchOption.NODELIST).map(list -> OptionValues.hosts(list).size()))
+            .map(OptionValues.Range::most)
+            .or(() -> listed.filter(count -> count > useful))
             .map(count -> Math.min(count, useful));
+    Optional<Integer> least =
+        asked.map(OptionValues.Range::least).or(() -> listed).map(count -> Math.min(count, useful));
     boolean isFixed = most.isEmpty() || most.equals(least);
     long implied = isFixed ? (long) least.orElse(1) * perNode.orElse(1) : 1;
     boolean sendsImplied =
@@ -44,6 +45,14 @@ record JobSize(
       least = tasks.flatMap(all -> perNode.map(each -> (all - 1) / each + 1));
     }
     return new JobSize(least, most, sent, perNode, perTask, cpus);
+  }
+
+  /** The CPUs of each task as a TRES. Empty if sbatch of this release names none. */
+  Optional<String> tresPerTask(Release release) {
+    String prefix = Behaviour.CPUS_PER_TASK_FOLLOW_AN_EQUALS_SIGN.in(release) ? "cpu=" : "cpu:";
+    return cpusPerTask
+        .filter(count -> Behaviour.CPUS_PER_TASK_ARE_A_TRES.in(release))
+        .map(count -> prefix + count);
   }
 
   /** No cluster has that many, so the controller refuses the job. */

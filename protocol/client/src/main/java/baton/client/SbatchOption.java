@@ -27,6 +27,7 @@ enum SbatchOption {
   GPUS_PER_NODE(Value.TEXT),
   GRES(Value.TEXT),
   HOLD('H', Value.NONE),
+  IGNORE_PBS(Value.NONE),
   INPUT('i', Value.TEXT),
   JOB_NAME('J', Value.TEXT),
   LICENSES('L', Value.TEXT),

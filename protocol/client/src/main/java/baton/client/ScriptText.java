@@ -2,10 +2,16 @@ package baton.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Checks a batch script, and finds its #SBATCH lines. */
 final class ScriptText {
-  private static final String DIRECTIVE = "#SBATCH";
+  /** sbatch also obeys the second, which is obsolete. */
+  private static final Pattern DIRECTIVE = Pattern.compile("#(?:SBATCH|SLURM)");
+
+  /** sbatch translates these, even after the first command. */
+  private static final Pattern FOREIGN_DIRECTIVE = Pattern.compile("(?m)^#(?:PBS|BSUB)\\s*-.*");
 
   private ScriptText() {}
 
@@ -18,8 +24,14 @@ final class ScriptText {
     script
         .lines()
         .takeWhile(line -> line.isBlank() || line.stripLeading().startsWith("#"))
-        .filter(line -> line.startsWith(DIRECTIVE))
         .forEach(line -> split(line, words));
+    Matcher foreign = FOREIGN_DIRECTIVE.matcher(script);
+    if (foreign.find() && !words.contains("--ignore-pbs")) {
+      throw new IllegalArgumentException(
+          "baton-client cannot obey '"
+              + foreign.group()
+              + "'. Use #SBATCH lines, and add #SBATCH --ignore-pbs if this one must stay");
+    }
     return words;
   }
 
@@ -47,11 +59,15 @@ final class ScriptText {
 
   /** Quotes keep a word together, a backslash protects a character, and # begins a comment. */
   private static void split(String line, List<String> words) {
+    Matcher directive = DIRECTIVE.matcher(line);
+    if (!directive.lookingAt()) {
+      return;
+    }
     StringBuilder word = new StringBuilder();
     boolean inWord = false;
     boolean escaped = false;
     char quote = 0;
-    for (int at = DIRECTIVE.length(); at < line.length(); at++) {
+    for (int at = directive.end(); at < line.length(); at++) {
       char next = line.charAt(at);
       boolean plain = quote == 0 && !escaped;
       if (plain && next == '#') {

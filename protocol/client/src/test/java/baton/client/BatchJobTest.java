@@ -60,6 +60,40 @@ class BatchJobTest {
   }
 
   @Test
+  void noDirectiveThatSbatchObeysIsPassedOver() {
+    assertEquals(120, described(BatchJob.script("#!/bin/sh\n#SLURM -t 120\n")).timeLimit());
+    assertTrue(refusal("#!/bin/sh\n#PBS -l nodes=4\n").contains("#PBS -l nodes=4"));
+    assertTrue(refusal("#!/bin/sh\ntrue\n#BSUB -n 4\n").contains("--ignore-pbs"));
+    String portable = "#!/bin/sh\n#PBS -l nodes=4\n#SBATCH --ignore-pbs -N2\n";
+    assertEquals(2, described(BatchJob.script(portable)).minNodes());
+  }
+
+  @Test
+  void aListOfHostsGivesNoMoreNodesThanTasks() {
+    BatchJob job = BatchJob.command("true").options("-w", "n[1-4]", "-n2").build();
+    for (Release release : Release.values()) {
+      JobDescription sent = JobDescriptions.of(job, release);
+      assertEquals(2, sent.minNodes());
+      assertEquals(2, sent.maxNodes());
+      assertEquals(release == Release.V22_05 ? "n[1-2]" : "n[1-4]", sent.requiredNodes());
+    }
+  }
+
+  /** srun refuses to start if the two variables disagree. */
+  @Test
+  void aJobSubmittedByAJobHasItsOwnCpusPerTask() {
+    BatchJob job =
+        BatchJob.command("true").variable("SLURM_TRES_PER_TASK", "cpu:2").cpusPerTask(8).build();
+    Map.of(Release.V23_11, "cpu:8", Release.V24_05, "cpu=8")
+        .forEach(
+            (release, tres) -> {
+              JobDescription sent = JobDescriptions.of(job, release);
+              assertEquals(tres, sent.tresPerTask());
+              assertTrue(sent.environment().contains("SLURM_TRES_PER_TASK=" + tres));
+            });
+  }
+
+  @Test
   void timesAreRoundedUpToMinutes() {
     assertEquals(
         List.of(30L, 31L, 120L, 2160L, 2165L, 2166L, NoVal.INFINITE),
@@ -74,9 +108,10 @@ class BatchJobTest {
 
   @Test
   void aReplacedEnvironmentHasNothingOfThisProcess() {
+    String ofSbatch = "(SLURM|HYDRA|I_MPI_HYDRA|OMPI_MCA_plm|PRTE_MCA_plm)_.*";
     List<String> variables =
         described(BatchJob.command("true").environment(Map.of("A", "b=c"))).environment();
     assertEquals(
-        List.of("A=b=c"), variables.stream().filter(one -> !one.startsWith("SLURM_")).toList());
+        List.of("A=b=c"), variables.stream().filter(one -> !one.matches(ofSbatch)).toList());
   }
 }

@@ -46,8 +46,12 @@ public enum Behaviour {
   SBATCH_COUNTS_IMPLIED_NODES(V23_11),
   /** sbatch sets variables that make mpirun start its daemons with --external-launcher (env.c). */
   SBATCH_PREPARES_MPIRUN(V23_11),
-  /** sbatch repeats --cpus-per-task as cpu=N among the TRES of each task (slurm_opt.c). */
-  CPUS_PER_TASK_ARE_A_TRES(V24_05),
+  /** sbatch cuts --nodelist down to --ntasks hosts; later, the controller picks (sbatch/opt.c). */
+  SBATCH_DROPS_SURPLUS_HOSTS(V22_05, V22_05),
+  /** sbatch repeats --cpus-per-task among the TRES of each task (slurm_opt.c). */
+  CPUS_PER_TASK_ARE_A_TRES(V23_11),
+  /** sbatch writes that TRES as cpu=N; before, as cpu:N (slurm_opt.c). */
+  CPUS_PER_TASK_FOLLOW_AN_EQUALS_SIGN(V24_05),
   /** User 99 and group 99 may not submit a batch job, nor ask when one would start (proc_req.c). */
   NOBODY_IS_REFUSED(V25_11),
   /** A host that calls itself loopback is known by its connection (interfaces/auth.c). */
