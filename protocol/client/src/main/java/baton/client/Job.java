@@ -54,7 +54,10 @@ public final class Job {
                 Optional.of(info.stateReason()).filter(code -> code != 0).map(Vocabulary::reason));
   }
 
-  /** {@return the script's exit code; empty before the end, and after a signal} */
+  /**
+   * {@return the script's exit code; empty before the end, after a signal, and if it never ran}
+   * Only {@link #state()} tells success: a script that is cancelled may exit with 0.
+   */
   public OptionalInt exitCode() {
     return hasStatus() && signal().isEmpty()
         ? OptionalInt.of((int) (info.exitCode() >> Byte.SIZE) & CODE_OF_STATUS)
@@ -170,8 +173,11 @@ public final class Job {
     };
   }
 
+  /** Slurm reports the status 0 for a job that was cancelled while it waited. */
   private boolean hasStatus() {
-    return hasEnded() && info.exitCode() < NoVal.NO_VAL;
+    return hasEnded()
+        && WireValues.text(info.nodeList()).isPresent()
+        && info.exitCode() < NoVal.NO_VAL;
   }
 
   private BitSet taskMask() {
