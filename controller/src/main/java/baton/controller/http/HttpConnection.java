@@ -21,6 +21,7 @@ import io.netty.handler.stream.ChunkedStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   /** Of different names. A short one takes fifty times its text while its request waits. */
   private static final int MOST_PARAMETERS = 64;
+
+  /** Of all names together. The decoder drops the rest, and with them a filter. */
+  private static final int MOST_VALUES = 1024;
 
   private final HttpService service;
   private final PipelineLimit limit;
@@ -117,8 +121,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             service.port());
     try {
       QueryStringDecoder target =
-          QueryStringDecoder.builder().semicolonIsNormalChar(true).build(message.uri());
-      if (target.parameters().size() > MOST_PARAMETERS) {
+          QueryStringDecoder.builder()
+              .semicolonIsNormalChar(true)
+              .maxParams(MOST_VALUES + 1)
+              .build(message.uri());
+      int values = target.parameters().values().stream().mapToInt(List::size).sum();
+      if (target.parameters().size() > MOST_PARAMETERS || values > MOST_VALUES) {
         return Optional.empty();
       }
       return Optional.of(

@@ -1,5 +1,6 @@
 package baton.controller.http;
 
+import baton.controller.clock.Background;
 import baton.protocol.net.EventLoops;
 import baton.protocol.net.server.ListenFailure;
 import io.netty.bootstrap.ServerBootstrap;
@@ -9,10 +10,10 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
 /**
@@ -24,9 +25,12 @@ public final class HttpEndpoint implements AutoCloseable {
 
   private final EventLoops loops;
   private final HttpService service;
+  private final ExecutorService handshakes;
   private final Channel listener;
 
-  private HttpEndpoint(EventLoops loops, HttpService service, Channel listener) {
+  private HttpEndpoint(
+      EventLoops loops, HttpService service, ExecutorService handshakes, Channel listener) {
+    this.handshakes = handshakes;
     this.loops = loops;
     this.service = service;
     this.listener = listener;
@@ -61,6 +65,8 @@ public final class HttpEndpoint implements AutoCloseable {
       InetSocketAddress address, HttpService service, Supplier<Optional<SslContext>> tls)
       throws ListenFailure {
     EventLoops loops = new EventLoops(1);
+    ExecutorService handshakes =
+        Background.threads("handshakes", 1, ConnectionLimit.ofThisProcess());
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops.group())
@@ -72,7 +78,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    tls.get().map(OptionalSslHandler::new).ifPresent(channel.pipeline()::addLast);
+                    tls.get().ifPresent(context -> QueuedTls.offer(channel, context, handshakes));
                     service.adopt(channel);
                   }
                 })
@@ -83,7 +89,7 @@ public final class HttpEndpoint implements AutoCloseable {
       loops.close();
       throw new ListenFailure(address, bound.cause());
     }
-    return new HttpEndpoint(loops, service, bound.channel());
+    return new HttpEndpoint(loops, service, handshakes, bound.channel());
   }
 
   /** Where it answers: with the port that the system chose, if it was to choose one. */
@@ -95,6 +101,7 @@ public final class HttpEndpoint implements AutoCloseable {
   public void close() {
     listener.close().awaitUninterruptibly();
     service.close();
+    handshakes.shutdownNow();
     loops.close();
   }
 }

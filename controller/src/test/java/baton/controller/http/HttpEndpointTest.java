@@ -121,6 +121,12 @@ final class HttpEndpointTest {
   }
 
   @Test
+  void aParameterIsNeverDroppedInSilence() throws Exception {
+    answers("GET", "/?" + "name=a&".repeat(1_023) + "user=b", 200, "<p>\u00e4");
+    assertEquals(400, ask("GET", "/?" + "name=a&".repeat(1_024) + "user=b").statusCode());
+  }
+
+  @Test
   void aRouteGetsItsVariablesAndParametersDecoded() throws Exception {
     routes.add(
         "POST",
