@@ -75,17 +75,22 @@ final class Controllers implements AutoCloseable {
 
   /** For a request that does no harm if it arrives twice. */
   Replied ask(Message request) throws SlurmException, InterruptedException {
-    return ask(release -> request, true);
+    return ask(release -> request, true, retryTime);
+  }
+
+  /** The same with one round of the controllers, for a caller that has its own deadline. */
+  Replied poll(Message request) throws SlurmException, InterruptedException {
+    return ask(release -> request, true, Duration.ZERO);
   }
 
   /** For a request that must take effect at most once. */
   Replied askOnce(Function<Release, Message> request) throws SlurmException, InterruptedException {
-    return ask(request, false);
+    return ask(request, false, retryTime);
   }
 
-  private Replied ask(Function<Release, Message> request, boolean repeatable)
+  private Replied ask(Function<Release, Message> request, boolean repeatable, Duration patience)
       throws SlurmException, InterruptedException {
-    Deadline deadline = Deadline.after(retryTime);
+    Deadline deadline = Deadline.after(patience);
     List<String> misses = new ArrayList<>();
     do {
       misses.clear();
@@ -135,8 +140,7 @@ final class Controllers implements AutoCloseable {
     switch (failure.reason()) {
       case NOT_ENCODABLE -> throw new SlurmException("The request cannot be sent: " + failure);
       case NO_CREDENTIAL -> throw new UnavailableException("There is no credential: " + failure);
-      case NOT_AUTHENTIC ->
-          throw Replies.refusal(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR, failure.detail());
+      case NOT_AUTHENTIC -> throw new Miss("its reply cannot be verified: " + failure);
       default -> throw new Miss(failure.detail());
     }
   }
@@ -152,6 +156,11 @@ final class Controllers implements AutoCloseable {
         // A controller that is newer than this library understood the guess.
         return label.find() ? Release.ofLabel(label.group()).orElse(guess) : guess;
       }
+    }
+    // Before 23.02 that is all the answer to a bad credential, and waiting would not end.
+    if (transport.hasExpiredToken()) {
+      throw Replies.refusal(
+          SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR, "the token has expired");
     }
     throw new Miss(
         "closes each connection: it rejects the credential, or is no controller of Slurm %s to %s"

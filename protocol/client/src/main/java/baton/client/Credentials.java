@@ -20,22 +20,32 @@ import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * How requests prove who sends them.
  *
  * @param audience who may decode a credential
+ * @param expired whether the last token that was sent has expired
  */
-record Credentials(Authenticator authenticator, Audience audience) {
+record Credentials(Authenticator authenticator, Audience audience, BooleanSupplier expired) {
   private static final int THREADS = 2;
   private static final int MOST_WAITING = 4096;
   private static final Duration MUNGED_RESTART = Duration.ofSeconds(2);
+  private static final Pattern EXPIRY = Pattern.compile("\"exp\"\\s*:\\s*(\\d+)");
 
   static Credentials munge(ClusterSettings cluster, Map<String, String> environment)
       throws SlurmException {
@@ -51,7 +61,8 @@ record Credentials(Authenticator authenticator, Audience audience) {
       AuthInfo munged = AuthInfo.parse(cluster.authInfo(), environment);
       MungePool pool =
           new MungePool(new MungePool.Settings(munged, THREADS, MOST_WAITING, MUNGED_RESTART));
-      return new Credentials(new MungeAuthenticator(pool, DigestPolicy.STRICT), audience);
+      return new Credentials(
+          new MungeAuthenticator(pool, DigestPolicy.STRICT), audience, () -> false);
     } catch (LinkageError missing) {
       throw new SlurmException(
           "libmunge.so.2 cannot be loaded. Install munge, or use a token.", missing);
@@ -71,8 +82,34 @@ record Credentials(Authenticator authenticator, Audience audience) {
   }
 
   static Credentials tokens(Supplier<String> current) {
+    AtomicReference<String> last = new AtomicReference<>("");
+    Supplier<String> remembered =
+        () -> {
+          String token =
+              Objects.requireNonNull(current.get(), "the supplier gave no token").strip();
+          last.set(token);
+          return token;
+        };
     return new Credentials(
-        new LocalAuthenticator(new Bearer(current), THREADS, MOST_WAITING), Audience.anyone());
+        new LocalAuthenticator(new Bearer(remembered), THREADS, MOST_WAITING),
+        Audience.anyone(),
+        () -> hasExpired(last.get()));
+  }
+
+  /** False for a token that does not say. */
+  private static boolean hasExpired(String token) {
+    String[] parts = token.split("\\.", -1);
+    if (parts.length < 2) {
+      return false;
+    }
+    try {
+      Matcher expiry =
+          EXPIRY.matcher(
+              new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8));
+      return expiry.find() && Long.parseLong(expiry.group(1)) < Instant.now().getEpochSecond();
+    } catch (IllegalArgumentException unreadable) {
+      return false;
+    }
   }
 
   /** The client's side of auth/jwt. It has no key, so it cannot check who replies. */
@@ -87,7 +124,7 @@ record Credentials(Authenticator authenticator, Audience audience) {
 
     @Override
     public SealOutcome seal(Supplier<Bytes> payload, Audience audience) {
-      return new AuthSection(AuthPlugin.JWT, tokens.get().strip(), Optional.empty());
+      return new AuthSection(AuthPlugin.JWT, tokens.get(), Optional.empty());
     }
 
     @Override

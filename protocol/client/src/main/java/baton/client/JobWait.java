@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 
 /** Follows a job until it has ended. Used once. */
 final class JobWait {
@@ -20,11 +21,16 @@ final class JobWait {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
+  private static final System.Logger LOG = System.getLogger(Slurm.class.getName());
+
   private final Slurm slurm;
   private final JobId id;
 
   /** The controller forgets an array's early tasks long before the last one ends. */
   private final Map<Long, Job> seen = new HashMap<>();
+
+  /** Why the last question had no answer. */
+  private Optional<UnavailableException> outage = Optional.empty();
 
   JobWait(Slurm slurm, JobId id) {
     this.slurm = slurm;
@@ -42,12 +48,30 @@ final class JobWait {
     return ended;
   }
 
+  TimeoutException timedOut(Duration timeout) {
+    TimeoutException late =
+        new TimeoutException("job " + id + " was not seen to end within " + timeout);
+    outage.ifPresent(late::initCause);
+    return late;
+  }
+
   private Optional<Job> look() throws SlurmException, InterruptedException {
     List<Job> known;
     try {
-      known = slurm.jobs(id);
-    } catch (UnavailableException outage) {
+      known = slurm.poll(id);
+    } catch (UnavailableException unanswered) {
+      if (outage.isEmpty()) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "Still waiting for job " + id + ". " + unanswered.getMessage());
+      }
+      outage = Optional.of(unanswered);
       return Optional.empty();
+    }
+    outage = Optional.empty();
+    if (id.task().isPresent() && !known.isEmpty()) {
+      // A task leaves its array's record for one of its own when it starts.
+      seen.clear();
     }
     known.forEach(job -> seen.put(job.recordNumber(), job));
     if (!known.stream().allMatch(Job::isFinal)) {

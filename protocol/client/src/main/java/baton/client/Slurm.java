@@ -143,15 +143,30 @@ public final class Slurm implements AutoCloseable {
    * @throws InterruptedException if the thread is interrupted
    */
   public List<Job> jobs(JobId id) throws SlurmException, InterruptedException {
+    return jobsIn(controllers.ask(questionAbout(id)), id);
+  }
+
+  /** As {@link #jobs(JobId)}, but tries each controller only once. */
+  List<Job> poll(JobId id) throws SlurmException, InterruptedException {
+    return jobsIn(controllers.poll(questionAbout(id)), id);
+  }
+
+  private static Message questionAbout(JobId id) {
     JobIdMessage question =
         JobIdMessage.builder()
             .jobId(baton.protocol.type.JobId.of(id.number()))
             .showFlags(SHOW_HIDDEN)
             .build();
+    return new Message(MessageType.REQUEST_JOB_INFO_SINGLE, question);
+  }
+
+  private static List<Job> jobsIn(Replied reply) throws SlurmException {
+    return Replies.body(reply, JobInfoResponse.class).jobs().stream().map(Job::new).toList();
+  }
+
+  private static List<Job> jobsIn(Replied reply, JobId id) throws SlurmException {
     try {
-      return askForJobs(MessageType.REQUEST_JOB_INFO_SINGLE, question).stream()
-          .flatMap(job -> job.narrowedTo(id).stream())
-          .toList();
+      return jobsIn(reply).stream().flatMap(job -> job.narrowedTo(id).stream()).toList();
     } catch (RefusedException refused) {
       if (refused.is(SlurmError.ESLURM_INVALID_JOB_ID)) {
         return List.of();
@@ -192,16 +207,14 @@ public final class Slurm implements AutoCloseable {
    * @param id a job, a task, or a whole array
    * @param timeout how long to wait; the job is not cancelled afterwards
    * @return the job; of an array, a task that did not complete, if one was seen
-   * @throws TimeoutException if the job has not been seen to end in time
+   * @throws TimeoutException if the job has not been seen to end in time; an outage is its cause
    * @throws SlurmException if the controller does not know the job, or refuses the caller
    * @throws InterruptedException if the thread is interrupted
    */
   public Job await(JobId id, Duration timeout)
       throws SlurmException, InterruptedException, TimeoutException {
-    return new JobWait(this, id)
-        .within(Deadline.after(timeout))
-        .orElseThrow(
-            () -> new TimeoutException("job " + id + " was not seen to end within " + timeout));
+    JobWait wait = new JobWait(this, id);
+    return wait.within(Deadline.after(timeout)).orElseThrow(() -> wait.timedOut(timeout));
   }
 
   /**
@@ -271,8 +284,7 @@ public final class Slurm implements AutoCloseable {
 
   private List<Job> askForJobs(MessageType type, Object question)
       throws SlurmException, InterruptedException {
-    Replied reply = controllers.ask(new Message(type, question));
-    return Replies.body(reply, JobInfoResponse.class).jobs().stream().map(Job::new).toList();
+    return jobsIn(controllers.ask(new Message(type, question)));
   }
 
   /** Stops the client's threads. Calls under way fail, and jobs keep running. */

@@ -12,8 +12,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /** Sends one message to one controller, and blocks until its outcome is known. Thread-safe. */
 final class Transport implements AutoCloseable {
@@ -30,11 +32,20 @@ final class Transport implements AutoCloseable {
   private final Authenticator authenticator;
   private final SlurmClient client;
   private final SendOptions options;
+  private final BooleanSupplier tokenExpired;
+
+  /**
+   * Callers wait here. In the client's queue they would use up their time for a reply, so that a
+   * burst of submissions would be sent at the last moment, and their outcomes be unknown.
+   */
+  private final Semaphore connections = new Semaphore(MOST_CONNECTIONS, true);
+
   private volatile boolean closed;
 
   /** Takes the credentials over, and closes them in the end. */
   Transport(Credentials credentials, Duration messageTimeout, Duration connectTimeout) {
     authenticator = credentials.authenticator();
+    tokenExpired = credentials.expired();
     options = SendOptions.to(credentials.audience()).within(messageTimeout);
     client =
         new SlurmClient(
@@ -46,6 +57,10 @@ final class Transport implements AutoCloseable {
                 MOST_REPLY_BYTES,
                 MOST_REPLY_BYTES,
                 connectTimeout));
+  }
+
+  boolean hasExpiredToken() {
+    return tokenExpired.getAsBoolean();
   }
 
   SendOutcome send(ControllerAddress controller, Release release, Message message)
@@ -60,7 +75,14 @@ final class Transport implements AutoCloseable {
     if (peer.isUnresolved()) {
       return new SendFailure(SendFailure.Reason.UNREACHABLE, "unknown host");
     }
+    if (!connections.tryAcquire(options.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
+      return new SendFailure(
+          SendFailure.Reason.TOO_MANY, "all connections of this client are in use");
+    }
     try {
+      if (closed) {
+        throw new IllegalStateException("the client is closed");
+      }
       SendOutcome outcome =
           client
               .send(peer, release, message, options)
@@ -69,6 +91,8 @@ final class Transport implements AutoCloseable {
       return closed && outcome instanceof SendFailure ? cutOff() : outcome;
     } catch (ExecutionException | TimeoutException | RejectedExecutionException stopped) {
       return cutOff();
+    } finally {
+      connections.release();
     }
   }
 

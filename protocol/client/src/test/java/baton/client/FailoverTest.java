@@ -1,6 +1,7 @@
 package baton.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.protocol.error.SlurmError;
@@ -10,10 +11,14 @@ import baton.protocol.message.MessageType;
 import baton.protocol.message.SubmitBatchJobResponse;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +140,44 @@ class FailoverTest {
   void aTaskThatVanishedUnseenIsNotTakenForSuccess() {
     answerInTurn(jobs(task(1, PENDING), task(2, PENDING)), jobs(task(2, COMPLETED)));
     assertThrows(RefusedException.class, () -> slurm.await(JobId.of(7)));
+  }
+
+  @Test
+  void waitingFollowsATaskOutOfItsArraysPendingRecord() throws Exception {
+    JobInfo pending =
+        task(0, PENDING).toBuilder().arrayTaskId(NoVal.NO_VAL).arrayTaskString("0x06").build();
+    answerInTurn(jobs(pending), jobs(task(1, COMPLETED)));
+    assertEquals(JobState.COMPLETED, slurm.await(JobId.parse("7_1")).state());
+  }
+
+  @Test
+  void waitingEndsAtItsTimeoutDuringAnOutageAndSaysWhy() throws Exception {
+    first.script = request -> Answer.returnCode(SlurmError.ESLURM_IN_STANDBY_MODE);
+    try (Slurm patient =
+        ScriptedController.connector(first).retryFor(Duration.ofSeconds(2)).connect()) {
+      TimeoutException late =
+          assertThrows(TimeoutException.class, () -> patient.await(JobId.of(7), Duration.ZERO));
+      assertEquals(1, first.received.size());
+      assertInstanceOf(UnavailableException.class, late.getCause());
+    }
+  }
+
+  @Test
+  void aControllerThatHangsUpOnAnExpiredTokenRefusesIt() throws Exception {
+    AtomicReference<String> token = new AtomicReference<>(tokenUntil(Integer.MAX_VALUE * 2L));
+    try (Slurm client = ScriptedController.connector(first).tokens(token::get).connect()) {
+      first.hangsUp = true;
+      assertThrows(UnavailableException.class, client::jobs);
+      token.set(tokenUntil(1));
+      assertThrows(RefusedException.class, () -> client.await(JobId.of(7), Duration.ZERO));
+    }
+  }
+
+  private static String tokenUntil(long epochSecond) {
+    byte[] claims = ("{\"exp\": " + epochSecond + "}").getBytes(StandardCharsets.UTF_8);
+    return "header."
+        + Base64.getUrlEncoder().withoutPadding().encodeToString(claims)
+        + ".signature";
   }
 
   @Test

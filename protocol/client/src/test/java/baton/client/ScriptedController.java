@@ -30,6 +30,9 @@ final class ScriptedController implements AutoCloseable {
   /** For all but pings and the question about the release. If it throws, the connection closes. */
   volatile Function<Request, Answer> script = request -> Answer.success();
 
+  /** Closes every connection without a reply, as 22.05 does when it rejects a credential. */
+  volatile boolean hangsUp;
+
   ScriptedController(String version) throws IOException {
     server =
         SlurmServer.bind(
@@ -43,6 +46,9 @@ final class ScriptedController implements AutoCloseable {
   }
 
   private Answer answer(Request request, String version) {
+    if (hangsUp) {
+      return Answer.none();
+    }
     return switch (request.type()) {
       case REQUEST_PING -> Answer.success();
       case REQUEST_BUILD_INFO ->
@@ -57,6 +63,10 @@ final class ScriptedController implements AutoCloseable {
   }
 
   static Slurm connect(ScriptedController... controllers) throws Exception {
+    return connector(controllers).connect();
+  }
+
+  static Connector connector(ScriptedController... controllers) {
     Connector connector =
         new Connector(Map.of("SLURM_JWT", "token"))
             .retryFor(Duration.ZERO)
@@ -64,7 +74,11 @@ final class ScriptedController implements AutoCloseable {
     for (ScriptedController controller : controllers) {
       connector.controller(LOOPBACK.getHostAddress(), controller.server.address().getPort());
     }
-    return connector.connect();
+    return connector;
+  }
+
+  ControllerAddress address() {
+    return new ControllerAddress(LOOPBACK.getHostAddress(), server.address().getPort());
   }
 
   void stop() {
