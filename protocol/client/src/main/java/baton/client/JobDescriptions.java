@@ -103,12 +103,23 @@ final class JobDescriptions {
 
   /** The paths are the nodes', whatever system this process runs on. */
   private void files() {
-    String here = System.getProperty("user.dir");
-    String workDir = job.option(SbatchOption.CHDIR).map(path -> below(here, path)).orElse(here);
+    String workDir = workDir(job, System.getProperty("user.dir"));
     out.workDir(workDir)
         .standardInput(below(workDir, job.option(SbatchOption.INPUT).orElse("/dev/null")));
     job.option(SbatchOption.OUTPUT).ifPresent(path -> out.standardOutput(below(workDir, path)));
     job.option(SbatchOption.ERROR).ifPresent(path -> out.standardError(below(workDir, path)));
+  }
+
+  static String workDir(BatchJob job, String here) {
+    String path = job.option(SbatchOption.CHDIR).map(asked -> below(here, asked)).orElse(here);
+    // Java puts this character for bytes that its locale lacks. slurmd would run the job in /tmp.
+    if (path.indexOf('\ufffd') >= 0) {
+      throw new IllegalArgumentException(
+          "Java cannot decode the name of the working directory "
+              + path
+              + ": start it with LC_ALL=C.UTF-8, or give the job an absolute workDir");
+    }
+    return path;
   }
 
   private static String below(String directory, String path) {

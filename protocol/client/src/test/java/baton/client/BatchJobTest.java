@@ -94,6 +94,23 @@ class BatchJobTest {
   }
 
   @Test
+  void aDirectoryWhoseNameJavaCouldNotDecodeIsRefused() {
+    String here = "/home/m\ufffd\ufffdller";
+    BatchJob.Builder job = BatchJob.command("true");
+    assertThrows(IllegalArgumentException.class, () -> JobDescriptions.workDir(job.build(), here));
+    assertEquals("/data", JobDescriptions.workDir(job.workDir("/data").build(), here));
+  }
+
+  @Test
+  void aScriptCannotAskForMemoryInTwoWaysButTheBuilderMayReplaceItsWay() {
+    String script = "#!/bin/sh\n#SBATCH --mem=64G\n";
+    assertTrue(refusal(script + "#SBATCH --mem-per-cpu=100\n").contains("mutually exclusive"));
+    assertEquals(
+        1L << 63 | 100,
+        described(BatchJob.script(script).options("--mem-per-cpu=100")).minMemory());
+  }
+
+  @Test
   void timesAreRoundedUpToMinutes() {
     assertEquals(
         List.of(30L, 31L, 120L, 2160L, 2165L, 2166L, NoVal.INFINITE),
