@@ -16,6 +16,7 @@ final class JobDescriptions {
 
   private static final long DISTRIBUTION_UNKNOWN = 0x2000;
   private static final long NOBODY = 99;
+  private static final long NICE_OFFSET = 1L << 31;
   private static final long MEMORY_PER_CPU = 1L << 63;
   private static final long TASKS_SET = 1L << 14;
   private static final long CPUS_SET = 1L << 15;
@@ -68,6 +69,15 @@ final class JobDescriptions {
     names();
     files();
     resources();
+    job.option(SbatchOption.NICE)
+        .ifPresent(text -> out.nice(NICE_OFFSET + OptionValues.niceness(text)));
+    job.option(SbatchOption.SIGNAL)
+        .map(OptionValues::warning)
+        .ifPresent(
+            one ->
+                out.warnSignal(one.signal())
+                    .warnTime(one.seconds())
+                    .warnFlags(one.toScript() ? 1 : 0));
     job.option(SbatchOption.HOLD).ifPresent(set -> out.priority(0));
     job.option(SbatchOption.REQUEUE).ifPresent(set -> out.requeue(1));
     job.option(SbatchOption.NO_REQUEUE).ifPresent(set -> out.requeue(0));
@@ -106,6 +116,7 @@ final class JobDescriptions {
     String workDir = workDir(job, System.getProperty("user.dir"));
     out.workDir(workDir)
         .standardInput(below(workDir, job.option(SbatchOption.INPUT).orElse("/dev/null")));
+    job.option(SbatchOption.OPEN_MODE).map(OptionValues::openMode).ifPresent(out::openMode);
     job.option(SbatchOption.OUTPUT).ifPresent(path -> out.standardOutput(below(workDir, path)));
     job.option(SbatchOption.ERROR).ifPresent(path -> out.standardError(below(workDir, path)));
   }

@@ -4,6 +4,7 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -34,13 +35,57 @@ final class OptionValues {
           Map.entry("INVALID_DEPEND", 0x400),
           Map.entry("ALL", 0x50f));
 
+  private static final Pattern WARNING = Pattern.compile("(?i)(B:)?(?:SIG)?(\\w+)(?:@(\\d{1,5}))?");
+  private static final int DEFAULT_WARNING_SECONDS = 60;
+  private static final int LAST_SIGNAL = 64;
+
+  /** The numbers that Linux has on x86 and ARM. */
+  private static final Map<String, Integer> SIGNALS =
+      Map.of(
+          "HUP", 1, "INT", 2, "QUIT", 3, "KILL", 9, "USR1", 10, "USR2", 12, "ALRM", 14, "TERM", 15,
+          "URG", 23, "XCPU", 24);
+
   record Range(int least, int most) {}
+
+  /** A signal that a job gets before its time limit: its script alone, or else its steps. */
+  record Warning(int signal, int seconds, boolean toScript) {}
 
   private OptionValues() {}
 
   static String nothing(String text) {
     require(text.isEmpty(), "baton-client takes no value for this option");
     return text;
+  }
+
+  static String all(String text) {
+    require(
+        text.equalsIgnoreCase("ALL"),
+        "baton-client takes only ALL. Use environment() or variable()");
+    return text;
+  }
+
+  static int niceness(String text) {
+    require(text.matches("-?\\d{1,9}"), "a whole number is needed");
+    return Integer.parseInt(text);
+  }
+
+  static int openMode(String text) {
+    int mode = List.of("append", "truncate").indexOf(text.toLowerCase(Locale.ROOT)) + 1;
+    require(mode > 0, "append or truncate is needed");
+    return mode;
+  }
+
+  static Warning warning(String text) {
+    Matcher parts = WARNING.matcher(text);
+    require(parts.matches(), "a warning looks like USR1@120 or B:10@120");
+    Integer named = SIGNALS.get(parts.group(2).toUpperCase(Locale.ROOT));
+    int seconds =
+        parts.group(3) == null ? DEFAULT_WARNING_SECONDS : Integer.parseInt(parts.group(3));
+    require(seconds <= NoVal.INFINITE16, "the time must be at most 65535 seconds");
+    return new Warning(
+        named == null ? count(parts.group(2), LAST_SIGNAL) : named,
+        seconds,
+        parts.group(1) != null);
   }
 
   static int count(String text, int most) {

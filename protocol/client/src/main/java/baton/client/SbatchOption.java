@@ -23,6 +23,7 @@ enum SbatchOption {
   ERROR('e', Value.TEXT),
   EXCLUDE('x', Value.HOSTS),
   EXCLUSIVE(Value.NONE),
+  EXPORT(Value.ALL),
   GPUS('G', Value.TEXT),
   GPUS_PER_NODE(Value.TEXT),
   GRES(Value.TEXT),
@@ -35,16 +36,19 @@ enum SbatchOption {
   MAIL_USER(Value.TEXT),
   MEM(Value.MEMORY),
   MEM_PER_CPU(Value.MEMORY),
+  NICE(Value.NICENESS),
   NO_REQUEUE(Value.NONE),
   NODELIST('w', Value.HOSTS),
   NODES('N', Value.RANGE),
   NTASKS('n', Value.COUNT),
   NTASKS_PER_NODE(Value.SMALL_COUNT),
+  OPEN_MODE(Value.OPEN_MODE),
   OUTPUT('o', Value.TEXT),
   PARTITION('p', Value.TEXT),
   QOS('q', Value.TEXT),
   REQUEUE(Value.NONE),
   RESERVATION(Value.TEXT),
+  SIGNAL(Value.WARNING),
   TIME('t', Value.TIME),
   WCKEY(Value.TEXT);
 
@@ -57,7 +61,11 @@ enum SbatchOption {
     MEMORY,
     TIME,
     HOSTS,
-    MAIL_EVENTS
+    MAIL_EVENTS,
+    ALL,
+    NICENESS,
+    OPEN_MODE,
+    WARNING
   }
 
   /** A long form with its value, or a letter with its value. */
@@ -99,6 +107,9 @@ enum SbatchOption {
   }
 
   private static SbatchOption named(String form) {
+    if (form.equals("--tasks-per-node")) {
+      return NTASKS_PER_NODE;
+    }
     return Stream.of(values())
         .filter(option -> option.longForm.equals(form) || option.shortForm.equals(form))
         .findFirst()
@@ -137,6 +148,10 @@ enum SbatchOption {
             case MEMORY -> OptionValues.mebibytes(text);
             case TIME -> OptionValues.minutes(text);
             case HOSTS -> OptionValues.hosts(text);
+            case ALL -> OptionValues.all(text);
+            case NICENESS -> OptionValues.niceness(text);
+            case OPEN_MODE -> OptionValues.openMode(text);
+            case WARNING -> OptionValues.warning(text);
             case MAIL_EVENTS -> OptionValues.mailEvents(text);
           };
     } catch (IllegalArgumentException wrong) {

@@ -110,6 +110,19 @@ class BatchJobTest {
         described(BatchJob.script(script).options("--mem-per-cpu=100")).minMemory());
   }
 
+  /** scontrol shows neither, so bin/e2e/client cannot compare them. */
+  @Test
+  void aWarningSignalAndTheOpenModeAreSent() {
+    JobDescription job =
+        described(
+            BatchJob.command("true").options("--signal=B:SIGUSR1@120", "--open-mode=truncate"));
+    assertEquals(
+        List.of(10, 120, 1, 2),
+        List.of(job.warnSignal(), job.warnTime(), job.warnFlags(), job.openMode()));
+    assertEquals(new OptionValues.Warning(12, 60, false), OptionValues.warning("12"));
+    assertTrue(refusal("#!/bin/sh\n#SBATCH --export=NONE\n").contains("only ALL"));
+  }
+
   @Test
   void timesAreRoundedUpToMinutes() {
     assertEquals(
