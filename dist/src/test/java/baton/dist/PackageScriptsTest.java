@@ -44,6 +44,8 @@ final class PackageScriptsTest {
         new ProcessBuilder("/bin/sh", SCRIPTS.resolve(script).toString(), argument);
     shell.environment().put("DPKG_ROOT", root.toString());
     shell.environment().put("BATON_CONF", root.resolve("etc/baton/baton.yaml").toString());
+    shell.environment().remove("JAVA_HOME");
+    shell.environment().remove("BATON_HOME");
     shell.environment().put("PATH", root.resolve("bin") + ":/usr/bin:/bin");
     Process process = shell.redirectErrorStream(true).start();
     said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -122,6 +124,15 @@ final class PackageScriptsTest {
   @Test
   void aStopSignalsOnlyTheController() throws IOException {
     assertTrue(Files.readAllLines(SCRIPTS.resolve("baton.service")).contains("KillMode=mixed"));
+  }
+
+  /** After an update of Java's package, jspawnhelper refuses a JVM that still runs. */
+  @ParameterizedTest
+  @ValueSource(strings = {"controller", "shadow"})
+  void aServiceStartsProgramsWithoutJavasHelper(String command) throws Exception {
+    program("java", "echo \"$@\"");
+    assertEquals(0, run("../src/main/bin/baton", command), said);
+    assertTrue(said.contains("-Djdk.lang.Process.launchMechanism=VFORK"), said);
   }
 
   /** An upgrade took the cluster over from a slurmctld that was stopped for maintenance. */
