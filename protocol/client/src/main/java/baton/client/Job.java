@@ -25,7 +25,10 @@ public final class Job {
     this.info = info;
   }
 
-  /** {@return the id; for the pending tasks of an array, that of the array} */
+  /**
+   * {@return the id; for the pending tasks of an array, that of the array} To cancel that id also
+   * ends the running tasks. To spare them, name each of the {@link #pendingTasks()}.
+   */
   public JobId id() {
     if (info.arrayJobId().value() == 0) {
       return JobId.of(info.jobId().value());

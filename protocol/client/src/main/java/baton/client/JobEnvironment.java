@@ -39,6 +39,11 @@ final class JobEnvironment {
     size.tasksPerNode().ifPresent(count -> all.put("SLURM_NTASKS_PER_NODE", count.toString()));
     size.cpusPerTask().ifPresent(count -> all.put("SLURM_CPUS_PER_TASK", count.toString()));
     size.tresPerTask(release).ifPresent(tres -> all.put("SLURM_TRES_PER_TASK", tres));
+    job.option(SbatchOption.OPEN_MODE)
+        .filter(mode -> Behaviour.SBATCH_EXPORTS_THE_OPEN_MODE.in(release))
+        .ifPresent(mode -> all.put("SLURM_OPEN_MODE", mode.equalsIgnoreCase("append") ? "a" : "t"));
+    // If this process runs in a job, srun would ask that job's node for the new job's steps.
+    all.remove("SLURM_STEPMGR");
     if (Behaviour.SBATCH_PREPARES_MPIRUN.in(release)) {
       addForMpirun(all);
     }

@@ -218,9 +218,11 @@ public final class Slurm implements AutoCloseable {
   }
 
   /**
-   * Cancels a job, as {@code scancel} does. A job that has already ended is no error.
+   * Cancels a job, as {@code scancel} does. A job that has already ended is no error, until the
+   * controller has forgotten it (MinJobAge).
    *
-   * @param id a job, a task, or a whole array
+   * @param id a job, a task, or a whole array with its running tasks
+   * @throws RefusedException if the controller does not know the job, which scancel passes over
    * @throws SlurmException if no controller answers, or it refuses
    * @throws InterruptedException if the thread is interrupted
    */

@@ -123,6 +123,20 @@ class BatchJobTest {
     assertTrue(refusal("#!/bin/sh\n#SBATCH --export=NONE\n").contains("only ALL"));
   }
 
+  /** Without the variable, srun in a requeued job truncates the output of the earlier run. */
+  @Test
+  void stepsLearnTheOpenModeWhereTheControllerDoesNotTellThem() {
+    BatchJob job = BatchJob.command("true").options("--open-mode=append").build();
+    assertTrue(JobDescriptions.of(job, Release.V24_05).environment().contains("SLURM_OPEN_MODE=a"));
+  }
+
+  @Test
+  void aJobSubmittedByAJobDoesNotUseItsStepManager() {
+    List<String> variables =
+        described(BatchJob.command("true").variable("SLURM_STEPMGR", "n1")).environment();
+    assertEquals(List.of(), variables.stream().filter(one -> one.contains("STEPMGR")).toList());
+  }
+
   @Test
   void timesAreRoundedUpToMinutes() {
     assertEquals(

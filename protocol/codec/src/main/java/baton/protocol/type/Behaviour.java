@@ -46,6 +46,8 @@ public enum Behaviour {
   SBATCH_COUNTS_IMPLIED_NODES(V23_11),
   /** sbatch sets variables that make mpirun start its daemons with --external-launcher (env.c). */
   SBATCH_PREPARES_MPIRUN(V23_11),
+  /** sbatch sets SLURM_OPEN_MODE for the job's steps; later, the controller does (sbatch/opt.c). */
+  SBATCH_EXPORTS_THE_OPEN_MODE(V22_05, V24_05),
   /** sbatch cuts --nodelist down to --ntasks hosts; later, the controller picks (sbatch/opt.c). */
   SBATCH_DROPS_SURPLUS_HOSTS(V22_05, V22_05),
   /** sbatch repeats --cpus-per-task among the TRES of each task (slurm_opt.c). */
