@@ -1,0 +1,33 @@
+package baton.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.protocol.program.TestProgram;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The options with which the script {@code baton} starts Java. */
+final class LauncherTest {
+  @TempDir private Path home;
+
+  /** Unless it is told to check the archive, the JVM crashes on one that has lost some blocks. */
+  @ParameterizedTest
+  @ValueSource(strings = {"controller", "agent", "shadow", "status"})
+  void javaChecksTheClassArchive(String command) throws Exception {
+    Files.createFile(home.resolve("classes.jsa"));
+    Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
+    TestProgram.write(java, "#!/bin/sh\necho \"$@\"\n");
+    ProcessBuilder shell = new ProcessBuilder("/bin/sh", "src/main/bin/baton", command);
+    shell.environment().put("BATON_HOME", home.toString());
+    shell.environment().put("JAVA_HOME", home.toString());
+    Process process = shell.redirectErrorStream(true).start();
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), said);
+    assertTrue(said.contains(" -XX:+VerifySharedSpaces "), said);
+  }
+}
