@@ -166,9 +166,6 @@ class ReplayTest {
     assertEquals(0, replay.decisions().earlier());
   }
 
-  /**
-   * slurmctld saves some seconds later what it has done, and Baton would not have waited for it.
-   */
   /** With an epilog of ten seconds, a replay without one looked a third faster. */
   @Test
   void nodesTakeAsLongToBeFreeAsUnderSlurmctld() {
