@@ -58,7 +58,7 @@ public final class Job {
   }
 
   /**
-   * {@return the script's exit code; empty before the end, after a signal, and if it never ran}
+   * {@return the script's exit code; empty before the end, after a signal, and if Slurm has none}
    * Only {@link #state()} tells success: a script that is cancelled may exit with 0.
    */
   public OptionalInt exitCode() {
@@ -67,7 +67,10 @@ public final class Job {
         : OptionalInt.empty();
   }
 
-  /** {@return the signal that ended the script; empty if none did} */
+  /**
+   * {@return the signal that ended the script; empty if none is known} Slurm reports some failed
+   * launches as signals: 53 if the output file cannot be opened.
+   */
   public OptionalInt signal() {
     int signal = (int) info.exitCode() & SIGNAL_OF_STATUS;
     return hasStatus() && signal != 0 ? OptionalInt.of(signal) : OptionalInt.empty();
@@ -113,7 +116,7 @@ public final class Job {
     return WireValues.text(info.workDir()).orElse("");
   }
 
-  /** {@return the priority; 0 while the job is held} */
+  /** {@return the priority; 0 while the job is held or suspended} */
   public long priority() {
     return info.priority();
   }
@@ -138,7 +141,7 @@ public final class Job {
     return WireValues.minutes(info.timeLimit());
   }
 
-  /** {@return when the job was submitted} */
+  /** {@return when the job was submitted, or last requeued} */
   public Instant submitTime() {
     return Instant.ofEpochSecond(info.submitTime());
   }
@@ -148,7 +151,7 @@ public final class Job {
     return WireValues.time(info.startTime());
   }
 
-  /** {@return when the job ended, or will at the latest} */
+  /** {@return when the job ended, or reaches its time limit; a suspension moves that} */
   public Optional<Instant> endTime() {
     return WireValues.time(info.endTime());
   }
@@ -176,9 +179,15 @@ public final class Job {
     };
   }
 
-  /** Slurm reports the status 0 for a job that was cancelled while it waited. */
+  /**
+   * Slurm reports the status 0 for a job that was cancelled while it waited. It makes up one that
+   * reads as signal 1 for a failed node, and as signal 125 for a lack of memory.
+   */
   private boolean hasStatus() {
     return hasEnded()
+        && state() != JobState.NODE_FAIL
+        && state() != JobState.BOOT_FAIL
+        && state() != JobState.OUT_OF_MEMORY
         && WireValues.text(info.nodeList()).isPresent()
         && info.exitCode() < NoVal.NO_VAL;
   }

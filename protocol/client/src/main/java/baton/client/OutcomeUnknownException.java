@@ -2,7 +2,8 @@ package baton.client;
 
 /**
  * A submission or an update was sent, and no reply came. It may have taken effect, or may yet do
- * so. Submitting again can run the job twice, so first look for it by its name or comment.
+ * so. Submitting again can run the job twice, so first look for it by its name or comment in {@link
+ * Slurm#jobsOfUser}. {@link Slurm#jobs()} omits hidden partitions.
  */
 public final class OutcomeUnknownException extends SlurmException {
   private static final long serialVersionUID = 1;

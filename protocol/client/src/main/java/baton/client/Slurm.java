@@ -109,7 +109,8 @@ public final class Slurm implements AutoCloseable {
 
   /**
    * Lists the jobs that the caller may see. Ended jobs stay for MinJobAge seconds. The pending
-   * tasks of an array are one entry.
+   * tasks of an array are one entry. Like {@code squeue}, it omits hidden partitions, even the
+   * caller's own jobs there: {@link #jobsOfUser} and {@link #jobs(JobId)} find those.
    *
    * @return the jobs, in the controller's order
    * @throws SlurmException if no controller answers, or it refuses
@@ -252,7 +253,7 @@ public final class Slurm implements AutoCloseable {
   }
 
   /**
-   * Lists the nodes that the caller may see.
+   * Lists the nodes that the caller may see, without those that are only in hidden partitions.
    *
    * @return the nodes, in the controller's order
    * @throws SlurmException if no controller answers, or it refuses
@@ -269,7 +270,7 @@ public final class Slurm implements AutoCloseable {
   }
 
   /**
-   * Lists the partitions that the caller may see.
+   * Lists the partitions that the caller may see, without hidden ones.
    *
    * @return the partitions, in the controller's order
    * @throws SlurmException if no controller answers, or it refuses
