@@ -82,8 +82,6 @@ make_system() {
   cp -r "$work/machine" "$work/system/machine"
   inside /machine/provision
   inside update-initramfs -c -k all
-  # An emulated JVM would take many minutes for it.
-  [ "$architecture" != amd64 ] || inside /machine/class-archive
   inside /machine/seal
   rm -rf "$work/system/machine" "$work/system"/etc/apt/apt.conf.d/99mmdebstrap
   # What apt uses here is this machine's business.

@@ -38,6 +38,12 @@ final class ImageBuildTest {
         run(withPacker("Packer v1.15.1", "") + "find_packer"));
   }
 
+  /** An archive that a JVM makes on top of the package's is useless once it has replaced that. */
+  @Test
+  void theClassArchiveIsLeftToThePackage() throws Exception {
+    assertEquals("", run("grep -rl classes.jsa ../packer/machine ../packer/lib"));
+  }
+
   private static String withPacker(String version, String plugins) {
     return "packer() { if [ $1 = --version ]; then echo %s; else echo %s; fi; }; "
         .formatted(version, plugins);
