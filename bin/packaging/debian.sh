@@ -16,7 +16,8 @@ baton ($version) unstable; urgency=medium
 
  -- $(sed -n 's/^Maintainer: //p' "$tree/debian/control")  $(date -R -d "@$SOURCE_DATE_EPOCH")
 CHANGELOG
-  quietly "packing ${deb##*/}" env -C "$tree" dpkg-buildpackage -b -us -uc
+  # Nothing here is compiled, so a host needs no build-essential.
+  quietly "packing ${deb##*/}" env -C "$tree" dpkg-buildpackage -b -us -uc --ignore-builtin-builddeps
 }
 
 make_deb() {

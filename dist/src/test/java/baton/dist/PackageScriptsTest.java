@@ -120,6 +120,26 @@ final class PackageScriptsTest {
     assertTrue(Files.readString(SCRIPTS.resolve("baton.default")).contains("SLURM_CONF="));
   }
 
+  /** bin/package installs no build-essential, which dpkg-buildpackage asks for by default. */
+  @Test
+  void packingNeedsOnlyTheDeclaredTools() throws Exception {
+    Path script = root.resolve("pack");
+    Files.writeString(
+        script,
+        """
+        cd "$DPKG_ROOT" && mkdir staged
+        printf 'Package: %s\\nStatus: install ok installed\\nVersion: 13\\nArchitecture: all\\n\\n' \\
+          debhelper-compat bash-completion asciidoctor >status
+        bash -ec '
+          sources=$0 work=$PWD staged=staged version=1 SOURCE_DATE_EPOCH=1
+          . "$sources/bin/packaging/debian.sh"
+          stage() { :; }
+          quietly() { "${@:2}" --admindir="$work" --rules-file=true --rules-target=none; }
+          build_deb' "$1"
+        """);
+    assertEquals(0, run(script.toString(), SCRIPTS.getParent().getParent().toString()), said);
+  }
+
   /** A prolog or jobcomp script that gets systemd's SIGTERM would count as failed. */
   @Test
   void aStopSignalsOnlyTheController() throws IOException {
