@@ -121,6 +121,13 @@ class FailoverTest {
   }
 
   @Test
+  void theUsualRefusalOfAJobSubmitPluginHasSlurmsWords() {
+    first.script = request -> Answer.returnCode(SlurmError.SLURM_ERROR);
+    RefusedException refused = assertThrows(RefusedException.class, () -> slurm.submit(JOB));
+    assertEquals("Unspecified error", refused.getMessage());
+  }
+
+  @Test
   void waitingRemembersAFailedTaskThatTheControllerHasForgotten() throws Exception {
     answerInTurn(jobs(task(1, FAILED), task(2, PENDING)), jobs(task(2, COMPLETED)));
     assertEquals(JobId.parse("7_1"), slurm.await(JobId.of(7)).id());
