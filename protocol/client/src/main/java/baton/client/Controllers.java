@@ -48,7 +48,10 @@ final class Controllers implements AutoCloseable {
   private final Transport transport;
   private final Duration retryTime;
 
-  /** An entry goes at any failure: the controller may come back upgraded. */
+  /**
+   * An entry goes at a failure, since the controller may come back upgraded. It stays at a rate
+   * limit, or asking for the release again would use up the few requests that are allowed.
+   */
   private final Map<ControllerAddress, Release> releases = new ConcurrentHashMap<>();
 
   private volatile int preferred;
@@ -58,8 +61,15 @@ final class Controllers implements AutoCloseable {
   private static final class Miss extends Exception {
     private static final long serialVersionUID = 1;
 
+    final boolean isRateLimit;
+
     Miss(String why) {
+      this(why, false);
+    }
+
+    Miss(String why, boolean isRateLimit) {
       super(why, null, false, false);
+      this.isRateLimit = isRateLimit;
     }
   }
 
@@ -102,7 +112,9 @@ final class Controllers implements AutoCloseable {
           preferred = index;
           return reply;
         } catch (Miss miss) {
-          releases.remove(addresses.get(index));
+          if (!miss.isRateLimit) {
+            releases.remove(addresses.get(index));
+          }
           misses.add(addresses.get(index) + " (" + miss.getMessage() + ")");
         }
       }
@@ -132,7 +144,9 @@ final class Controllers implements AutoCloseable {
     if (outcome instanceof Replied reply) {
       Optional<RefusedException> refusal = Replies.refusal(reply);
       if (refusal.isPresent() && NOT_SERVING.stream().anyMatch(refusal.get()::is)) {
-        throw new Miss(refusal.get().getMessage());
+        throw new Miss(
+            refusal.get().getMessage(),
+            refusal.get().is(SlurmError.SLURMCTLD_COMMUNICATIONS_BACKOFF));
       }
       return reply;
     }

@@ -112,6 +112,16 @@ class FailoverTest {
   }
 
   @Test
+  void aRateLimitIsNotSpentOnAskingForTheReleaseAgain() throws Exception {
+    second.stop();
+    answerInTurn(Answer.returnCode(SlurmError.SLURMCTLD_COMMUNICATIONS_BACKOFF), jobs());
+    int asked = first.releaseQuestions.get();
+    assertThrows(UnavailableException.class, slurm::jobs);
+    assertEquals(List.of(), slurm.jobs());
+    assertEquals(asked, first.releaseQuestions.get());
+  }
+
+  @Test
   void aRefusalIsFinalAndHasSlurmsWords() {
     first.script = request -> Answer.returnCode(SlurmError.ESLURM_INVALID_QOS);
     RefusedException refused = assertThrows(RefusedException.class, () -> slurm.submit(JOB));

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** A real server on loopback, which takes any token and answers as a test says. */
@@ -23,6 +24,7 @@ final class ScriptedController implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   final List<Request> received = new CopyOnWriteArrayList<>();
+  final AtomicInteger releaseQuestions = new AtomicInteger();
   private final EventLoops loops = new EventLoops(1);
   private final Authenticator authenticator = Credentials.tokens(() -> "").authenticator();
   private final SlurmServer server;
@@ -51,10 +53,12 @@ final class ScriptedController implements AutoCloseable {
     }
     return switch (request.type()) {
       case REQUEST_PING -> Answer.success();
-      case REQUEST_BUILD_INFO ->
-          Answer.of(
-              MessageType.RESPONSE_BUILD_INFO,
-              ClusterConfiguration.builder().version(version).build());
+      case REQUEST_BUILD_INFO -> {
+        releaseQuestions.incrementAndGet();
+        yield Answer.of(
+            MessageType.RESPONSE_BUILD_INFO,
+            ClusterConfiguration.builder().version(version).build());
+      }
       default -> {
         received.add(request);
         yield script.apply(request);
