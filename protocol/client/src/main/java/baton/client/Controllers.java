@@ -55,6 +55,7 @@ final class Controllers implements AutoCloseable {
   private final Map<ControllerAddress, Release> releases = new ConcurrentHashMap<>();
 
   private volatile int preferred;
+  private volatile boolean wasAccepted;
   private volatile Release lastRelease = Release.NEWEST;
 
   /** Why one controller gave no answer. The request may be sent again. */
@@ -140,13 +141,19 @@ final class Controllers implements AutoCloseable {
     return served(outcome);
   }
 
-  private static Replied served(SendOutcome outcome) throws Miss, SlurmException {
+  private Replied served(SendOutcome outcome) throws Miss, SlurmException {
     if (outcome instanceof Replied reply) {
       Optional<RefusedException> refusal = Replies.refusal(reply);
       if (refusal.isPresent() && NOT_SERVING.stream().anyMatch(refusal.get()::is)) {
         throw new Miss(
             refusal.get().getMessage(),
             refusal.get().is(SlurmError.SLURMCTLD_COMMUNICATIONS_BACKOFF));
+      }
+      if (refusal.filter(one -> one.is(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR)).isEmpty()) {
+        wasAccepted = true;
+      } else if (wasAccepted && transport.usesMunge()) {
+        // The key was right before, so this passes, as when the controller's munged restarts.
+        throw new Miss(refusal.get().getMessage() + "; its munged may be down");
       }
       return reply;
     }

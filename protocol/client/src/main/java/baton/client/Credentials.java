@@ -40,8 +40,10 @@ import java.util.regex.Pattern;
  *
  * @param audience who may decode a credential
  * @param expired whether the last token that was sent has expired
+ * @param isMunge whether the controller needs its munged to check a credential
  */
-record Credentials(Authenticator authenticator, Audience audience, BooleanSupplier expired) {
+record Credentials(
+    Authenticator authenticator, Audience audience, BooleanSupplier expired, boolean isMunge) {
   private static final int THREADS = 2;
   private static final int MOST_WAITING = 4096;
   private static final Duration MUNGED_RESTART = Duration.ofSeconds(2);
@@ -62,7 +64,7 @@ record Credentials(Authenticator authenticator, Audience audience, BooleanSuppli
       MungePool pool =
           new MungePool(new MungePool.Settings(munged, THREADS, MOST_WAITING, MUNGED_RESTART));
       return new Credentials(
-          new MungeAuthenticator(pool, DigestPolicy.STRICT), audience, () -> false);
+          new MungeAuthenticator(pool, DigestPolicy.STRICT), audience, () -> false, true);
     } catch (LinkageError missing) {
       throw new SlurmException(
           "libmunge.so.2 cannot be loaded. Install munge, or use a token.", missing);
@@ -93,7 +95,8 @@ record Credentials(Authenticator authenticator, Audience audience, BooleanSuppli
     return new Credentials(
         new LocalAuthenticator(new Bearer(remembered), THREADS, MOST_WAITING),
         Audience.anyone(),
-        () -> hasExpired(last.get()));
+        () -> hasExpired(last.get()),
+        false);
   }
 
   /** False for a token that does not say. */

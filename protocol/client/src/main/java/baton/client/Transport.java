@@ -33,6 +33,7 @@ final class Transport implements AutoCloseable {
   private final SlurmClient client;
   private final SendOptions options;
   private final BooleanSupplier tokenExpired;
+  private final boolean usesMunge;
 
   /**
    * Callers wait here. In the client's queue they would use up their time for a reply, so that a
@@ -46,6 +47,7 @@ final class Transport implements AutoCloseable {
   Transport(Credentials credentials, Duration messageTimeout, Duration connectTimeout) {
     authenticator = credentials.authenticator();
     tokenExpired = credentials.expired();
+    usesMunge = credentials.isMunge();
     options = SendOptions.to(credentials.audience()).within(messageTimeout);
     client =
         new SlurmClient(
@@ -57,6 +59,10 @@ final class Transport implements AutoCloseable {
                 MOST_REPLY_BYTES,
                 MOST_REPLY_BYTES,
                 connectTimeout));
+  }
+
+  boolean usesMunge() {
+    return usesMunge;
   }
 
   boolean hasExpiredToken() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import baton.protocol.auth.Audience;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.JobInfoResponse;
@@ -187,6 +188,25 @@ class FailoverTest {
       assertThrows(UnavailableException.class, client::jobs);
       token.set(tokenUntil(1));
       assertThrows(RefusedException.class, () -> client.await(JobId.of(7), Duration.ZERO));
+    }
+  }
+
+  @Test
+  void waitingOutlastsTheControllersMungedButNotAWrongToken() throws Exception {
+    Answer unchecked = Answer.returnCode(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR);
+    answerInTurn(unchecked, unchecked, jobs(task(1, COMPLETED)));
+    assertThrows(RefusedException.class, () -> slurm.await(JobId.of(7)));
+
+    Credentials likeMunge =
+        new Credentials(
+            Credentials.tokens(() -> "token").authenticator(),
+            Audience.anyone(),
+            () -> false,
+            true);
+    Transport transport = new Transport(likeMunge, Duration.ofMinutes(1), Duration.ofMinutes(1));
+    try (Slurm client =
+        new Slurm(new Controllers(List.of(first.address()), transport, Duration.ZERO))) {
+      assertEquals(JobState.COMPLETED, client.await(JobId.of(7)).state());
     }
   }
 

@@ -74,7 +74,10 @@ class TransportTest {
   void aReplyThatCannotBeVerifiedIsNoRefusal() throws Exception {
     Credentials credentials =
         new Credentials(
-            new LocalAuthenticator(new CannotVerify(), 1, 1), Audience.anyone(), () -> false);
+            new LocalAuthenticator(new CannotVerify(), 1, 1),
+            Audience.anyone(),
+            () -> false,
+            false);
     Transport transport = new Transport(credentials, Duration.ofMinutes(1), Duration.ofMinutes(1));
     try (ScriptedController controller = new ScriptedController("22.05.8");
         Slurm slurm =
