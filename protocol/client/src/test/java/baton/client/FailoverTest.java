@@ -139,6 +139,13 @@ class FailoverTest {
   }
 
   @Test
+  void theFullQueueOfOlderReleasesHasSlurmsWords() {
+    first.script = request -> Answer.returnCode(SlurmError.EAGAIN);
+    RefusedException refused = assertThrows(RefusedException.class, () -> slurm.submit(JOB));
+    assertEquals("Resource temporarily unavailable", refused.getMessage());
+  }
+
+  @Test
   void waitingRemembersAFailedTaskThatTheControllerHasForgotten() throws Exception {
     answerInTurn(jobs(task(1, FAILED), task(2, PENDING)), jobs(task(2, COMPLETED)));
     assertEquals(JobId.parse("7_1"), slurm.await(JobId.of(7)).id());
