@@ -34,6 +34,8 @@ final class JobEnvironment {
     Map<String, String> all = new TreeMap<>(job.environment());
     job.option(SbatchOption.JOB_NAME).ifPresent(name -> all.put("SLURM_JOB_NAME", name));
     job.option(SbatchOption.DEPENDENCY).ifPresent(text -> all.put("SLURM_JOB_DEPENDENCY", text));
+    job.option(SbatchOption.GPUS).ifPresent(text -> all.put("SLURM_GPUS", text));
+    job.option(SbatchOption.GPUS_PER_NODE).ifPresent(text -> all.put("SLURM_GPUS_PER_NODE", text));
     size.tasks().ifPresent(count -> all.put("SLURM_NTASKS", count.toString()));
     size.tasks().ifPresent(count -> all.put("SLURM_NPROCS", count.toString()));
     size.tasksPerNode().ifPresent(count -> all.put("SLURM_NTASKS_PER_NODE", count.toString()));

@@ -130,6 +130,18 @@ class BatchJobTest {
     assertTrue(JobDescriptions.of(job, Release.V24_05).environment().contains("SLURM_OPEN_MODE=a"));
   }
 
+  /** srun reads both, and so do scripts that start a process for each GPU. */
+  @Test
+  void aJobLearnsHowManyGpusItAskedFor() {
+    BatchJob.Builder job =
+        BatchJob.command("true")
+            .environment(Map.of("SLURM_GPUS", "1"))
+            .options("-G", "a100:8", "--gpus-per-node=4");
+    assertEquals(
+        List.of("SLURM_GPUS=a100:8", "SLURM_GPUS_PER_NODE=4"),
+        described(job).environment().stream().filter(one -> one.contains("GPUS")).toList());
+  }
+
   @Test
   void aJobSubmittedByAJobDoesNotUseItsStepManager() {
     List<String> variables =
