@@ -259,6 +259,8 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     } catch (RuntimeException malformed) {
       // a WireException, unless a codec has a fault, which must not leave the caller waiting
       fail(Reason.MALFORMED, peer + ": " + malformed);
+    } catch (OutOfMemoryError full) {
+      noMemory(full);
     } finally {
       frame.release();
     }
@@ -274,6 +276,8 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     } catch (RuntimeException malformed) {
       // a WireException, unless a codec has a fault, which must not leave the caller waiting
       fail(Reason.MALFORMED, peer + ": " + malformed);
+    } catch (OutOfMemoryError full) {
+      noMemory(full);
     } finally {
       frame.release();
     }
@@ -301,7 +305,16 @@ final class Exchange extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    fail(Reason.CLOSED, peer + ": " + cause);
+    if (cause instanceof OutOfMemoryError full) {
+      noMemory(full);
+    } else {
+      fail(Reason.CLOSED, peer + ": " + cause);
+    }
+  }
+
+  /** The peer is not at fault, and the event loop would only log the error. */
+  private void noMemory(OutOfMemoryError full) {
+    fail(Reason.NO_MEMORY, "the reply of " + peer + " does not fit into this JVM: " + full);
   }
 
   private void timedOut() {

@@ -32,7 +32,9 @@ public record SendFailure(Reason reason, String detail) implements SendOutcome {
     /** The reply is not what Slurm sends. */
     MALFORMED,
     /** The reply's credential does not hold. */
-    NOT_AUTHENTIC;
+    NOT_AUTHENTIC,
+    /** This process ran out of memory while it read the reply. */
+    NO_MEMORY;
 
     /** Whether the peer may have received the message. */
     public boolean mayHaveArrived() {
