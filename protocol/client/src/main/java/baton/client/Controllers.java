@@ -162,6 +162,7 @@ final class Controllers implements AutoCloseable {
       case NOT_ENCODABLE -> throw new SlurmException("The request cannot be sent: " + failure);
       case NO_CREDENTIAL -> throw new UnavailableException("There is no credential: " + failure);
       case NOT_AUTHENTIC -> throw new Miss("its reply cannot be verified: " + failure);
+      case NO_MEMORY -> throw new SlurmException("Java needs more memory (-Xmx): " + failure);
       default -> throw new Miss(failure.detail());
     }
   }
@@ -178,7 +179,7 @@ final class Controllers implements AutoCloseable {
         return label.find() ? Release.ofLabel(label.group()).orElse(guess) : guess;
       }
     }
-    // Before 23.02 that is all the answer to a bad credential, and waiting would not end.
+    // Before 24.11 that is all the answer to a bad credential, and waiting would not end.
     if (transport.hasExpiredToken()) {
       throw Replies.refusal(
           SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR, "the token has expired");
