@@ -115,11 +115,18 @@ public final class Explainer {
       return condition.withRemedy("A scrontab job cannot be updated. To edit its entry: scrontab");
     }
     String array = (JobArrays.isPart(part) ? part.arrayJobId() : part.id()).toString();
+    String remedy = JobArrays.isPart(part) ? sparingTasks(condition.remedy()) : condition.remedy();
     return condition.withRemedy(
-        condition
-            .remedy()
-            .replace(ReasonSentences.JOB, commandId(part))
-            .replace(ReasonSentences.ARRAY, array));
+        remedy.replace(ReasonSentences.JOB, commandId(part)).replace(ReasonSentences.ARRAY, array));
+  }
+
+  /** To cancel an array and submit it again would kill some tasks and run others twice. */
+  private static String sparingTasks(String remedy) {
+    return remedy
+        .replaceFirst(
+            "([Cc]ancel) it\\b",
+            "$1 only what waits (scancel --state=PENDING " + ReasonSentences.JOB + ")")
+        .replaceFirst("([Ss]ubmit) it\\b", "$1 only that");
   }
 
   /** The array's id would also change the tasks that run, and a lower time limit would end them. */

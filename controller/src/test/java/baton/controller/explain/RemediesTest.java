@@ -101,6 +101,18 @@ class RemediesTest {
     }
   }
 
+  @Test
+  void cancellingAnArrayLeavesTheTasksThatRunAlone() {
+    JobId array = cluster.accepted(job().arrayIndexes("1-9"));
+    cluster.schedule();
+    assertTrue(cluster.state().jobs().values().stream().anyMatch(JobLifecycle::isRunning));
+    int first = cluster.job(array).arrayPendingTasks().toBitSet().nextSetBit(0);
+    String cancel = "(scancel --state=PENDING '%s_[%d-9]')".formatted(array, first);
+    JobRequest huge = cluster.job(array).request().toBuilder().minCpus(100_000).build();
+    change(array, job -> job.request(huge));
+    assertTrue(remedies(array).contains(cancel + ", and submit only that"), remedies(array));
+  }
+
   private void change(JobId id, UnaryOperator<Job.Builder> change) {
     Job changed = change.apply(cluster.job(id).toBuilder()).build();
     cluster.show(state -> state.toBuilder().jobs(state.jobs().with(id, changed)).build());

@@ -1,6 +1,7 @@
 package baton.dist.top;
 
 import baton.controller.web.jobs.JobRow;
+import java.util.Optional;
 
 /** A change of a job. It keeps the row that the user saw, so a refresh cannot redirect it. */
 record Action(Verb verb, JobRow job) {
@@ -20,6 +21,14 @@ record Action(Verb verb, JobRow job) {
 
   String question() {
     return verb.imperative + " " + subject() + " of " + job.user() + " (" + job.name() + ")?";
+  }
+
+  /** A row does not say why a job is held, and an array's row stands for tasks of any kind. */
+  Optional<String> warning() {
+    return verb == Verb.RELEASE
+        ? Optional.of(
+            "If a restore or takeover held it, it may have run already: see its explanation.")
+        : Optional.empty();
   }
 
   String done() {

@@ -97,9 +97,12 @@ final class Screen {
 
   private static List<AttributedString> footer(TopModel model) {
     if (model.question().isPresent()) {
-      return List.of(
-          Cells.text(model.question().get().question(), ALERT),
-          Cells.text("y: yes   any other key: no"));
+      Action action = model.question().get();
+      List<AttributedString> lines = new ArrayList<>();
+      lines.add(Cells.text(action.question(), ALERT));
+      action.warning().map(Cells::text).ifPresent(lines::add);
+      lines.add(Cells.text("y: yes   any other key: no"));
+      return lines;
     }
     return List.of(status(model), Cells.text(keys(model.pane()), AttributedStyle.DEFAULT.faint()));
   }

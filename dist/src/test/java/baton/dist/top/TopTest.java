@@ -101,6 +101,15 @@ final class TopTest {
   }
 
   @Test
+  void aReleaseWarnsThatTheJobMayHaveRun() {
+    queue("7");
+    press(Key.RELEASE);
+    assertShows("it may have run already: see its explanation.");
+    press(Key.ESCAPE, Key.HOLD);
+    assertFalse(screen().contains("may have run"), screen());
+  }
+
+  @Test
   void anArrayIsOneRowThatOpensToItsTasks() {
     list(1, 0, job("7", ",'name':'sweep','tasks':{'PENDING':8,'RUNNING':2}"));
     assertShows("array: 8 pending, 2 running");

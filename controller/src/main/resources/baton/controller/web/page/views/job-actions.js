@@ -20,7 +20,8 @@ const ACTIONS = [
   {
     name: 'release',
     verb: 'Release',
-    effect: 'It competes for nodes again.',
+    effect: 'It competes for nodes again. If a restore or takeover held it, it may have run '
+      + 'already: see its explanation first.',
     fits: (job) => inPhase(job, 'pending') && (job.tasks || job.priority === 0),
   },
   {
