@@ -21,12 +21,14 @@ public final class BatchJob {
   private final Map<SbatchOption, String> options;
   private final Map<String, String> environment;
   private final List<String> arguments;
+  private final int allMailEvents;
 
   private BatchJob(Builder builder) {
     script = builder.script;
     options = new EnumMap<>(builder.options);
     environment = Map.copyOf(builder.environment);
     arguments = builder.arguments;
+    allMailEvents = builder.allMailEvents;
   }
 
   /**
@@ -58,6 +60,11 @@ public final class BatchJob {
     return Optional.ofNullable(options.get(option));
   }
 
+  /** The events of every --mail-type, not only of the last. */
+  int allMailEvents() {
+    return allMailEvents;
+  }
+
   Map<String, String> environment() {
     return environment;
   }
@@ -75,6 +82,7 @@ public final class BatchJob {
     private final Map<SbatchOption, String> options = new EnumMap<>(SbatchOption.class);
     private final Map<String, String> environment = new HashMap<>(System.getenv());
     private List<String> arguments = List.of();
+    private int allMailEvents;
 
     private Builder(String script, String name) {
       this.script = script;
@@ -319,6 +327,9 @@ public final class BatchJob {
       option.check(value);
       option.opposite().ifPresent(options::remove);
       options.put(option, value);
+      if (option == SbatchOption.MAIL_TYPE) {
+        allMailEvents |= OptionValues.mailEvents(value);
+      }
       return this;
     }
   }

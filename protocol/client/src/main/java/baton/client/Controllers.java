@@ -52,7 +52,7 @@ final class Controllers implements AutoCloseable {
    * An entry goes at a failure, since the controller may come back upgraded. It stays at a rate
    * limit, or asking for the release again would use up the few requests that are allowed.
    */
-  private final Map<ControllerAddress, Release> releases = new ConcurrentHashMap<>();
+  private final Map<ControllerAddress, ControllerFacts> known = new ConcurrentHashMap<>();
 
   private volatile int preferred;
   private volatile boolean wasAccepted;
@@ -86,20 +86,22 @@ final class Controllers implements AutoCloseable {
 
   /** For a request that does no harm if it arrives twice. */
   Replied ask(Message request) throws SlurmException, InterruptedException {
-    return ask(release -> request, true, retryTime);
+    return ask(facts -> request, true, retryTime);
   }
 
   /** The same with one round of the controllers, for a caller that has its own deadline. */
   Replied poll(Message request) throws SlurmException, InterruptedException {
-    return ask(release -> request, true, Duration.ZERO);
+    return ask(facts -> request, true, Duration.ZERO);
   }
 
   /** For a request that must take effect at most once. */
-  Replied askOnce(Function<Release, Message> request) throws SlurmException, InterruptedException {
+  Replied askOnce(Function<ControllerFacts, Message> request)
+      throws SlurmException, InterruptedException {
     return ask(request, false, retryTime);
   }
 
-  private Replied ask(Function<Release, Message> request, boolean repeatable, Duration patience)
+  private Replied ask(
+      Function<ControllerFacts, Message> request, boolean repeatable, Duration patience)
       throws SlurmException, InterruptedException {
     Deadline deadline = Deadline.after(patience);
     List<String> misses = new ArrayList<>();
@@ -114,7 +116,7 @@ final class Controllers implements AutoCloseable {
           return reply;
         } catch (Miss miss) {
           if (!miss.isRateLimit) {
-            releases.remove(addresses.get(index));
+            known.remove(addresses.get(index));
           }
           misses.add(addresses.get(index) + " (" + miss.getMessage() + ")");
         }
@@ -125,17 +127,17 @@ final class Controllers implements AutoCloseable {
   }
 
   private Replied attempt(
-      ControllerAddress address, Function<Release, Message> request, boolean repeatable)
+      ControllerAddress address, Function<ControllerFacts, Message> request, boolean repeatable)
       throws Miss, SlurmException, InterruptedException {
-    Release release = releases.get(address);
-    if (release == null) {
-      release = findRelease(address);
-      releases.put(address, release);
+    ControllerFacts facts = known.get(address);
+    if (facts == null) {
+      facts = findFacts(address);
+      known.put(address, facts);
     }
-    lastRelease = release;
-    SendOutcome outcome = transport.send(address, release, request.apply(release));
+    lastRelease = facts.release();
+    SendOutcome outcome = transport.send(address, facts.release(), request.apply(facts));
     if (!repeatable && outcome instanceof SendFailure lost && lost.reason().mayHaveArrived()) {
-      releases.remove(address);
+      known.remove(address);
       throw new OutcomeUnknownException(lost.detail());
     }
     return served(outcome);
@@ -167,16 +169,17 @@ final class Controllers implements AutoCloseable {
     }
   }
 
-  private Release findRelease(ControllerAddress address)
+  private ControllerFacts findFacts(ControllerAddress address)
       throws Miss, SlurmException, InterruptedException {
     Message question = new Message(MessageType.REQUEST_BUILD_INFO, BuildInfoRequest.DEFAULT);
     for (Release guess : GUESSES) {
       SendOutcome outcome = transport.send(address, guess, question);
       if (!isNotUnderstood(outcome)) {
-        String version = Replies.body(served(outcome), ClusterConfiguration.class).version();
-        Matcher label = VERSION.matcher(Objects.requireNonNullElse(version, ""));
+        ClusterConfiguration conf = Replies.body(served(outcome), ClusterConfiguration.class);
+        Matcher label = VERSION.matcher(Objects.requireNonNullElse(conf.version(), ""));
         // A controller that is newer than this library understood the guess.
-        return label.find() ? Release.ofLabel(label.group()).orElse(guess) : guess;
+        Release release = label.find() ? Release.ofLabel(label.group()).orElse(guess) : guess;
+        return new ControllerFacts(release, conf.selectTypeParameters());
       }
     }
     // Before 24.11 that is all the answer to a bad credential, and waiting would not end.

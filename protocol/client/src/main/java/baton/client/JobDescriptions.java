@@ -38,7 +38,11 @@ final class JobDescriptions {
   }
 
   static JobDescription of(BatchJob job, Release release) {
-    return new JobDescriptions(job, release).describe();
+    return of(job, new ControllerFacts(release, 0));
+  }
+
+  static JobDescription of(BatchJob job, ControllerFacts controller) {
+    return new JobDescriptions(job, controller.release()).describe(controller.gresFlags());
   }
 
   static JobDescription of(JobId id, JobUpdate update, Release release) {
@@ -51,7 +55,7 @@ final class JobDescriptions {
     return job.userId(Uid.of(unnamed)).groupId(Gid.of(unnamed)).selectPluginId(SELECT_CONS_TRES);
   }
 
-  private JobDescription describe() {
+  private JobDescription describe(long siteFlags) {
     String name = job.option(SbatchOption.JOB_NAME).orElseThrow();
     out.script(job.text())
         .jobName(name)
@@ -61,8 +65,8 @@ final class JobDescriptions {
         .contiguous(0)
         .taskDistribution(DISTRIBUTION_UNKNOWN)
         .memoryBindType(0)
-        .mailType(job.option(SbatchOption.MAIL_TYPE).map(OptionValues::mailEvents).orElse(0))
-        .bitFlags(flags());
+        .mailType(mailEvents())
+        .bitFlags(flags() | siteFlags);
     if (!job.arguments().isEmpty()) {
       out.arguments(Stream.concat(Stream.of(name), job.arguments().stream()).toList());
     }
@@ -82,6 +86,12 @@ final class JobDescriptions {
     job.option(SbatchOption.REQUEUE).ifPresent(set -> out.requeue(1));
     job.option(SbatchOption.NO_REQUEUE).ifPresent(set -> out.requeue(0));
     return out.build();
+  }
+
+  private int mailEvents() {
+    return Behaviour.SBATCH_ADDS_UP_MAIL_TYPES.in(release)
+        ? job.allMailEvents()
+        : job.option(SbatchOption.MAIL_TYPE).map(OptionValues::mailEvents).orElse(0);
   }
 
   private long flags() {
@@ -171,7 +181,7 @@ final class JobDescriptions {
   private Stream<String> gres(SbatchOption option, String kind) {
     return job.option(option).filter(list -> !list.equalsIgnoreCase("none")).stream()
         .flatMap(list -> WireValues.list(list).stream())
-        .map(one -> kind + one);
+        .map(one -> kind + one.replaceFirst("^gres[/:]", ""));
   }
 
   /** Null for none. */

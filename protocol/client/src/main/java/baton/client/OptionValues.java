@@ -151,12 +151,13 @@ final class OptionValues {
 
   static int mailEvents(String text) {
     int events = 0;
-    for (String name : text.toUpperCase(Locale.ROOT).split(",", -1)) {
+    List<String> names = List.of(text.toUpperCase(Locale.ROOT).split(",", -1));
+    for (String name : names) {
       require(
           MAIL_EVENTS.containsKey(name), "the events are " + new TreeMap<>(MAIL_EVENTS).keySet());
       events |= MAIL_EVENTS.get(name);
     }
-    return events;
+    return names.contains("NONE") ? 0 : events;
   }
 
   private static void require(boolean holds, String otherwise) {

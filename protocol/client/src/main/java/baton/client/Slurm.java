@@ -94,9 +94,8 @@ public final class Slurm implements AutoCloseable {
   public JobId submit(BatchJob job) throws SlurmException, InterruptedException {
     Replied reply =
         controllers.askOnce(
-            release ->
-                new Message(
-                    MessageType.REQUEST_SUBMIT_BATCH_JOB, JobDescriptions.of(job, release)));
+            facts ->
+                new Message(MessageType.REQUEST_SUBMIT_BATCH_JOB, JobDescriptions.of(job, facts)));
     Replies.requireSuccess(reply);
     if (!(reply.body() instanceof SubmitBatchJobResponse accepted)) {
       throw new OutcomeUnknownException("the controller answered with " + reply.type());
@@ -247,9 +246,10 @@ public final class Slurm implements AutoCloseable {
   public void update(JobId id, JobUpdate update) throws SlurmException, InterruptedException {
     Replies.requireSuccess(
         controllers.askOnce(
-            release ->
+            facts ->
                 new Message(
-                    MessageType.REQUEST_UPDATE_JOB, JobDescriptions.of(id, update, release))));
+                    MessageType.REQUEST_UPDATE_JOB,
+                    JobDescriptions.of(id, update, facts.release()))));
   }
 
   /**

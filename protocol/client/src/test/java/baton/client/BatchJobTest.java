@@ -130,6 +130,26 @@ class BatchJobTest {
     assertTrue(JobDescriptions.of(job, Release.V24_05).environment().contains("SLURM_OPEN_MODE=a"));
   }
 
+  @Test
+  void mailTypesAddUpBefore2505() {
+    BatchJob job =
+        BatchJob.script("#!/bin/sh\n#SBATCH --mail-type=fail\n#SBATCH --mail-type=begin\n").build();
+    assertEquals(0x5, JobDescriptions.of(job, Release.V24_11).mailType());
+    assertEquals(0x1, JobDescriptions.of(job, Release.V25_05).mailType());
+  }
+
+  @Test
+  void noneAmongMailTypesMeansNoMail() {
+    assertEquals(0, described(BatchJob.command("true").options("--mail-type=END,NONE")).mailType());
+  }
+
+  @Test
+  void gresMayBeWrittenAsSqueuePrintsThem() {
+    assertEquals(
+        "gres/gpu:2,gres/nic:1",
+        described(BatchJob.command("true").gres("gres/gpu:2,nic:1")).tresPerNode());
+  }
+
   /** srun reads both, and so do scripts that start a process for each GPU. */
   @Test
   void aJobLearnsHowManyGpusItAskedFor() {

@@ -35,6 +35,9 @@ final class ScriptedController implements AutoCloseable {
   /** Closes every connection without a reply, as 22.05 does when it rejects a credential. */
   volatile boolean hangsUp;
 
+  /** Reported with the release. */
+  volatile int selectTypeParameters;
+
   ScriptedController(String version) throws IOException {
     server =
         SlurmServer.bind(
@@ -57,7 +60,10 @@ final class ScriptedController implements AutoCloseable {
         releaseQuestions.incrementAndGet();
         yield Answer.of(
             MessageType.RESPONSE_BUILD_INFO,
-            ClusterConfiguration.builder().version(version).build());
+            ClusterConfiguration.builder()
+                .version(version)
+                .selectTypeParameters(selectTypeParameters)
+                .build());
       }
       default -> {
         received.add(request);

@@ -50,6 +50,8 @@ public enum Behaviour {
   SBATCH_EXPORTS_THE_OPEN_MODE(V22_05, V24_05),
   /** sbatch cuts --nodelist down to --ntasks hosts; later, the controller picks (sbatch/opt.c). */
   SBATCH_DROPS_SURPLUS_HOSTS(V22_05, V22_05),
+  /** sbatch adds up all --mail-type options; later, the last one counts (slurm_opt.c). */
+  SBATCH_ADDS_UP_MAIL_TYPES(V22_05, V24_11),
   /** sbatch repeats --cpus-per-task among the TRES of each task (slurm_opt.c). */
   CPUS_PER_TASK_ARE_A_TRES(V23_11),
   /** sbatch writes that TRES as cpu=N; before, as cpu:N (slurm_opt.c). */

@@ -1,0 +1,23 @@
+package baton.client;
+
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
+
+/** What a controller says about itself when the client first talks to it. */
+record ControllerFacts(Release release, int selectTypeParameters) {
+  private static final int ENFORCE_BINDING_GRES = 0x40;
+  private static final int ONE_TASK_PER_SHARING_GRES = 0x80;
+  private static final long JOB_ENFORCES_BINDING = 1L << 4;
+  private static final long JOB_HAS_ONE_TASK_PER_SHARING = 1L << 38;
+
+  /** The site's default for --gres-flags. The controller leaves it to sbatch to apply. */
+  long gresFlags() {
+    return when(ENFORCE_BINDING_GRES, JOB_ENFORCES_BINDING)
+        | when(ONE_TASK_PER_SHARING_GRES, JOB_HAS_ONE_TASK_PER_SHARING);
+  }
+
+  private long when(int parameter, long flag) {
+    boolean isSet = (selectTypeParameters & parameter) != 0;
+    return isSet && Behaviour.SELECT_PARAMETERS_COVER_GRES.in(release) ? flag : 0;
+  }
+}
