@@ -13,6 +13,18 @@ import baton.controller.query.Requester;
 public record ApiCall(HttpRequest request, Viewer viewer, ClusterState state, Requester requester) {
 
   /**
+   * While slurmctld runs the cluster, the state here is empty or as old as the handback.
+   *
+   * @throws ApiError if Baton does not run the cluster
+   */
+  public void requireClusterOnBaton() {
+    if (!state.facts().ownership().runs()) {
+      throw new ApiError(
+          HttpAnswer.UNAVAILABLE, "Baton does not run this cluster now. Use squeue and sinfo.");
+    }
+  }
+
+  /**
    * A query parameter from 0 to {@code most}.
    *
    * @throws ApiError if it is something else

@@ -34,6 +34,7 @@ public final class ClusterEndpoints {
   }
 
   PartitionList partitions(ApiCall call) {
+    call.requireClusterOnBaton();
     if (PartitionAnswers.denied(call.state(), call.requester())) {
       throw withheld("partitions");
     }
@@ -89,6 +90,7 @@ public final class ClusterEndpoints {
   }
 
   private static void requireNodes(ApiCall call) {
+    call.requireClusterOnBaton();
     if (NodeAnswers.denied(call.state(), call.requester())) {
       throw withheld("nodes");
     }

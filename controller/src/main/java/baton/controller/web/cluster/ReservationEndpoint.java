@@ -46,6 +46,7 @@ public final class ReservationEndpoint {
   }
 
   private HttpAnswer answer(ApiCall call, String userName) {
+    call.requireClusterOnBaton();
     Failures failures = new Failures();
     ReservationList list = list(call, userName, ZoneId.systemDefault(), failures);
     context.quarantine().failed(failures.all());

@@ -52,6 +52,7 @@ public final class ExplanationEndpoint implements AutoCloseable {
         "GET",
         "/api/v1/jobs/{id}/explanation",
         call -> {
+          call.requireClusterOnBaton();
           boolean forecast = wantsForecast(call);
           ExecutorService thread = forecast ? forecasts : conditions;
           return turns.take(

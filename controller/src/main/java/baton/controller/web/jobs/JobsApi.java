@@ -74,6 +74,7 @@ public final class JobsApi {
   }
 
   HttpAnswer list(ApiCall call) {
+    call.requireClusterOnBaton();
     return switch (call.request().parameter("format").orElse("json")) {
       case "json" -> ApiJson.answer(page(call, DEFAULT_ROWS));
       case "csv" -> JobsCsv.answer(page(call, MOST_ROWS));
@@ -138,6 +139,7 @@ public final class JobsApi {
   }
 
   JobDetail detail(ApiCall call) {
+    call.requireClusterOnBaton();
     JobSelector id =
         JobSelector.parse(call.request().variable("id")).orElseThrow(ApiError::malformedJobId);
     Visibility visibility = new Visibility(call.state(), call.requester());

@@ -93,7 +93,7 @@ public final class MetricsEndpoints {
    */
   public CompletionStage<String> openFigures(HttpRequest request) {
     MetricsAccess access = access();
-    if (!host.leads() || !access.servesOn(request.origin().port())) {
+    if (!host.leads() || !runsCluster() || !access.servesOn(request.origin().port())) {
       return CompletableFuture.completedStage("");
     }
     return CompletableFuture.completedStage(access.withoutCredential())
@@ -137,6 +137,11 @@ public final class MetricsEndpoints {
         .exceptionally(failure -> refusal(request, failure));
   }
 
+  /** On standby, figures would be false. A refusal would make the controller look down. */
+  private boolean runsCluster() {
+    return context.snapshots().current().facts().ownership().runs();
+  }
+
   private CompletionStage<String> current(Supplier<CompletionStage<String>> text) {
     return host.awaitCurrent()
         .thenCompose(
@@ -144,7 +149,7 @@ public final class MetricsEndpoints {
               if (!isCurrent) {
                 throw new ApiError(HttpAnswer.UNAVAILABLE, "This controller has no quorum.");
               }
-              return text.get();
+              return runsCluster() ? text.get() : CompletableFuture.completedStage("");
             });
   }
 

@@ -16,6 +16,7 @@ import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
 import baton.controller.http.HttpRequest;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Ownership;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.query.Requester;
 import baton.controller.web.ApiCall;
@@ -51,6 +52,18 @@ class JobsApiTest {
           time,
           new Quarantine(new Failing(), () -> 0),
           (call, id) -> forgotten.stream().filter(job -> job.matches(id)).toList());
+
+  @Test
+  void standbyDoesNotSpeakForSlurmctldsQueue() {
+    cluster.accepted(job("handed back"));
+    cluster.show(
+        state -> state.with(state.facts().toBuilder().ownership(Ownership.STANDBY).build()));
+
+    assertEquals(503, assertThrows(ApiError.class, () -> page(BOB, "")).answer().status());
+    for (String id : List.of("1", "2")) {
+      assertEquals(503, assertThrows(ApiError.class, () -> detail(BOB, id)).answer().status());
+    }
+  }
 
   @Test
   void runningJobsComeFirstThenPendingThenEnded() throws IOException {

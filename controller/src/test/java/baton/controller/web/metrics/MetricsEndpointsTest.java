@@ -14,6 +14,7 @@ import baton.controller.http.HttpRoutes;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
+import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
@@ -84,6 +85,18 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
     cluster.schedule();
     cluster.accepted(Fixture.batch().userName("alice").account("physics").arrayIndexes("1-5"));
     cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+  }
+
+  @Test
+  void standbyHasNoFiguresOfTheCluster() throws IOException {
+    cluster.show(
+        state -> state.with(state.facts().toBuilder().ownership(Ownership.STANDBY).build()));
+
+    for (String family : FAMILIES) {
+      assertEquals("", text(get(family)), family);
+    }
+    assertEquals(
+        "", endpoints.openFigures(request("/metrics", Map.of())).toCompletableFuture().join());
   }
 
   @Test
