@@ -3,6 +3,7 @@ package baton.client;
 import baton.protocol.error.SlurmError;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,9 @@ final class JobWait {
 
   /** The controller forgets an array's early tasks long before the last one ends. */
   private final Map<Long, Job> seen = new HashMap<>();
+
+  /** The tasks that were seen to wait, which have no record of their own until they start. */
+  private final BitSet waited = new BitSet();
 
   /** Why the last question had no answer. */
   private Optional<UnavailableException> outage = Optional.empty();
@@ -74,6 +78,7 @@ final class JobWait {
       seen.clear();
     }
     known.forEach(job -> seen.put(job.recordNumber(), job));
+    known.forEach(job -> job.pendingTasks().forEach(waited::set));
     if (!known.stream().allMatch(Job::isFinal)) {
       return Optional.empty();
     }
@@ -85,6 +90,21 @@ final class JobWait {
               .orElse(id + " is not known");
       throw Replies.refusal(SlurmError.ESLURM_INVALID_JOB_ID, "job " + missed + ". Ask sacct.");
     }
+    if (result.get().state() == JobState.COMPLETED) {
+      requireEveryTask();
+    }
     return result;
+  }
+
+  /** A task that failed and was forgotten looks like one that was cancelled while it waited. */
+  private void requireEveryTask() throws RefusedException {
+    seen.values().forEach(job -> job.id().task().ifPresent(waited::clear));
+    if (!waited.isEmpty()) {
+      throw Replies.refusal(
+          SlurmError.ESLURM_INVALID_JOB_ID,
+          "job "
+              + id.withTask(waited.nextSetBit(0))
+              + " was cancelled, or forgotten before its end was seen. Ask sacct.");
+    }
   }
 }

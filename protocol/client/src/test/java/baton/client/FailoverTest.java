@@ -168,6 +168,22 @@ class FailoverTest {
   }
 
   @Test
+  void anArraySucceedsOnlyIfEachTaskThatWaitedWasSeenToComplete() throws Exception {
+    JobInfo both =
+        task(2, PENDING).toBuilder().arrayTaskId(NoVal.NO_VAL).arrayTaskString("0x06").build();
+    answerInTurn(
+        jobs(both),
+        jobs(task(1, COMPLETED), task(2, COMPLETED)),
+        jobs(both),
+        jobs(task(2, FAILED)),
+        jobs(both),
+        jobs(task(2, COMPLETED)));
+    assertEquals(JobState.COMPLETED, slurm.await(JobId.of(7)).state());
+    assertEquals(JobState.FAILED, slurm.await(JobId.of(7)).state());
+    assertThrows(RefusedException.class, () -> slurm.await(JobId.of(7)));
+  }
+
+  @Test
   void waitingFollowsATaskOutOfItsArraysPendingRecord() throws Exception {
     JobInfo pending =
         task(0, PENDING).toBuilder().arrayTaskId(NoVal.NO_VAL).arrayTaskString("0x06").build();
