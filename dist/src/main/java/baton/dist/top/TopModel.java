@@ -101,6 +101,10 @@ record TopModel(
   }
 
   private TopModel asking(Action.Verb verb) {
+    // Waiting tasks that were cancelled together show the array's id, which names all its tasks.
+    if (pane.job().filter(job -> pane.view().equals(new View.Tasks(job.id()))).isPresent()) {
+      return saying("These tasks have ended. To change the whole array, go back to its row.");
+    }
     return new TopModel(
         viewport, cluster, pane, pane.job().map(job -> new Action(verb, job)), message, outage);
   }

@@ -1,0 +1,50 @@
+package baton.dist.top;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.web.ApiJson;
+import baton.controller.web.cluster.ClusterSummary;
+import baton.controller.web.jobs.JobPage;
+import baton.protocol.type.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A key on one row among an array's tasks must not reach the other rows. */
+final class ArrayRowsTest {
+  private static <T> T json(String text, Class<T> type) throws IOException {
+    return ApiJson.read(Bytes.of(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8)), type);
+  }
+
+  private static TopModel showing(View view, String id) throws IOException {
+    ClusterSummary cluster = json("{'name':'c'}", ClusterSummary.class);
+    JobPage page = json("{'total':1,'jobs':[{'id':'" + id + "'}]}", JobPage.class);
+    return TopModel.of(new Viewport(80, 10, ZoneOffset.UTC), cluster, view)
+        .answered(view, cluster, new Content.Jobs(page));
+  }
+
+  private static Optional<String> target(TopModel model, Key key) {
+    return model.press(key).model().press(Key.YES).confirmed().map(action -> action.job().id());
+  }
+
+  @Test
+  void cancelledTasksThatShowTheArraysIdTakeNoAction() throws IOException {
+    TopModel model = showing(new View.Tasks("7"), "7");
+    for (Key key : List.of(Key.CANCEL, Key.HOLD, Key.RELEASE)) {
+      assertEquals(Optional.empty(), target(model, key));
+      assertTrue(model.press(key).model().message().orElseThrow().contains("have ended"));
+    }
+  }
+
+  @Test
+  void otherRowsDo() throws IOException {
+    for (String id : List.of("7_1", "7_[2-5]")) {
+      assertEquals(Optional.of(id), target(showing(new View.Tasks("7"), id), Key.CANCEL));
+    }
+    assertEquals(Optional.of("7"), target(showing(new View.Queue(false), "7"), Key.CANCEL));
+  }
+}
