@@ -4,7 +4,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 
 /** What a controller says about itself when the client first talks to it. */
-record ControllerFacts(Release release, int selectTypeParameters) {
+record ControllerFacts(Release release, int selectTypeParameters, String mpiParams) {
   private static final int ENFORCE_BINDING_GRES = 0x40;
   private static final int ONE_TASK_PER_SHARING_GRES = 0x80;
   private static final long JOB_ENFORCES_BINDING = 1L << 4;
@@ -14,6 +14,11 @@ record ControllerFacts(Release release, int selectTypeParameters) {
   long gresFlags() {
     return when(ENFORCE_BINDING_GRES, JOB_ENFORCES_BINDING)
         | when(ONE_TASK_PER_SHARING_GRES, JOB_HAS_ONE_TASK_PER_SHARING);
+  }
+
+  /** Whether mpirun's Hydra is told to launch with srun, if the user has chosen no launcher. */
+  boolean hydraUsesSrun() {
+    return !mpiParams.contains("disable_slurm_hydra_bootstrap");
   }
 
   private long when(int parameter, long flag) {

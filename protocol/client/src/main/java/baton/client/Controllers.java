@@ -179,7 +179,8 @@ final class Controllers implements AutoCloseable {
         Matcher label = VERSION.matcher(Objects.requireNonNullElse(conf.version(), ""));
         // A controller that is newer than this library understood the guess.
         Release release = label.find() ? Release.ofLabel(label.group()).orElse(guess) : guess;
-        return new ControllerFacts(release, conf.selectTypeParameters());
+        return new ControllerFacts(
+            release, conf.selectTypeParameters(), Objects.requireNonNullElse(conf.mpiParams(), ""));
       }
     }
     // Before 24.11 that is all the answer to a bad credential, and waiting would not end.

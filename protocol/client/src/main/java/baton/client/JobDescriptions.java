@@ -38,11 +38,11 @@ final class JobDescriptions {
   }
 
   static JobDescription of(BatchJob job, Release release) {
-    return of(job, new ControllerFacts(release, 0));
+    return of(job, new ControllerFacts(release, 0, ""));
   }
 
   static JobDescription of(BatchJob job, ControllerFacts controller) {
-    return new JobDescriptions(job, controller.release()).describe(controller.gresFlags());
+    return new JobDescriptions(job, controller.release()).describe(controller);
   }
 
   static JobDescription of(JobId id, JobUpdate update, Release release) {
@@ -55,18 +55,18 @@ final class JobDescriptions {
     return job.userId(Uid.of(unnamed)).groupId(Gid.of(unnamed)).selectPluginId(SELECT_CONS_TRES);
   }
 
-  private JobDescription describe(long siteFlags) {
+  private JobDescription describe(ControllerFacts controller) {
     String name = job.option(SbatchOption.JOB_NAME).orElseThrow();
     out.script(job.text())
         .jobName(name)
         .allocSid(ProcessHandle.current().pid())
         .submitLine("baton-client")
-        .environment(JobEnvironment.of(job, size, release))
+        .environment(JobEnvironment.of(job, size, controller))
         .contiguous(0)
         .taskDistribution(DISTRIBUTION_UNKNOWN)
         .memoryBindType(0)
         .mailType(mailEvents())
-        .bitFlags(flags() | siteFlags);
+        .bitFlags(flags() | controller.gresFlags());
     if (!job.arguments().isEmpty()) {
       out.arguments(Stream.concat(Stream.of(name), job.arguments().stream()).toList());
     }

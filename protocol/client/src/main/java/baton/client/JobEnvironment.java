@@ -30,7 +30,8 @@ final class JobEnvironment {
 
   private JobEnvironment() {}
 
-  static List<String> of(BatchJob job, JobSize size, Release release) {
+  static List<String> of(BatchJob job, JobSize size, ControllerFacts controller) {
+    Release release = controller.release();
     Map<String, String> all = new TreeMap<>(job.environment());
     job.option(SbatchOption.JOB_NAME).ifPresent(name -> all.put("SLURM_JOB_NAME", name));
     job.option(SbatchOption.DEPENDENCY).ifPresent(text -> all.put("SLURM_JOB_DEPENDENCY", text));
@@ -47,7 +48,7 @@ final class JobEnvironment {
     // If this process runs in a job, srun would ask that job's node for the new job's steps.
     all.remove("SLURM_STEPMGR");
     if (Behaviour.SBATCH_PREPARES_MPIRUN.in(release)) {
-      addForMpirun(all);
+      addForMpirun(all, controller.hydraUsesSrun() ? "slurm" : "");
     }
     all.put("SLURM_PRIO_PROCESS", "0");
     all.put("SLURM_SUBMIT_DIR", System.getProperty("user.dir"));
@@ -56,11 +57,11 @@ final class JobEnvironment {
   }
 
   /** Hydra would pass srun's option to another launcher that the user has chosen, such as ssh. */
-  private static void addForMpirun(Map<String, String> all) {
+  private static void addForMpirun(Map<String, String> all, String siteLauncher) {
     FOR_MPIRUN.forEach(
         (name, value) -> {
           String launcher = name.startsWith("I_MPI") ? "I_MPI_HYDRA_BOOTSTRAP" : "HYDRA_BOOTSTRAP";
-          if (!name.contains("HYDRA") || all.getOrDefault(launcher, "slurm").equals("slurm")) {
+          if (!name.contains("HYDRA") || all.getOrDefault(launcher, siteLauncher).equals("slurm")) {
             all.putIfAbsent(name, value);
           }
         });

@@ -38,6 +38,9 @@ final class ScriptedController implements AutoCloseable {
   /** Reported with the release. */
   volatile int selectTypeParameters;
 
+  /** Reported with the release; null for none. */
+  volatile String mpiParams;
+
   ScriptedController(String version) throws IOException {
     server =
         SlurmServer.bind(
@@ -63,6 +66,7 @@ final class ScriptedController implements AutoCloseable {
             ClusterConfiguration.builder()
                 .version(version)
                 .selectTypeParameters(selectTypeParameters)
+                .mpiParams(mpiParams)
                 .build());
       }
       default -> {
