@@ -6,11 +6,16 @@ import baton.protocol.message.MessageType;
 import baton.protocol.message.ReturnCodeMessage;
 import baton.protocol.net.client.Replied;
 import baton.protocol.type.Release;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Turns a controller's return codes into exceptions. */
 final class Replies {
+  /** Most arrays have ended tasks, and callers pass over that refusal. It must not hide another. */
+  private static final Comparator<RefusedException> ENDED_TASKS_LAST =
+      Comparator.comparing(refusal -> refusal.is(SlurmError.ESLURM_JOB_FINISHED));
+
   private Replies() {}
 
   static <T> T body(Replied reply, Class<T> expected) throws SlurmException {
@@ -28,7 +33,7 @@ final class Replies {
           "The job belongs to another cluster of a federation. Connect to that one.");
     }
     Optional<RefusedException> refusal =
-        refusals(reply).filter(one -> Stream.of(harmless).noneMatch(one::is)).findFirst();
+        refusals(reply).filter(one -> Stream.of(harmless).noneMatch(one::is)).min(ENDED_TASKS_LAST);
     if (refusal.isPresent()) {
       throw refusal.get();
     }
