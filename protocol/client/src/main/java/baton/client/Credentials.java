@@ -12,6 +12,7 @@ import baton.protocol.auth.DigestType;
 import baton.protocol.auth.LocalAuthenticator;
 import baton.protocol.auth.MungeAuthenticator;
 import baton.protocol.auth.MungePool;
+import baton.protocol.auth.Passwd;
 import baton.protocol.auth.SealOutcome;
 import baton.protocol.auth.Verified;
 import baton.protocol.auth.VerifyOutcome;

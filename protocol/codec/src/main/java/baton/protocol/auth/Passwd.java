@@ -1,4 +1,4 @@
-package baton.client;
+package baton.protocol.auth;
 
 import baton.protocol.type.Uid;
 import com.sun.jna.Memory;
@@ -9,14 +9,14 @@ import com.sun.jna.ptr.PointerByReference;
 import java.util.Optional;
 
 /** Looks users up through the name service switch. The JDK has no call that gives their number. */
-final class Passwd {
+public final class Passwd {
   private static final int ENTRY_BYTES = 256;
   private static final int TEXT_BYTES = 1 << 16;
 
   private Passwd() {}
 
   /** As in Slurm, a number that is nobody's name is a uid. */
-  static Optional<Uid> uidOf(String user) {
+  public static Optional<Uid> uidOf(String user) {
     try (Memory entry = new Memory(ENTRY_BYTES);
         Memory texts = new Memory(TEXT_BYTES)) {
       PointerByReference found = new PointerByReference();
