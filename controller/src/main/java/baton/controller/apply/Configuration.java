@@ -114,6 +114,8 @@ final class Configuration {
     if (command.byAgent() && !config.nodes().equals(before.nodes())) {
       // Jobs that needed a removed machine may fit on its replacement.
       BadConstraintsHold.releaseAll(change);
+    } else {
+      BadConstraintsHold.releaseFitting(change);
     }
     return Reply.ACCEPTED;
   }

@@ -2,6 +2,7 @@ package baton.controller.apply;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.Registration;
 import baton.controller.apply.node.TopologyUpdates;
@@ -28,6 +29,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Creates dynamic nodes, for {@code scontrol create node} and {@code slurmd -Z}. They go to the end
@@ -77,13 +79,15 @@ final class NodeCreation {
               + ")");
     }
     add(change, nodes.values());
+    BadConstraintsHold.releaseFitting(change);
     return Reply.ACCEPTED;
   }
 
   /** Applies a registration, after creating the node if it is that of a new slurmd -Z. */
   static Reply register(Change change, NodeRegistered command) {
     NodeName name = command.registration().node();
-    if (command.dynamicNode() != null && change.node(name) == null) {
+    Node known = change.node(name);
+    if (command.dynamicNode() != null && known == null) {
       if (!hasConsTres(change)) {
         return WRONG_PLUGIN;
       }
@@ -101,7 +105,20 @@ final class NodeCreation {
                 .build());
       }
     }
-    return Registration.registered(change, command);
+    Reply reply = Registration.registered(change, command);
+    if (mayOfferMore(known, change.node(name))) {
+      BadConstraintsHold.releaseFitting(change);
+    }
+    return reply;
+  }
+
+  /** Only slurmd knows a node's changeable features and the details of its devices. */
+  private static boolean mayOfferMore(Node before, Node node) {
+    return node != null
+        && (before == null
+            || !Objects.equals(before.featuresAvailable(), node.featuresAvailable())
+            || !Objects.equals(before.featuresActive(), node.featuresActive())
+            || !before.gres().equals(node.gres()));
   }
 
   /** The node is where it registers from. Of its line's states, only DOWN and DRAIN count. */

@@ -15,7 +15,9 @@ import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
+import baton.controller.model.JobReason;
 import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeSet;
@@ -111,6 +113,24 @@ class NodeCreationTest {
 
   private static SlurmError error(Reply reply) {
     return assertInstanceOf(Reply.Rejected.class, reply).error();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewNodeReleasesTheJobsThatLackedIt(boolean joins) {
+    NodeDefinition fast = written.nodes().get(0).toBuilder().features("fast").build();
+    cluster.configure(config -> config.nodes(List.of(fast)));
+    JobId id = cluster.accepted(Fixture.batch().features("fast"));
+    cluster.configure(config -> written.toBuilder());
+    cluster.schedule();
+    join("a2", "Feature=slow");
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(id).reason());
+    assertEquals(
+        Reply.ACCEPTED,
+        joins
+            ? join("a1", "Feature=fast")
+            : create("NodeName=a1 State=CLOUD RealMemory=1000 Feature=fast"));
+    assertEquals(JobReason.NONE, cluster.job(id).reason());
   }
 
   @Test

@@ -83,7 +83,10 @@ public enum JobUpdateRule implements FormatRule {
   JOBS_STORE_THEIR_COUNTS(Format.V5),
 
   /** With 22.05 a job needs all nodes of an updated list; it got as many as it had asked for. */
-  UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5);
+  UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5),
+
+  /** An owner's hold of a job with BadConstraints lasts, as an administrator's; it was ignored. */
+  OWNERS_HOLD_UNFIT_JOBS(Format.V5);
 
   private final Format since;
 

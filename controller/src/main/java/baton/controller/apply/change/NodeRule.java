@@ -153,7 +153,10 @@ public enum NodeRule implements FormatRule {
   SOURCE_ADDRESSES_ARE_KEPT(Format.V5),
 
   /** SlurmdParameters=config_override counts like config_overrides. */
-  CONFIG_OVERRIDE_MAY_BE_SINGULAR(Format.V5);
+  CONFIG_OVERRIDE_MAY_BE_SINGULAR(Format.V5),
+
+  /** A configuration, a new node or its report releases the jobs with BadConstraints that fit. */
+  NEW_NODES_AND_CONFIGURATIONS_RELEASE_JOBS(Format.V5);
 
   private final Format since;
 

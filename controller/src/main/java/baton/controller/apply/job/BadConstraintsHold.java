@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -11,14 +12,18 @@ import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Waiting jobs that no nodes could run any more, were they all idle: held with BadConstraints,
- * until they are changed or released, or features of nodes change.
+ * until they are changed or released, or the nodes or the configuration change.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c, job_mgr.c.
  */
 public final class BadConstraintsHold {
+  /** A check may read all nodes. The scheduler checks only one of each kind of job. */
+  static final int MOST_CHECKED = 100;
+
   private BadConstraintsHold() {}
 
   /** A job with another partition is never held for one of them. */
@@ -37,20 +42,42 @@ public final class BadConstraintsHold {
 
   /** Releases the held jobs after nodes or their features have changed. */
   public static void releaseAll(Change change) {
+    releaseEach(change, held(change), job -> true);
+  }
+
+  /**
+   * Releases the held jobs that fit after a new configuration or node. slurmctld releases all, and
+   * holds the others again when their turn comes.
+   */
+  public static void releaseFitting(Change change) {
+    if (change.follows(NodeRule.NEW_NODES_AND_CONFIGURATIONS_RELEASE_JOBS)) {
+      List<JobId> held = held(change);
+      releaseEach(change, held, job -> held.size() > MOST_CHECKED || !is(change, job));
+    }
+  }
+
+  private static List<JobId> held(Change change) {
     List<JobId> held = new ArrayList<>();
     for (Job job : change.state().index().subsets().unfit().values()) {
       if (job.priority() == 0) {
         held.add(job.id());
       }
     }
+    return held;
+  }
+
+  private static void releaseEach(Change change, List<JobId> held, Predicate<Job> isDue) {
     change.each(
         "releasing job",
         held,
         id -> id,
         id -> {
-          Job.Builder next = change.job(id).toBuilder();
-          release(change, next);
-          change.put(next);
+          Job job = change.job(id);
+          if (isDue.test(job)) {
+            Job.Builder next = job.toBuilder();
+            release(change, next);
+            change.put(next);
+          }
         });
   }
 

@@ -12,8 +12,12 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdateReservation;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.FeatureHelpers;
+import baton.controller.model.Format;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.ReservationFlag;
@@ -112,6 +116,60 @@ class BadConstraintsHoldTest {
     cluster.apply(reload.config(Fixture.withNodes(3).state().config()).build());
     assertNotEquals(0, cluster.job(waiting).priority());
     StateAudit.check(cluster.state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V5, false, NONE", "V5, true, NONE", "V4, false, BAD_CONSTRAINTS"})
+  void isReleasedByAConfigurationThatItFits(Format format, boolean start, JobReason expected) {
+    Fixture site = Fixture.withNodes(1, format);
+    ClusterConfig large = site.state().config();
+    JobId job = site.accepted(Fixture.batch().memoryMiB(1000));
+    NodeDefinition small = large.nodes().get(0).toBuilder().realMemoryMiB(500).build();
+    site.configure(config -> config.nodes(List.of(small)));
+    site.schedule();
+    site.configure(config -> config);
+    assertEquals(JobReason.BAD_CONSTRAINTS, site.job(job).reason());
+    assertEquals(0, site.job(job).priority());
+    site.apply(Configure.builder().time(site.now()).config(large).start(start).build());
+    assertEquals(expected, site.job(job).reason());
+    assertEquals(expected == JobReason.NONE, site.job(job).priority() != 0);
+    StateAudit.check(site.state());
+  }
+
+  @Test
+  void isReleasedWhenANodeReportsItsFeature() {
+    features("n1", "slow");
+    cluster.schedule();
+    FeatureHelpers helpers = FeatureHelpers.builder().changeable(List.of("fast")).build();
+    cluster.configure(config -> config.featureHelpers(helpers));
+    assertEquals(0, cluster.job(waiting).priority());
+    cluster.register(
+        NodeName.of("n1"), said -> said.featuresAvailable("fast").featuresActive("fast"));
+    assertNotEquals(0, cluster.job(waiting).priority());
+  }
+
+  @Test
+  void manyAreLeftToTheSchedulerToCheck() {
+    for (int i = 0; i < BadConstraintsHold.MOST_CHECKED; i++) {
+      cluster.accepted(Fixture.batch().features("fast"));
+    }
+    features("n1", "slow");
+    cluster.schedule();
+    cluster.configure(config -> config);
+    assertNotEquals(0, cluster.job(waiting).priority());
+    cluster.schedule();
+    assertEquals(0, cluster.job(waiting).priority());
+  }
+
+  @Test
+  void itsOwnersHoldOutlastsTheReturnOfTheFeature() {
+    features("n1", "slow");
+    cluster.schedule();
+    assertEquals(Reply.ACCEPTED, cluster.update(waiting, JobChanges.builder().priority(0)));
+    features("n1", "fast");
+    cluster.schedule();
+    assertEquals(0, cluster.job(waiting).priority());
+    assertEquals(JobReason.HELD_BY_ADMIN, cluster.job(waiting).reason());
   }
 
   @Test
