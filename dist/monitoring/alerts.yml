@@ -32,6 +32,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The heap is nearly full.
+      - alert: BatonTimeAhead
+        expr: baton_time_ahead_seconds > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster's time is ahead of the clock. Time limits expire late.
       - alert: BatonSnapshotsFail
         expr: baton_snapshot_failures > 0
         for: 1h

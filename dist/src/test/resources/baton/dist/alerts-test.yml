@@ -53,6 +53,16 @@ tests:
               summary: The heap is nearly full.
   - interval: 1m
     input_series:
+      - {series: 'baton_time_ahead_seconds{job="baton",instance="ctl1"}', values: 7200-30x90}
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: BatonTimeAhead
+        exp_alerts:
+          - exp_labels: {job: baton, severity: warning, instance: ctl1}
+            exp_annotations:
+              summary: The cluster's time is ahead of the clock. Time limits expire late.
+  - interval: 1m
+    input_series:
       - {series: 'baton_snapshot_failures{job="baton",instance="ctl1"}', values: 1x90}
     alert_rule_test:
       - eval_time: 70m
@@ -172,6 +182,7 @@ tests:
       - {series: 'baton_cluster_nodes{job="baton",instance="ctl1",state="down"}', values: 1x90}
       - {series: 'baton_cluster_nodes{job="baton",instance="ctl1",state="idle"}', values: 99x90}
       - {series: 'baton_memory_used_ratio{job="baton",instance="ctl1"}', values: 0.5x90}
+      - {series: 'baton_time_ahead_seconds{job="baton",instance="ctl1"}', values: 0x90}
       - {series: 'baton_effects_owed{job="baton",instance="ctl1"}', values: 20x90}
       - {series: 'baton_commands_failed_total{job="baton",instance="ctl1"}', values: 3x90}
       - {series: 'baton_job_submit_lua_failures_total{job="baton",instance="ctl1"}', values: 3x90}

@@ -9,7 +9,6 @@ import baton.controller.replication.proposal.CommitOutcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -47,16 +46,9 @@ public interface ClusterLog {
 
   /**
    * The time for a command: in whole seconds, as Slurm counts, and never before that of an earlier
-   * command, whichever controller's clock that had.
+   * command, whichever controller's clock that had ({@link ClusterClock}).
    */
   Instant now();
-
-  /** That time, by a clock and the state that earlier commands came to. */
-  static Instant timeAfter(ClusterState state, Instant clock) {
-    Instant now = clock.truncatedTo(ChronoUnit.SECONDS);
-    Instant last = state.facts().now();
-    return last != null && last.isAfter(now) ? last : now;
-  }
 
   /** The process that this is, as the log names it where it says who sends a launch. */
   ControllerProcess self();

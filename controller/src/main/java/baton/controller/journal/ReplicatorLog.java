@@ -19,11 +19,11 @@ import java.util.concurrent.Executor;
 /** A {@link ClusterLog} over a {@link Replicator}, which it does not close. */
 public final class ReplicatorLog implements ClusterLog {
   private final Replicator<ClusterState, Reply, Delta> replicator;
-  private final TimeSource time;
+  private final ClusterClock clock;
 
   public ReplicatorLog(Replicator<ClusterState, Reply, Delta> replicator, TimeSource time) {
     this.replicator = replicator;
-    this.time = time;
+    this.clock = new ClusterClock(time);
   }
 
   @Override
@@ -69,7 +69,12 @@ public final class ReplicatorLog implements ClusterLog {
 
   @Override
   public Instant now() {
-    return ClusterLog.timeAfter(state(), time.now());
+    return clock.timeAfter(state());
+  }
+
+  /** Returns the source of {@link #now}. */
+  public ClusterClock clock() {
+    return clock;
   }
 
   @Override

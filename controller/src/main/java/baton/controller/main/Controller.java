@@ -44,6 +44,7 @@ import baton.controller.machine.MeshWatch;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Ownership;
+import baton.controller.monitoring.ClusterTimeWatch;
 import baton.controller.monitoring.ControllerMetrics;
 import baton.controller.monitoring.ControllerPages;
 import baton.controller.monitoring.MemoryWatch;
@@ -148,6 +149,8 @@ public final class Controller implements AutoCloseable {
   private ClientChannel clientChannel;
   private NodeTargets targets;
   private final MemoryWatch memory = new MemoryWatch(time);
+  private final ClusterTimeWatch clusterTime =
+      new ClusterTimeWatch(() -> this.log.clock().ahead(this.log.state()));
   private LeaderWorkers workers;
   private PromptIdentities owners;
   private DbdAgent slurmdbd;
@@ -158,7 +161,8 @@ public final class Controller implements AutoCloseable {
   private EventHub events;
   private AuthStart auth;
   private volatile Optional<MungeWatch> mungeWatch = Optional.empty();
-  private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
+  private final ControllerPages pages =
+      new ControllerPages(TimeSource.system(), () -> memory.standing() + clusterTime.standing());
   private final HttpRoutes routes = pages.routes();
   private ShadowFindings.Source shadow;
   private volatile Optional<String> rival = Optional.empty();
@@ -302,6 +306,7 @@ public final class Controller implements AutoCloseable {
     toClose.push(workers);
     workers.run(formats);
     workers.run(memory);
+    workers.run(clusterTime);
     if (membership.isPresent()) {
       workers.run(new NodeReachabilityWatch(log, time, membership.get()::handOver));
       workers.run(new ClockWatch(membership.get(), time));
@@ -421,7 +426,7 @@ public final class Controller implements AutoCloseable {
                 this::usersChanged,
                 () -> background.execute(stop)),
             new IdentityCache(names, time, this::patienceWithNames, lookUps),
-            time,
+            log.clock(),
             quarantine);
     // at most half of the cores answer squeue and sinfo
     int readers = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
@@ -495,6 +500,7 @@ public final class Controller implements AutoCloseable {
             memory,
             configurator::isInForceHere);
     metrics.add(submitPlugins.metrics());
+    metrics.add(clusterTime);
     metrics.watch(workers.jobComp());
     pages.serves(
         new ControllerPages.Serving(

@@ -114,6 +114,7 @@ final class ControllerMetricsTest extends DispatcherScene {
       LuaHost host =
           new LuaHost(data.resolve("slurm.conf"), data, Optional.empty(), 1, ProcessBuilder::start);
       metrics.add(new JobSubmitLua(host, Lookups.NONE, time, () -> PATIENCE));
+      metrics.add(new ClusterTimeWatch(() -> Duration.ZERO));
       String text = text(metrics, "delivering state changes to");
       assertHas(text, "baton_set_aside{task=\"ending job\"} 1.0");
       assertHas(text, "baton_connections_open NaN");

@@ -18,6 +18,7 @@ import baton.controller.dispatch.names.LookupCache;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
+import baton.controller.journal.ClusterClock;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
@@ -141,7 +142,7 @@ final class RpcFixture implements ClusterLog {
             new Files(),
             new Nothing(leader),
             new Nobody(),
-            TimeSource.system(),
+            new ClusterClock(TimeSource.system()),
             quarantine);
     new ClientHandlers(context, SubmitHosts.byDns(context.time()), plugins).register(builder);
     JwtSettings noTokens = new JwtSettings(false, "", "/", Uid.ROOT, Duration.ZERO, Release.NEWEST);

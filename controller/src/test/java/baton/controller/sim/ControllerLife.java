@@ -9,6 +9,7 @@ import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
+import baton.controller.journal.ClusterClock;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.CommandCodec;
 import baton.controller.model.BlobId;
@@ -64,6 +65,7 @@ final class ControllerLife
   private final ControllerProcess self;
   private final Chance chance;
   private final Quarantine quarantine;
+  private final ClusterClock clusterClock;
   private final ReplicatedState<ClusterState, Reply, Delta> replicated;
   private final SimulatedProposals<Reply> proposals;
   private final Map<Key, Long> known = new HashMap<>();
@@ -89,6 +91,7 @@ final class ControllerLife
     this.self = ControllerProcess.of(machine.name(), number);
     this.quarantine = new Quarantine(this, machine.clock()::monotonicNanos);
     this.chance = chance;
+    this.clusterClock = new ClusterClock(machine.clock());
     this.replicated = world.replicated(machine.clock());
     this.published = load(machine.disk().snapshot());
     this.proposals = new SimulatedProposals<>(chance.bits(), this::leaderNow, this::send, this);
@@ -200,7 +203,7 @@ final class ControllerLife
 
   @Override
   public Instant now() {
-    return ClusterLog.timeAfter(state(), machine.clock().now());
+    return clusterClock.timeAfter(state());
   }
 
   @Override

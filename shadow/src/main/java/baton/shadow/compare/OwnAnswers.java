@@ -7,6 +7,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.fault.Quarantine;
+import baton.controller.journal.ClusterClock;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Reservation;
@@ -153,7 +154,7 @@ public final class OwnAnswers {
             configuration,
             new Nobody(),
             identities,
-            new Stopped(now),
+            new ClusterClock(new Stopped(now)),
             quarantine);
     new ClientHandlers(context, SubmitHosts.always(host)).register(table);
     return table.build(Gate.OPEN, quarantine);

@@ -3,6 +3,7 @@ package baton.controller.rpc.handler;
 import baton.controller.clock.TimeSource;
 import baton.controller.fault.Failures;
 import baton.controller.fault.Quarantine;
+import baton.controller.journal.ClusterClock;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.ClusterState;
 import baton.controller.query.Requester;
@@ -31,8 +32,7 @@ import java.util.function.Function;
  * @param configuration the configuration files
  * @param administration the controller itself
  * @param identities users of this host
- * @param time this host's clock; handlers take {@link #now} for a command, {@link #requester} for a
- *     question
+ * @param clock handlers take {@link #now} for a command, and {@link #requester} for a question
  * @param quarantine is told of those who cannot be shown
  */
 public record RpcContext(
@@ -42,12 +42,17 @@ public record RpcContext(
     SharedConfiguration configuration,
     Administration administration,
     Identities identities,
-    TimeSource time,
+    ClusterClock clock,
     Quarantine quarantine) {
 
   /** The time for a command: {@link ClusterLog#now}. */
   public Instant now() {
-    return ClusterLog.timeAfter(snapshots.current(), time.now());
+    return clock.timeAfter(snapshots.current());
+  }
+
+  /** Returns this host's clock. */
+  public TimeSource time() {
+    return clock.source();
   }
 
   /** A handler that answers by {@link BulkReads}. A bug costs its request, as with any other. */
@@ -81,7 +86,7 @@ public record RpcContext(
 
   /** Who asks a question, and when. */
   public Requester requester(Request request, ClusterState state, int showFlags) {
-    return requester(request, new BulkReads.View(state, time.now()), showFlags);
+    return requester(request, new BulkReads.View(state, time().now()), showFlags);
   }
 
   /** The same for a state that was read earlier. */

@@ -8,6 +8,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.ForgetUsage;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.journal.ClusterClock;
 import baton.controller.model.ClusterState;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
@@ -64,7 +65,7 @@ final class AccountingUpdateHandlersTest {
             null,
             null,
             null,
-            TimeSource.system(),
+            new ClusterClock(TimeSource.system()),
             quarantine);
     HandlerTable.Builder table = HandlerTable.builder();
     new AccountingUpdateHandlers(

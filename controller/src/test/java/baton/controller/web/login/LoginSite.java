@@ -11,6 +11,7 @@ import baton.controller.host.IdentityCache;
 import baton.controller.http.HttpAnswer;
 import baton.controller.http.HttpRequest;
 import baton.controller.http.HttpRoutes;
+import baton.controller.journal.ClusterClock;
 import baton.controller.model.ClusterState;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.web.Api;
@@ -73,7 +74,7 @@ public final class LoginSite implements AutoCloseable {
             null,
             new IdentityCache(
                 new NameService(time), time, () -> Duration.ofMinutes(1), Runnable::run),
-            time,
+            new ClusterClock(time),
             new Quarantine(new RecordingFaultHandler(), System::nanoTime));
     Credentials credentials =
         new Credentials(

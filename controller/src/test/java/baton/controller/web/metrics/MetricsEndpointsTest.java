@@ -11,6 +11,7 @@ import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.http.HttpAnswer;
 import baton.controller.http.HttpRequest;
 import baton.controller.http.HttpRoutes;
+import baton.controller.journal.ClusterClock;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
@@ -77,7 +78,14 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
     Quarantine quarantine = new Quarantine(faults, System::nanoTime);
     RpcContext context =
         new RpcContext(
-            null, cluster::state, null, null, null, new Names(), TimeSource.system(), quarantine);
+            null,
+            cluster::state,
+            null,
+            null,
+            null,
+            new Names(),
+            new ClusterClock(TimeSource.system()),
+            quarantine);
     Login login = request -> CompletableFuture.completedStage(viewer);
     endpoints = new MetricsEndpoints(context, new Tallies(), login, this, Runnable::run);
     endpoints.register(routes);
