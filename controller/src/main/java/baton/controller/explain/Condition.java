@@ -1,5 +1,8 @@
 package baton.controller.explain;
 
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.rules.jobcomp.ReasonText;
 import java.util.List;
 
 /**
@@ -42,6 +45,10 @@ public record Condition(
    */
   public record Share(String user, long amount, int jobCount, List<String> jobs) {}
 
+  boolean is(JobReason named) {
+    return reason.equals(ReasonText.of(named));
+  }
+
   Condition in(String name) {
     return new Condition(reason, text, remedy, waitingHelps, name, component, limit, details);
   }
@@ -63,7 +70,16 @@ public record Condition(
     return new Condition(reason, text, remedy, outlook, partition, component, limit, details);
   }
 
-  Condition withRemedy(String advice) {
+  Condition with(Advice advice, Object... arguments) {
+    return withRemedy(advice.text().formatted(arguments));
+  }
+
+  /** The same with the remedy's placeholders filled in. */
+  Condition addressedTo(Job job) {
+    return withRemedy(Remedies.addressed(remedy, job));
+  }
+
+  private Condition withRemedy(String advice) {
     return new Condition(reason, text, advice, waitingHelps, partition, component, limit, details);
   }
 }

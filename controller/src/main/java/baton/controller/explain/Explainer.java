@@ -6,7 +6,6 @@ import baton.controller.model.JobReason;
 import baton.controller.model.PartitionName;
 import baton.controller.query.Requester;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -31,8 +30,6 @@ public final class Explainer {
   private static final Set<JobReason> FROM_PLANS =
       EnumSet.of(
           JobReason.PRIORITY, JobReason.RESOURCES, JobReason.LICENSES, JobReason.MAX_POWERED_NODES);
-
-  private static final int LONGEST_TASK_LIST = 1000;
 
   private final Inquiry inquiry;
   private final Job job;
@@ -78,7 +75,7 @@ public final class Explainer {
     for (Job part : parts) {
       Obstacles obstacles = Obstacles.of(inquiry, part);
       for (Condition one : obstacles.conditions()) {
-        conditions.add(addressed(parts.size() > 1 ? one.of(Words.id(part)) : one, part));
+        conditions.add((parts.size() > 1 ? one.of(Words.id(part)) : one).addressedTo(part));
       }
       places.addAll(obstacles.places());
       outlook = outlook.and(obstacles.outlook());
@@ -87,7 +84,7 @@ public final class Explainer {
     if (parts.size() > 1 && outlook != Outlook.NEVER) {
       Optional<Condition> together =
           JointNodes.of(inquiry, parts).or(() -> JointLimits.of(inquiry, parts));
-      together.ifPresent(conditions::add);
+      together.ifPresent(one -> conditions.add(one.addressedTo(job)));
       outlook = together.map(Condition::waitingHelps).orElse(Outlook.YES).and(outlook);
     }
     boolean wasHeldUp = FROM_PLANS.contains(job.reason()) || job.reason().limit() != null;
@@ -95,47 +92,30 @@ public final class Explainer {
         && (conditions.isEmpty() || ready != null)
         && conditions.stream().noneMatch(this::hasShownReason)) {
       conditions.add(
-          addressed(Inquiry.condition(job.reason()).with(Outlook.YES), job)
+          Inquiry.condition(job.reason())
+              .with(Outlook.YES)
+              .addressedTo(job)
               .with(List.of("The scheduler found this in its last cycle. It may no longer hold.")));
     }
+    // its turn would not start a job that lacks a license or is at a limit, whatever squeue shows
+    boolean needsMoreThanNodes =
+        conditions.stream()
+            .anyMatch(
+                one ->
+                    one.partition() == null
+                        && !one.is(JobReason.PRIORITY)
+                        && !one.is(JobReason.RESOURCES));
     conditions.sort(
         Comparator.comparing(Condition::waitingHelps)
             .reversed()
+            .thenComparing(one -> needsMoreThanNodes && one.is(JobReason.PRIORITY))
             .thenComparing(one -> !hasShownReason(one)));
     return answer(
         summary(outlook, conditions, wasHeldUp ? null : ready), outlook, conditions, places);
   }
 
   private boolean hasShownReason(Condition condition) {
-    return condition.reason().equals(ReasonText.of(job.reason()));
-  }
-
-  private static Condition addressed(Condition condition, Job part) {
-    if (Cron.isOf(part) && condition.remedy().contains(ReasonSentences.JOB)) {
-      return condition.withRemedy("A scrontab job cannot be updated. To edit its entry: scrontab");
-    }
-    String array = (JobArrays.isPart(part) ? part.arrayJobId() : part.id()).toString();
-    String remedy = JobArrays.isPart(part) ? sparingTasks(condition.remedy()) : condition.remedy();
-    return condition.withRemedy(
-        remedy.replace(ReasonSentences.JOB, commandId(part)).replace(ReasonSentences.ARRAY, array));
-  }
-
-  /** To cancel an array and submit it again would kill some tasks and run others twice. */
-  private static String sparingTasks(String remedy) {
-    return remedy
-        .replaceFirst(
-            "([Cc]ancel) it\\b",
-            "$1 only what waits (scancel --state=PENDING " + ReasonSentences.JOB + ")")
-        .replaceFirst("([Ss]ubmit) it\\b", "$1 only that");
-  }
-
-  /** The array's id would also change the tasks that run, and a lower time limit would end them. */
-  private static String commandId(Job job) {
-    if (!JobArrays.isUnsplit(job)) {
-      return Words.id(job);
-    }
-    String tasks = JobArrays.text(job.arrayPendingTasks().toBitSet(), LONGEST_TASK_LIST);
-    return "'%s_[%s]'".formatted(job.id(), tasks.endsWith("...") ? "WAITING_TASKS" : tasks);
+    return condition.is(job.reason());
   }
 
   private String summary(Outlook outlook, List<Condition> conditions, PartitionName ready) {

@@ -2,8 +2,7 @@ package baton.controller.explain;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.JobState;
-import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.ArrayLead;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobSelector;
 import java.util.Comparator;
@@ -22,15 +21,11 @@ public final class JobFinder {
     return JobSelector.parse(TASK_LIST.matcher(text).replaceFirst(""));
   }
 
-  /**
-   * An array's id stands for its waiting tasks, or else for one that runs, or else for one that did
-   * not succeed.
-   */
+  /** The question is why a job waits, so an array's id stands first for tasks that do. */
   public static Optional<Job> find(ClusterState state, JobSelector id) {
     return id.records(state).stream()
         .min(
             Comparator.comparing((Job job) -> !JobLifecycle.isPending(job))
-                .thenComparing(JobLifecycle::isFinished)
-                .thenComparing(job -> !JobArrays.isPart(job) || job.state() == JobState.COMPLETE));
+                .thenComparing(ArrayLead.ORDER));
   }
 }

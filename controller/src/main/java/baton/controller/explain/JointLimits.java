@@ -38,7 +38,7 @@ final class JointLimits {
     return Optional.of(
         Inquiry.condition(
                 reason, "The components must start together, and exceed this limit by themselves.")
-            .withRemedy("Use fewer or smaller components, or another account or QOS.")
+            .with(Advice.COMPONENTS_EXCEED_LIMIT)
             .with(isCertain ? Outlook.NEVER : Outlook.WHEN_OTHERS_ACT));
   }
 

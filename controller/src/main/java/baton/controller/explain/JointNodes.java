@@ -57,7 +57,7 @@ final class JointNodes {
     return Inquiry.condition(
             JobReason.RESOURCES,
             "The components share no node, and together need more than their partitions have.")
-        .withRemedy("Use fewer or smaller components, or other partitions.")
+        .with(Advice.COMPONENTS_LACK_NODES)
         .with(Outlook.NEVER)
         .with(
             showsCounts

@@ -55,10 +55,10 @@ final class LimitConditions {
   private Condition explain(Job job, ExceededLimit limit) {
     Condition told = isTold(job) ? withFigures(job, limit) : condition(limit.reason());
     boolean isAlone = limit.relief() == Relief.NONE || limit.relief() == Relief.OTHER_NODES;
-    if (isAlone && limit.rule().scope() != Scope.JOB) {
-      told =
-          told.withRemedy(
-              "It exceeds the limit by itself. Ask for less, or use another account or QOS.");
+    if (limit.limit() == 0 && isTold(job)) {
+      told = told.with(Advice.LIMIT_OF_ZERO);
+    } else if (isAlone && limit.rule().scope() != Scope.JOB) {
+      told = told.with(Advice.EXCEEDS_LIMIT_ALONE);
     }
     return told.with(
         switch (limit.relief()) {

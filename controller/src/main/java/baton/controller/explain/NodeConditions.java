@@ -7,7 +7,6 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
@@ -17,8 +16,6 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.GresKind;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.fit.Feasibility;
-import baton.controller.rules.fit.FeatureRequest;
-import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.JobLifecycle;
@@ -37,12 +34,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -74,37 +69,9 @@ final class NodeConditions {
         partition.members().stream().flatMap(name -> state.nodes().get(name).stream()).toList();
     this.reservations = new ReservationConditions(inquiry, job, partition);
     this.attainable = members.stream().filter(reservations.attainable()).toList();
-    this.suitable = suitable();
+    this.suitable =
+        attainable.stream().filter(new SuitableNodes(state.config(), job.request())).toList();
     this.free = NodeSelector.choose(present, job, partition).allocation();
-  }
-
-  /** The nodes that could be among the job's. */
-  private List<Node> suitable() {
-    JobRequest request = job.request();
-    FeatureRequest features = FeatureRequest.of(state.config(), request);
-    RequiredNodes named = RequiredNodes.of(request);
-    Set<String> required = new HashSet<>(named.all().hosts());
-    boolean onlyNamed =
-        !required.isEmpty() && required.size() >= Math.max(request.minNodes(), request.maxNodes());
-    List<GresNeed> needs = GresRequest.of(request).needs();
-    Set<String> excluded = new HashSet<>(NodeSelector.hosts(request.excludedNodes()).hosts());
-    return attainable.stream()
-        .filter(node -> !excluded.contains(node.name().value()))
-        .filter(
-            node ->
-                onlyNamed
-                    ? required.contains(node.name().value())
-                    : named.allows(node.name().value()))
-        .filter(
-            node -> features.accepts(node) && Feasibility.isLargeEnough(request, node.definition()))
-        .filter(
-            node ->
-                needs.stream()
-                    .allMatch(
-                        need ->
-                            Misfits.count(NodeResources.offeredBy(node).gres(), need.kind())
-                                >= Math.max(1, need.perNode())))
-        .toList();
   }
 
   /** What the job could have at once if no other job waited; null for nothing. */

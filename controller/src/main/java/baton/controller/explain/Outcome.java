@@ -3,6 +3,7 @@ package baton.controller.explain;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.RunTime;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,6 +13,7 @@ final class Outcome {
   private static final int SIGNAL_MASK = 0x7f;
   private static final int STATUS_MASK = 0xff;
   private static final int CORE_DUMPED = 0x80;
+  private static final int SIGHUP = 1;
   private static final int LAST_SIGNAL = 64;
 
   private Outcome() {}
@@ -19,10 +21,11 @@ final class Outcome {
   static String of(Inquiry inquiry, Job job) {
     String subject = "Job " + Words.id(job);
     Instant now = inquiry.now;
+    Duration ran = Duration.ofSeconds(RunTime.seconds(job, now.getEpochSecond()));
     if (JobLifecycle.isFinished(job)) {
       String when = job.endTime() == null ? "" : " " + Words.when(job.endTime(), now);
       String cleanup = JobLifecycle.isCompleting(job) ? " Its nodes are still cleaning up." : "";
-      return subject + " ended" + when + ". " + end(job) + cleanup;
+      return subject + " ended" + when + ". " + end(job, ran) + cleanup;
     }
     if (JobLifecycle.isSuspended(job)) {
       return subject
@@ -32,11 +35,7 @@ final class Outcome {
       return subject + " has its nodes, and waits for them to boot or to be prepared.";
     }
     String since =
-        job.startTime() == null
-            ? ""
-            : " has been running for "
-                + Words.span(Duration.between(job.startTime(), now))
-                + " and";
+        job.startTime() == null ? "" : " has been running for " + Words.span(ran) + " and";
     return subject
         + since
         + (job.timeLimitMinutes() == NoVal.INFINITE || job.endTime() == null
@@ -47,7 +46,7 @@ final class Outcome {
                 + ".");
   }
 
-  private static String end(Job job) {
+  private static String end(Job job, Duration ran) {
     return switch (job.state()) {
       case COMPLETE -> "It succeeded.";
       case CANCELLED ->
@@ -55,10 +54,10 @@ final class Outcome {
               ? ReasonSentences.of(job.reason()).text()
               : "It was cancelled.";
       case PREEMPTED -> "It was preempted to make room for another job.";
-      case TIMEOUT -> timeout(job);
-      case NODE_FAIL, BOOT_FAIL -> told(JobReason.FAIL_DOWN_NODE);
-      case DEADLINE -> told(JobReason.DEADLINE);
-      case OUT_OF_MEMORY -> told(JobReason.OUT_OF_MEMORY);
+      case TIMEOUT -> timeout(job, ran);
+      case NODE_FAIL, BOOT_FAIL -> told(job, JobReason.FAIL_DOWN_NODE);
+      case DEADLINE -> told(job, JobReason.DEADLINE);
+      case OUT_OF_MEMORY -> told(job, JobReason.OUT_OF_MEMORY);
       default -> failure(job);
     };
   }
@@ -66,22 +65,25 @@ final class Outcome {
   /**
    * The end of a reservation and a spent budget leave the same state and reason as a time limit.
    */
-  private static String timeout(Job job) {
+  private static String timeout(Job job, Duration ran) {
     if (job.reason() == JobReason.INACTIVE_LIMIT) {
-      return told(job.reason());
+      return told(job, job.reason());
     }
     boolean wasEarly =
         job.startTime() != null
             && job.endTime() != null
-            && Duration.between(job.startTime(), job.endTime()).toMinutes()
-                < job.timeLimitMinutes();
+            && ran.toMinutes() < job.timeLimitMinutes();
     return wasEarly
         ? "It was stopped before its time limit. That happens when a job's reservation ends, or"
             + " when its account or QOS allows no more minutes."
-        : told(JobReason.TIME_LIMIT);
+        : told(job, JobReason.TIME_LIMIT);
   }
 
   private static String failure(Job job) {
+    if (wasSignalled(job) && job.exitCode() == SIGHUP && !job.request().batch()) {
+      // srun reports 1 when it gives up
+      return "Signal 1 ended it, or srun could not launch its command. See what srun printed.";
+    }
     return switch (wasSignalled(job) ? JobReason.RAISED_SIGNAL : job.reason()) {
       case NONE, NON_ZERO_EXIT_CODE, RAISED_SIGNAL -> {
         long signal = job.exitCode() & SIGNAL_MASK;
@@ -90,22 +92,22 @@ final class Outcome {
             : "It failed with exit code %d. See its output."
                 .formatted((job.exitCode() >> Byte.SIZE) & STATUS_MASK);
       }
-      case LAUNCH_FAILURE, SYSTEM_FAILURE, SCHEDULING_DEFERRED -> told(job.reason());
+      case LAUNCH_FAILURE, SYSTEM_FAILURE, SCHEDULING_DEFERRED -> told(job, job.reason());
       default -> "It failed. " + ReasonSentences.of(job.reason()).text();
     };
   }
 
   /**
    * The state records every signal as a failed launch, as 22.05 does. When a launch does fail, the
-   * node reports 1 or one of Slurm's error numbers in place of a wait status.
+   * node reports one of Slurm's error numbers in place of a wait status.
    */
   private static boolean wasSignalled(Job job) {
     long signal = job.exitCode() & ~CORE_DUMPED;
-    return job.reason() == JobReason.LAUNCH_FAILURE && signal > 1 && signal <= LAST_SIGNAL;
+    return job.reason() == JobReason.LAUNCH_FAILURE && signal > 0 && signal <= LAST_SIGNAL;
   }
 
-  private static String told(JobReason reason) {
+  private static String told(Job job, JobReason reason) {
     ReasonSentences.Sentence sentence = ReasonSentences.of(reason);
-    return sentence.text() + " " + sentence.remedy();
+    return sentence.text() + " " + Remedies.addressed(sentence.remedy(), job);
   }
 }

@@ -70,14 +70,11 @@ final class OwnConditions {
       // a change of nodes releases it; whether any nodes fit is another condition
       return condition(reason, "The job was put on hold because no nodes could run it.")
           .with(Outlook.WHEN_OTHERS_ACT)
-          .withRemedy("Correct its request, then: scontrol release " + ReasonSentences.JOB);
+          .with(Advice.CORRECT_AND_RELEASE);
     }
     Condition held = condition(reason);
     if (DoubtfulHolds.isOn(job)) {
-      held =
-          held.withRemedy(
-              "It may have run already. Check its output and sacct, and cancel it if it has. If not: "
-                  + held.remedy());
+      held = held.with(Advice.MAY_HAVE_RUN, held.remedy());
     }
     return job.stateDescription() == null ? held : held.with(List.of(job.stateDescription()));
   }
@@ -152,7 +149,7 @@ final class OwnConditions {
         other.priority() == 0 || Dependencies.standing(other) == Dependencies.Status.NEVER;
     return waits
         .with(isStuck ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
-        .withRemedy("See why that job waits: baton explain " + id);
+        .with(Advice.EXPLAIN_OTHER_JOB, id);
   }
 
   private static String event(DependencyTerm term) {

@@ -3,6 +3,7 @@ package baton.controller.explain;
 import baton.controller.fault.Failures;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.job.HetGroups;
@@ -28,6 +29,7 @@ final class QueuePlaces {
   private final Inquiry inquiry;
   private final Job job;
   private List<JobQueue.Entry> queue;
+  private final SuitableNodes suitable;
 
   /**
    * A job's standing in one partition.
@@ -40,6 +42,7 @@ final class QueuePlaces {
   QueuePlaces(Inquiry inquiry, Job job) {
     this.inquiry = inquiry;
     this.job = job;
+    this.suitable = new SuitableNodes(inquiry.state.config(), job.request());
   }
 
   Standing in(PartitionName partition) {
@@ -55,7 +58,9 @@ final class QueuePlaces {
                 ? entry
                 : own;
       } else if (overlaps.computeIfAbsent(
-          entry.name(), name -> name.equals(partition) || inquiry.state.overlap(name, partition))) {
+              entry.name(),
+              name -> name.equals(partition) || inquiry.state.overlap(name, partition))
+          && mayMeet(entry.job(), partition)) {
         if (!inquiry.visibility.shows(entry.job())) {
           behindHidden |= own == null;
         } else if (seen.add(entry.job().id()) && own == null) {
@@ -83,6 +88,17 @@ final class QueuePlaces {
             + (ahead.size() == 1 ? " is" : " are")
             + " ahead of it for the same nodes.";
     return new Standing(place, Inquiry.condition(JobReason.PRIORITY, text));
+  }
+
+  /** False for a job that can only get nodes which this one cannot: it holds up no others. */
+  private boolean mayMeet(Job other, PartitionName partition) {
+    List<String> only = SuitableNodes.confinedTo(other.request());
+    return only.isEmpty()
+        || only.stream()
+            .map(NodeName::of)
+            .filter(name -> inquiry.state.has(partition, name))
+            .flatMap(name -> inquiry.state.nodes().get(name).stream())
+            .anyMatch(suitable);
   }
 
   private List<JobQueue.Entry> queue() {

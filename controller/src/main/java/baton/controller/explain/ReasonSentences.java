@@ -4,6 +4,11 @@ import static baton.controller.explain.Outlook.AS_USAGE_DECAYS;
 import static baton.controller.explain.Outlook.NEVER;
 import static baton.controller.explain.Outlook.WHEN_OTHERS_ACT;
 import static baton.controller.explain.Outlook.YES;
+import static baton.controller.explain.Remedies.ARRAY;
+import static baton.controller.explain.Remedies.JOB;
+import static baton.controller.explain.Remedies.LICENSES;
+import static baton.controller.explain.Remedies.THE_SAME;
+import static baton.controller.explain.Remedies.WHAT_WAITS;
 
 import baton.controller.model.JobReason;
 import java.util.EnumMap;
@@ -14,15 +19,10 @@ import java.util.regex.Pattern;
 
 /**
  * What each reason means, what to do about it, and whether waiting usually helps. An explanation
- * replaces the sentence with one that has figures, where the viewer may see them.
+ * replaces the sentence with one that has figures, where the viewer may see them. {@link Remedies}
+ * has the placeholders.
  */
 final class ReasonSentences {
-  /** Stands for the job's id in a remedy. */
-  static final String JOB = "{job}";
-
-  /** Stands for the id of the job's array. */
-  static final String ARRAY = "{array}";
-
   record Sentence(String text, String remedy, Outlook outlook) {}
 
   private static final String UPDATE = "scontrol update JobId=" + JOB;
@@ -30,7 +30,7 @@ final class ReasonSentences {
   private static final String ASK = "Ask an administrator.";
   private static final String ELSEWHERE = "Use another partition: " + UPDATE + " Partition=NAME";
   private static final String AGAIN =
-      "Submit it again. If it happens again, tell an administrator.";
+      "Submit " + THE_SAME + " again. If it happens again, tell an administrator.";
   private static final String WAIT = "Nothing needs to be done.";
   private static final String SHARED =
       "Wait for running jobs to end, or use another account or QOS.";
@@ -88,7 +88,7 @@ final class ReasonSentences {
         JobReason.DEPENDENCY_NEVER_SATISFIED,
         NEVER,
         "A job that this one depends on did not end as required.",
-        "Cancel it, or drop all its dependencies: " + UPDATE + " Dependency=");
+        "Cancel " + WHAT_WAITS + ", or drop all its dependencies: " + UPDATE + " Dependency=");
     put(
         JobReason.ARRAY_TASK_LIMIT,
         YES,
@@ -104,12 +104,16 @@ final class ReasonSentences {
         JobReason.DEADLINE,
         NEVER,
         "The job cannot end before its deadline.",
-        "Submit it again with a later --deadline or a shorter --time.");
+        "Submit " + THE_SAME + " again with a later --deadline or a shorter --time.");
     put(
         JobReason.BURST_BUFFER_RESOURCES,
         WHEN_OTHERS_ACT,
         "The job needs a burst buffer, which this controller does not provide.",
-        "Cancel it and submit it without a burst buffer, or ask an administrator.");
+        "Cancel "
+            + WHAT_WAITS
+            + " and submit "
+            + THE_SAME
+            + " without a burst buffer, or ask an administrator.");
     put(
         JobReason.BURST_BUFFER_STAGING,
         WHEN_OTHERS_ACT,
@@ -153,7 +157,11 @@ final class ReasonSentences {
         JobReason.MAX_MEMORY_PER_LIMIT,
         NEVER,
         "The job asks for more memory per node or CPU than the partition allows.",
-        "Cancel it, and submit it with less memory, more CPUs, or another partition.");
+        "Cancel "
+            + WHAT_WAITS
+            + ", and submit "
+            + THE_SAME
+            + " with less memory, more CPUs, or another partition.");
     put(
         JobReason.QOS_NOT_ALLOWED,
         NEVER,
@@ -209,7 +217,7 @@ final class ReasonSentences {
           reason,
           YES,
           "As many jobs are queued as the account or QOS allows.",
-          "Submit fewer jobs at a time.");
+          "Queue fewer jobs at a time.");
     }
     for (JobReason reason :
         List.of(
@@ -258,7 +266,7 @@ final class ReasonSentences {
         JobReason.LICENSES,
         YES,
         "Too few of the job's licenses are free.",
-        "Wait for them, or ask for fewer: " + UPDATE + " Licenses=NAME:COUNT");
+        "Wait for them, or lower a count in this list: " + UPDATE + " Licenses=" + LICENSES);
     put(
         JobReason.RESERVATION,
         YES,
@@ -278,7 +286,11 @@ final class ReasonSentences {
         JobReason.BAD_CONSTRAINTS,
         NEVER,
         "No nodes of the partition could run the job, even if all were idle.",
-        "Cancel it, and submit it with a request that the nodes can meet, or to another partition.");
+        "Cancel "
+            + WHAT_WAITS
+            + ", and submit "
+            + THE_SAME
+            + " with a request that the nodes can meet, or to another partition.");
     put(
         JobReason.CONSTRAINTS,
         WHEN_OTHERS_ACT,
@@ -297,12 +309,12 @@ final class ReasonSentences {
         JobReason.SCHEDULING_DEFERRED,
         NEVER,
         "It had to start at once, but this site defers all starts.",
-        "Submit it without --immediate.");
+        "Submit " + THE_SAME + " without --immediate.");
     put(
         JobReason.FAIL_DOWN_PARTITION,
         NEVER,
         "Its partition went down.",
-        "Submit it to another one.");
+        "Submit " + THE_SAME + " to another one.");
     put(JobReason.FAIL_DOWN_NODE, NEVER, "One of its nodes failed.", AGAIN);
     put(JobReason.SYSTEM_FAILURE, NEVER, "The system failed, not the job.", AGAIN);
     put(
@@ -316,7 +328,7 @@ final class ReasonSentences {
         JobReason.TIME_LIMIT,
         NEVER,
         "It reached its time limit.",
-        "Submit it with a longer --time.");
+        "Submit " + THE_SAME + " with a longer --time.");
     put(
         JobReason.INACTIVE_LIMIT,
         NEVER,
@@ -326,7 +338,7 @@ final class ReasonSentences {
         JobReason.OUT_OF_MEMORY,
         NEVER,
         "It used more memory than it had.",
-        "Submit it with a larger --mem.");
+        "Submit " + THE_SAME + " with a larger --mem.");
   }
 
   /** These reasons are named after a kind of limit and a resource, such as QOS_GRP_CPU_MIN. */

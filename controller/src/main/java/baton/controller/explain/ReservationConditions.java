@@ -15,6 +15,8 @@ import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.queue.RequestShape;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -25,6 +27,8 @@ import java.util.function.Predicate;
 
 /** A job's own reservation that cannot take it, and those of others that are in its way. */
 final class ReservationConditions {
+  private static final String TOO_FEW_PARTS = "has too few cores or GRES for the job";
+
   private final Inquiry inquiry;
   private final ClusterState state;
   private final Instant now;
@@ -56,9 +60,24 @@ final class ReservationConditions {
     if (new ReservationFit(state, now).reason(request, partition) != null) {
       return Optional.of(unusable("has too few suitable nodes in this partition"));
     }
+    List<Reservation> named = Reservations.namedBy(state.reservations(), request).toList();
+    if (!named.isEmpty() && named.stream().allMatch(this::lacksParts)) {
+      return Optional.of(unusable(TOO_FEW_PARTS));
+    }
     return ReservedNodes.chosen(state, job, partition, now).isEmpty()
         ? Optional.of(unusable("has no nodes, or is not open to the job"))
         : Optional.empty();
+  }
+
+  /** True if its nodes would do for the job, but not the parts of them that it has. */
+  private boolean lacksParts(Reservation own) {
+    if (Reservations.hasWholeNodes(own)) {
+      return false;
+    }
+    ReservedNodes parts = ReservedNodes.within(state, own);
+    NodePool idle = inquiry.pool().idle();
+    return NodeSelector.find(idle, job, partition, parts) == null
+        && NodeSelector.find(idle, job, partition, parts.withoutParts()) != null;
   }
 
   /** False for a node outside the job's reservation, if that never gets other nodes. */
@@ -83,11 +102,13 @@ final class ReservationConditions {
     Instant start = Reservations.span(own, now).start();
     String when = inquiry.shows(own) ? "begins " + Words.when(start, now) : "has not begun";
     String text = "Its reservation %s %s".formatted(own.name().value(), when);
+    boolean lacksNodes = new ReservationFit(state, start).reason(job.request(), partition) != null;
+    String lack = lacksNodes ? "has too few suitable nodes" : TOO_FEW_PARTS;
     Condition waits =
-        new ReservationFit(state, start).reason(job.request(), partition) == null
-            ? condition(JobReason.RESERVATION, text + ".")
-            : condition(JobReason.RESERVATION, text + ", and has too few suitable nodes.")
-                .with(Outlook.WHEN_OTHERS_ACT);
+        lacksNodes || lacksParts(own)
+            ? condition(JobReason.RESERVATION, text + ", and " + lack + ".")
+                .with(Outlook.WHEN_OTHERS_ACT)
+            : condition(JobReason.RESERVATION, text + ".");
     return Inquiry.notBefore(start, job, waits);
   }
 
@@ -110,7 +131,7 @@ final class ReservationConditions {
             .toList();
     Condition found =
         condition(JobReason.NODE_NOT_AVAILABLE, "Nodes that the job needs are reserved.")
-            .withRemedy("Wait for the reservation to end, or ask for other nodes.");
+            .with(Advice.AVOID_RESERVED_NODES);
     Instant first = shown.isEmpty() ? now : Reservations.span(shown.get(0), now).start();
     if (first.isAfter(now)) {
       found =
@@ -118,8 +139,7 @@ final class ReservationConditions {
                   JobReason.NODE_NOT_AVAILABLE,
                   "With its time limit, the job would run into reservation %s, which begins %s."
                       .formatted(shown.get(0).name().value(), Words.when(first, now)))
-              .withRemedy(
-                  "Wait for the reservation to end, or shorten the job so that it ends before.");
+              .with(Advice.END_BEFORE_RESERVATION);
     }
     boolean floats = ReservedNodes.floatsInTheWay(state, job, partition, now, time);
     return found

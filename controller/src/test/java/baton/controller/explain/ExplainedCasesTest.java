@@ -10,6 +10,7 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
 import baton.controller.forecast.Forecaster;
@@ -19,29 +20,36 @@ import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservedCores;
 import baton.controller.model.Usage;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.model.resource.Resources;
 import baton.controller.query.Requester;
 import baton.controller.query.Visibility;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.rules.share.UsageSums;
+import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.time.ZoneOffset;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -188,7 +196,7 @@ class ExplainedCasesTest {
   void aScriptThatASignalEndedWasLaunched() {
     assertShows("Signal 9 ended it.", endedWith(9));
     assertShows("Signal 11 ended it.", endedWith(0x80 | 11));
-    assertShows("could not be launched", endedWith(1));
+    assertShows("Signal 1 ended it.", endedWith(1));
     assertShows("could not be launched", endedWith(4021));
   }
 
@@ -204,6 +212,76 @@ class ExplainedCasesTest {
     assertShows("a longer --time", explain(late).summary());
     assertShows("before its time limit", explain(cut).summary());
     assertFalse(explain(cut).summary().contains("--time"));
+  }
+
+  @Test
+  void aSuspensionIsNoRunTime() {
+    reserve("course", "n1", "lab", 0);
+    JobId id = cluster.accepted(job().account("lab").reservation("course").timeLimitMinutes(50));
+    cluster.schedule();
+    cluster.pass(5 * 60);
+    SuspendJob.Builder command = SuspendJob.builder().caller(Fixture.ROOT).jobId(id);
+    cluster.apply(command.time(cluster.now()).build());
+    cluster.pass(30 * 60);
+    cluster.apply(command.time(cluster.now()).resume(true).build());
+    cluster.pass(2 * 60);
+    assertShows("has been running for 7 min", explain(id).summary());
+
+    cluster.pass(24 * 60);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertShows("before its time limit", explain(id).summary());
+  }
+
+  @Test
+  void waitingDoesNotGiveAReservationMoreCores() {
+    BitString cores = BitString.of(4, BitSet.valueOf(new long[] {0b11}));
+    ReservedCores two = NodeResources.reserved(N1, Resources.ofCores(cores));
+    reserve("course", "n1", "lab", 0);
+    JobId large = cluster.accepted(job().account("lab").reservation("course").minCpus(3));
+    Reservation whole = cluster.state().reservations().values().iterator().next();
+    cluster.show(state -> state.with(whole.toBuilder().cores(List.of(two)).build()));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(large).state());
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(large).waitingHelps());
+    assertShows("course has too few cores", explain(large).summary());
+
+    assertStarts(cluster.accepted(job().account("lab").reservation("course")));
+    JobId small = cluster.accepted(job().account("lab").reservation("course"));
+    assertEquals(Outlook.YES, explain(small).waitingHelps());
+  }
+
+  @Test
+  void aJobThatNamesOtherNodesIsNotAhead() {
+    assertStarts(cluster.accepted(job().minCpus(8)));
+    cluster.accepted(job().requiredNodes("n1"));
+    JobId rival = cluster.accepted(job().requiredNodes("n2"));
+    JobId named = cluster.accepted(job().requiredNodes("n2"));
+    JobId excluding = cluster.accepted(job().excludedNodes("n1"));
+    JobId anywhere = cluster.accepted(job());
+    assertEquals(List.of("Resources"), reasons(explain(rival)));
+    assertEquals(2, explain(named).queue().get(0).position());
+    assertEquals(3, explain(excluding).queue().get(0).position());
+    assertEquals(5, explain(anywhere).queue().get(0).position());
+  }
+
+  @Test
+  void aMissingLicenseComesBeforeTheJobsAhead() {
+    assertStarts(cluster.accepted(job().licenses("a:9")));
+    cluster.accepted(job().minCpus(8));
+    JobId id = cluster.accepted(job().licenses("a"));
+    Job behind = cluster.job(id).toBuilder().reason(JobReason.PRIORITY).build();
+    cluster.show(state -> state.toBuilder().jobs(state.jobs().with(id, behind)).build());
+    assertEquals(List.of("Licenses", "Priority"), reasons(explain(id)));
+    assertShows("needs 1 of license a", explain(id).summary());
+  }
+
+  @Test
+  void noJobIsSmallEnoughForALimitOfZero() {
+    JobId id = cluster.accepted(job());
+    limited.account(one -> one.groupJobs(0));
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=0")));
+    assertEquals(2, explain(id).conditions().size());
+    explain(id).conditions().forEach(one -> assertShows("The limit is 0", one.remedy()));
   }
 
   private String endedWith(long waitStatus) {

@@ -12,6 +12,7 @@ import baton.controller.forecast.Suggestion;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.query.Requester;
@@ -24,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Following a remedy must work, end no job that runs, and run none twice. */
@@ -97,8 +99,28 @@ class RemediesTest {
             JobReason.BAD_CONSTRAINTS,
             JobReason.MAX_MEMORY_PER_LIMIT,
             JobReason.BURST_BUFFER_RESOURCES)) {
-      assertTrue(ReasonSentences.of(reason).remedy().startsWith("Cancel it"), reason.name());
+      assertTrue(
+          ReasonSentences.of(reason).remedy().startsWith("Cancel " + Remedies.WHAT_WAITS),
+          reason.name());
     }
+  }
+
+  @Test
+  void noRemedyReachesTheOtherTasksOfAnArray() {
+    JobId array = cluster.accepted(job().arrayIndexes("1-9"));
+    cluster.schedule();
+    Pattern tooWide =
+        Pattern.compile(
+            "(?i)cancel(?! only what waits| --state=PENDING '1_\\[3-9]')|submit(?! only those tasks)"
+                + "|\\b1\\b(?! ArrayTaskThrottle=)|[{}]");
+    List<String> unsafe =
+        Stream.concat(
+                Stream.of(JobReason.values()).map(reason -> ReasonSentences.of(reason).remedy()),
+                Stream.of(Advice.values()).map(Advice::text))
+            .map(remedy -> Remedies.addressed(remedy, cluster.job(array)))
+            .filter(remedy -> tooWide.matcher(remedy).find())
+            .toList();
+    assertEquals(List.of(), unsafe);
   }
 
   @Test
@@ -110,7 +132,27 @@ class RemediesTest {
     String cancel = "(scancel --state=PENDING '%s_[%d-9]')".formatted(array, first);
     JobRequest huge = cluster.job(array).request().toBuilder().minCpus(100_000).build();
     change(array, job -> job.request(huge));
-    assertTrue(remedies(array).contains(cancel + ", and submit only that"), remedies(array));
+    assertTrue(remedies(array).contains(cancel + ", and submit only those tasks"), remedies(array));
+  }
+
+  @Test
+  void onlyTheTaskThatFailedIsSubmittedAgain() {
+    JobId array = cluster.accepted(job().arrayIndexes("1-2"));
+    cluster.schedule();
+    cluster.end(array, 253);
+    assertTrue(
+        explain(array).summary().endsWith("Submit only that task with a larger --mem."),
+        explain(array).summary());
+  }
+
+  @Test
+  void askingForFewerLicensesKeepsTheOthers() {
+    Parameter licenses = Parameter.builder().name("Licenses").value("a:2,b:2").build();
+    cluster.configure(config -> config.parameters(List.of(licenses)));
+    cluster.accepted(job().licenses("a:1"));
+    cluster.schedule();
+    JobId id = cluster.accepted(job().licenses("a:2,b"));
+    assertTrue(remedies(id).endsWith(" Licenses='a:2,b:1'"), remedies(id));
   }
 
   private void change(JobId id, UnaryOperator<Job.Builder> change) {
@@ -119,6 +161,10 @@ class RemediesTest {
   }
 
   private String remedies(JobId id) {
+    return String.join("\n", explain(id).conditions().stream().map(Condition::remedy).toList());
+  }
+
+  private Explanation explain(JobId id) {
     Requester owner =
         new Requester(
             Fixture.ALICE.uid(),
@@ -127,8 +173,7 @@ class RemediesTest {
             EmulatedRelease.of(cluster.state().config()),
             0,
             cluster.now());
-    Explanation answer = Explainer.of(cluster.state(), owner, null, cluster.job(id));
-    return String.join("\n", answer.conditions().stream().map(Condition::remedy).toList());
+    return Explainer.of(cluster.state(), owner, null, cluster.job(id));
   }
 
   private List<Suggestion> suggestions(JobId id) {

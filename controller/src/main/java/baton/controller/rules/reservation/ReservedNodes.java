@@ -120,8 +120,7 @@ public final class ReservedNodes {
 
   private static ReservedNodes inside(
       ClusterState state, Reservation mine, Instant now, Instant from, Instant until) {
-    boolean bound = !Reservations.hasAny(mine, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES);
-    ReservedNodes left = inside(state, mine, bound, now, from, until);
+    ReservedNodes left = inside(state, mine, binds(mine), now, from, until);
     if (Reservations.has(mine, ReservationFlag.FLEXIBLE) && !mine.nodes().isEmpty()) {
       ReservedNodes its = inside(state, mine, true, now, from, until);
       left.firstChoice = its.hindrance == null ? its : null;
@@ -139,13 +138,7 @@ public final class ReservedNodes {
       Instant now,
       Instant from,
       Instant until) {
-    ReservedNodes left = new ReservedNodes(null, null);
-    if (bound) {
-      left.own = new HashSet<>(mine.nodes());
-      for (ReservedCores part : mine.cores()) {
-        left.closedParts.put(part.node(), besides(state, part));
-      }
-    }
+    ReservedNodes left = bound ? confinedTo(state, mine) : new ReservedNodes(null, null);
     boolean overlaps = Reservations.has(mine, ReservationFlag.OVERLAP);
     boolean avoidsCores =
         Reservations.has(mine, ReservationFlag.FLEXIBLE)
@@ -164,6 +157,24 @@ public final class ReservedNodes {
     }
     boolean none = bound && left.closed.containsAll(mine.nodes());
     return none ? new ReservedNodes(JobReason.NODE_NOT_AVAILABLE, MAINTENANCE) : left;
+  }
+
+  /** What a reservation gives its jobs at best: in its time, and with no other in the way. */
+  public static ReservedNodes within(ClusterState state, Reservation mine) {
+    return binds(mine) ? confinedTo(state, mine) : NONE;
+  }
+
+  private static boolean binds(Reservation mine) {
+    return !Reservations.hasAny(mine, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES);
+  }
+
+  private static ReservedNodes confinedTo(ClusterState state, Reservation mine) {
+    ReservedNodes left = new ReservedNodes(null, null);
+    left.own = new HashSet<>(mine.nodes());
+    for (ReservedCores part : mine.cores()) {
+      left.closedParts.put(part.node(), besides(state, part));
+    }
+    return left;
   }
 
   /**

@@ -1,0 +1,36 @@
+package baton.controller.explain;
+
+import static baton.controller.explain.Remedies.JOB;
+import static baton.controller.explain.Remedies.WHAT_WAITS;
+
+/**
+ * Remedies that replace a reason's general one. With {@link ReasonSentences}, these are all that an
+ * explanation can give, so a test can check each. {@code %s} takes an argument.
+ */
+enum Advice {
+  CORRECT_AND_RELEASE("Correct its request, then: scontrol release " + JOB),
+  MAY_HAVE_RUN(
+      "It may have run already. Check its output and sacct. If it has, cancel "
+          + WHAT_WAITS
+          + ". If not: %s"),
+  EXPLAIN_OTHER_JOB("See why that job waits: baton explain %s"),
+  EXCEEDS_LIMIT_ALONE(
+      "It exceeds the limit by itself. Ask for less, or use another account or QOS."),
+  LIMIT_OF_ZERO(
+      "The limit is 0, so no such job can start. Use another account or QOS, or ask an administrator."),
+  COMPONENTS_EXCEED_LIMIT("Use fewer or smaller components, or another account or QOS."),
+  COMPONENTS_LACK_NODES("Use fewer or smaller components, or other partitions."),
+  AVOID_RESERVED_NODES("Wait for the reservation to end, or ask for other nodes."),
+  END_BEFORE_RESERVATION(
+      "Wait for the reservation to end, or shorten the job so that it ends before.");
+
+  private final String text;
+
+  Advice(String text) {
+    this.text = text;
+  }
+
+  String text() {
+    return text;
+  }
+}
