@@ -21,19 +21,27 @@ import java.util.Map;
 
 /** The rows of all nodes in one state, as an operator sees them. Immutable. */
 final class NodeCensus {
-  static final NodeCensus NONE = new NodeCensus(NodeCache.empty());
+  static final NodeCensus NONE = new NodeCensus(NodeCache.empty(), ReservedNow.NOTHING);
 
   private final NodeCache<NodeRow> rows;
+  private final ReservedNow reserved;
 
-  private NodeCensus(NodeCache<NodeRow> rows) {
+  private NodeCensus(NodeCache<NodeRow> rows, ReservedNow reserved) {
+    this.reserved = reserved;
     this.rows = rows;
   }
 
   /** The census of another state. It keeps the rows of nodes that have not changed. */
   NodeCensus next(ClusterState state, Requester operator, Failures failures) {
+    ReservedNow now = ReservedNow.of(state);
+    NodeCache<NodeRow> known = now.equals(reserved) ? rows : NodeCache.empty();
     return new NodeCensus(
-        rows.next(
-            state, operator, failures, (place, source, info) -> row(state, source.node(), info)));
+        known.next(
+            state,
+            operator,
+            failures,
+            (place, source, info) -> row(state, now, source.node(), info)),
+        now);
   }
 
   /** The row at a place, without its partitions; null where sinfo shows no node. */
@@ -41,12 +49,13 @@ final class NodeCensus {
     return rows.at(place);
   }
 
-  static NodeRow row(ClusterState state, Node node, NodeInfo info) {
+  static NodeRow row(ClusterState state, ReservedNow reserved, Node node, NodeInfo info) {
     boolean available = NodeLifecycle.isAvailable(state, node);
-    boolean takesJobs = available && !NodeFlag.RESERVED.isIn(info.nodeState());
+    boolean takesJobs = available && !reserved.wholeNodes().contains(node.name());
     Resources offered = NodeResources.offeredBy(node);
     Gres held = Gres.NONE;
-    for (Holding holding : state.holdingsOn(node.name())) {
+    List<Holding> holdings = state.holdingsOn(node.name());
+    for (Holding holding : holdings) {
       held = held.plus(holding.held().gres());
     }
     return new NodeRow(
@@ -57,9 +66,11 @@ final class NodeCensus {
             .map(flag -> flag.name().toLowerCase(Locale.ROOT))
             .toList(),
         List.of(),
-        Capacity.of(info.effectiveCpus(), info.allocatedCpus(), takesJobs),
+        Capacity.of(info.effectiveCpus(), info.allocatedCpus(), takesJobs)
+            .reserving(reserved.idleCpus(node, holdings)),
         Capacity.of(offered.memoryMiB(), info.allocatedMemory(), takesJobs),
-        Capacity.of(gpus(offered.gres()), gpus(held), takesJobs),
+        Capacity.of(gpus(offered.gres()), gpus(held), takesJobs)
+            .reserving(reserved.idleGpus(node, holdings)),
         offered.gres().amounts().keySet().stream()
             .filter(kind -> GresKind.isGpu(kind.name()) && kind.type() != null)
             .map(GresKind::type)

@@ -45,7 +45,9 @@ final class NodeDetails {
     }
     return new NodeDetail(
         VisibleCluster.withPartitions(
-            state, VisibleCluster.partitions(state, visibility), NodeCensus.row(state, node, info)),
+            state,
+            VisibleCluster.partitions(state, visibility),
+            NodeCensus.row(state, ReservedNow.of(state), node, info)),
         info.reasonTime() == 0 ? null : info.reasonTime(),
         info.reservationName(),
         info.activeFeatures(),

@@ -8,28 +8,36 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.controller.apply.Fixture;
 import baton.controller.fault.Failures;
+import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
+import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.resource.Resources;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
 import baton.controller.web.Calls;
+import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class ClusterEndpointsTest {
+  private static final NodeName N1 = NodeName.of("n1");
+
   private final Fixture cluster = Fixture.withNodes(3);
   private final Census census = Censuses.exact();
   private final ClusterEndpoints endpoints = new ClusterEndpoints(census, Censuses.quarantine());
@@ -67,6 +75,40 @@ final class ClusterEndpointsTest {
 
     cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
     assertEquals(List.of("n1"), names(BOB, "state", "draining"));
+  }
+
+  @Test
+  void aReservationKeepsOnlyWhatItHasNow() {
+    Reservation.Builder held =
+        Reservation.builder()
+            .name(ReservationName.of("held"))
+            .nodes(List.of(N1))
+            .start(cluster.now())
+            .end(cluster.now().plusSeconds(3600));
+    Reservation.Builder floating =
+        held.build().toBuilder().flags(ReservationFlag.FLOATING.bit()).floatsBySeconds(600);
+    cluster.accepted(Fixture.batch().requiredNodes("n1"));
+    cluster.schedule();
+
+    assertEquals(3, freeCpus(floating));
+    assertEquals(0, freeCpus(floating.floatsBySeconds(0)));
+    assertEquals(0, freeCpus(held.begun(true)));
+    assertEquals(1, freeCpus(held.cores(cores(0b1100))));
+    // the job has the first core
+    assertEquals(2, freeCpus(held.cores(cores(0b0011))));
+  }
+
+  private static List<ReservedCores> cores(long mask) {
+    BitString cores = BitString.of(4, BitSet.valueOf(new long[] {mask}));
+    return List.of(NodeResources.reserved(N1, Resources.ofCores(cores)));
+  }
+
+  private long freeCpus(Reservation.Builder reservation) {
+    ClusterState state = cluster.state().with(reservation.build());
+    ApiCall call = Calls.by(BOB, state, cluster.now(), "name", "n1");
+    Capacity listed = endpoints.nodes(call).nodes().get(0).cpus();
+    assertEquals(listed, endpoints.node(call).node().cpus());
+    return listed.free();
   }
 
   @Test
