@@ -97,6 +97,18 @@ class JobActionsTest {
   }
 
   @Test
+  void aListOfTasksThatIsEmptyOrCutShortReachesNone() throws IOException {
+    submit(job().arrayIndexes("1-4"));
+    Job before = stored(1);
+    for (String tasks : List.of("", "1,3...")) {
+      for (String action : List.of("cancel", "hold", "release")) {
+        assertEquals(404, act(OWNER, "1_%5B" + tasks + "%5D/" + action).status());
+      }
+    }
+    assertEquals(before, stored(1));
+  }
+
+  @Test
   void anUnconfirmedChangeDoesNotInviteARepetition() throws IOException {
     try (LoginSite silent = new LoginSite(new Entrances(true, false), controller::state)) {
       new JobActions(request -> CompletableFuture.completedStage(Answer.none()))

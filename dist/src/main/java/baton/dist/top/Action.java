@@ -36,7 +36,7 @@ record Action(Verb verb, JobRow job) {
   }
 
   private String subject() {
-    if (job.tasks() != null) {
+    if (job.tasks() != null && !job.id().contains("[")) {
       return "all tasks of array " + job.id();
     }
     // As with scancel, the first component takes the others with it.

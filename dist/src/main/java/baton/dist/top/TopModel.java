@@ -81,15 +81,18 @@ record TopModel(
       return nodes.keyAt(pane.cursor()).map(View.NodeJobs::new);
     }
     return pane.content() instanceof Content.Jobs
-        ? pane.job().map(TopModel::inside)
+        ? pane.job().flatMap(TopModel::inside)
         : Optional.empty();
   }
 
   /** Waiting tasks such as {@code 7_[4-9]} are alike, so the first stands for them. */
-  private static View inside(JobRow row) {
-    return row.tasks() != null
-        ? new View.Tasks(row.id())
-        : new View.Job(row.id().replaceFirst("\\[(\\d+).*", "$1"));
+  private static Optional<View> inside(JobRow row) {
+    if (row.tasks() != null) {
+      return Optional.of(new View.Tasks(row.id().replaceFirst("_\\[.*", "")));
+    }
+    return row.id().endsWith("[]")
+        ? Optional.empty()
+        : Optional.of(new View.Job(row.id().replaceFirst("\\[(\\d+).*", "$1")));
   }
 
   private TopModel moved(long by) {
@@ -101,10 +104,6 @@ record TopModel(
   }
 
   private TopModel asking(Action.Verb verb) {
-    // Waiting tasks that were cancelled together show the array's id, which names all its tasks.
-    if (pane.job().filter(job -> pane.view().equals(new View.Tasks(job.id()))).isPresent()) {
-      return saying("These tasks have ended. To change the whole array, go back to its row.");
-    }
     return new TopModel(
         viewport, cluster, pane, pane.job().map(job -> new Action(verb, job)), message, outage);
   }

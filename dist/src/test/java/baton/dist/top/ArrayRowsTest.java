@@ -21,8 +21,12 @@ final class ArrayRowsTest {
   }
 
   private static TopModel showing(View view, String id) throws IOException {
+    return withRow(view, "{'id':'" + id + "'}");
+  }
+
+  private static TopModel withRow(View view, String row) throws IOException {
     ClusterSummary cluster = json("{'name':'c'}", ClusterSummary.class);
-    JobPage page = json("{'total':1,'jobs':[{'id':'" + id + "'}]}", JobPage.class);
+    JobPage page = json("{'total':1,'jobs':[" + row + "]}", JobPage.class);
     return TopModel.of(new Viewport(80, 10, ZoneOffset.UTC), cluster, view)
         .answered(view, cluster, new Content.Jobs(page));
   }
@@ -32,16 +36,21 @@ final class ArrayRowsTest {
   }
 
   @Test
-  void cancelledTasksThatShowTheArraysIdTakeNoAction() throws IOException {
-    TopModel model = showing(new View.Tasks("7"), "7");
-    for (Key key : List.of(Key.CANCEL, Key.HOLD, Key.RELEASE)) {
-      assertEquals(Optional.empty(), target(model, key));
-      assertTrue(model.press(key).model().message().orElseThrow().contains("have ended"));
-    }
+  void aRowOfSomeTasksAsksAboutThoseAndOpensTheArray() throws IOException {
+    TopModel model = withRow(new View.NodeJobs("n1"), "{'id':'7_[2-3]','tasks':{'RUNNING':2}}");
+    String question = model.press(Key.CANCEL).model().question().orElseThrow().question();
+    assertTrue(question.startsWith("Cancel tasks 7_[2-3] "), question);
+    assertEquals(new View.Tasks("7"), model.press(Key.ENTER).model().pane().view());
   }
 
   @Test
-  void otherRowsDo() throws IOException {
+  void aRowWithoutTaskNumbersOpensNothing() throws IOException {
+    TopModel model = showing(new View.Tasks("7"), "7_[]");
+    assertEquals(model.pane(), model.press(Key.ENTER).model().pane());
+  }
+
+  @Test
+  void anActionGoesByTheRowsId() throws IOException {
     for (String id : List.of("7_1", "7_[2-5]")) {
       assertEquals(Optional.of(id), target(showing(new View.Tasks("7"), id), Key.CANCEL));
     }

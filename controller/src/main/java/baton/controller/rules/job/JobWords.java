@@ -3,6 +3,8 @@ package baton.controller.rules.job;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
+import baton.protocol.type.JobId;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 
@@ -26,17 +28,25 @@ public final class JobWords {
 
   private JobWords() {}
 
+  /**
+   * Names no task but the record's own. When its last tasks are cancelled by number, an array's
+   * record forgets them, and is {@code 7_[]}: {@code 7} would name those that run too.
+   */
   public static String id(Job job) {
     if (JobArrays.isTask(job)) {
       return job.arrayJobId() + "_" + job.arrayTaskId();
     }
-    if (JobArrays.isUnsplit(job) && !job.arrayPendingTasks().isEmpty()) {
-      String tasks = JobArrays.text(job.arrayPendingTasks().toBitSet(), LONGEST_TASK_LIST);
-      return job.arrayJobId() + "_[" + tasks + "]";
+    if (JobArrays.isUnsplit(job)) {
+      return id(job.arrayJobId(), job.arrayPendingTasks().toBitSet());
     }
     return HetGroups.isComponent(job)
         ? HetGroups.leaderOf(job) + "+" + job.hetOffset()
         : job.id().toString();
+  }
+
+  /** Some tasks of an array. No command accepts a list that is empty or was cut short. */
+  public static String id(JobId array, BitSet tasks) {
+    return array + "_[" + JobArrays.text(tasks, LONGEST_TASK_LIST) + "]";
   }
 
   public static String state(Job job) {

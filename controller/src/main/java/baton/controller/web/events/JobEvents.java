@@ -9,10 +9,12 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobWords;
+import baton.controller.rules.job.RunTime;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.WireTimes;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
@@ -88,6 +90,7 @@ final class JobEvents {
         seconds(job.submitTime()),
         ran ? seconds(job.startTime()) : null,
         finished ? seconds(job.endTime()) : null,
+        finished && ran ? RunTime.seconds(job, WireTimes.seconds(job.endTime())) : null,
         ran ? nodes(job) : null);
   }
 

@@ -1,10 +1,14 @@
 package baton.controller.web.jobs;
 
+import baton.controller.rules.job.ArrayLead;
+import baton.controller.rules.job.ArrayLead.Phase;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobSelector;
 import baton.controller.web.ApiCall;
 import baton.controller.web.events.JobEvent;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,24 +17,23 @@ import java.util.TreeMap;
 
 /** Rows for jobs that have left the queue, made from their last events. These have no sizes. */
 final class ForgottenJobs {
+  private static final Comparator<JobEvent> LEAD_FIRST =
+      ArrayLead.order(
+          event -> event.state().equals("COMPLETED") ? Phase.COMPLETED : Phase.UNSUCCESSFUL,
+          event -> Objects.requireNonNullElse(event.arrayTaskId(), ArrayLead.SEVERAL_TASKS));
+
   private ForgottenJobs() {}
 
   static Optional<JobRow> row(ApiCall call, JobSelector id, List<JobEvent> events) {
     if (events.isEmpty()) {
       return Optional.empty();
     }
-    // An array counts as completed only if all its tasks have.
-    JobEvent job =
-        events.stream()
-            .filter(event -> !event.state().equals("COMPLETED"))
-            .findFirst()
-            .orElse(events.get(0));
+    JobEvent job = Collections.min(events, LEAD_FIRST);
     boolean array = id.task() == null && Objects.equals(job.arrayJobId(), id.job().value());
     boolean lacksFailedTask =
         array
             && job.state().equals("COMPLETED")
             && events.stream().anyMatch(event -> Boolean.TRUE.equals(event.arrayFailed()));
-    boolean ran = job.startTime() != null && job.endTime() != null;
     return Optional.of(
         new JobRow(
             array || id.task() != null ? id.toString() : job.id(),
@@ -52,7 +55,7 @@ final class ForgottenJobs {
             job.startTime(),
             /* expectedStart= */ null,
             job.endTime(),
-            ran ? Math.max(0, job.endTime() - job.startTime()) : 0,
+            Objects.requireNonNullElse(job.elapsedSeconds(), 0L),
             /* timeLimitSeconds= */ null,
             lacksFailedTask ? null : job.exitCode(),
             lacksFailedTask ? null : job.signal(),

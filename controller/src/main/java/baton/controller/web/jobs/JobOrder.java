@@ -5,6 +5,7 @@ import baton.controller.model.Job;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobWords;
+import baton.controller.rules.job.RunTime;
 import baton.controller.web.ApiError;
 import baton.protocol.type.WireTimes;
 import java.util.Arrays;
@@ -96,7 +97,7 @@ record JobOrder(Key key, boolean descending) {
       case PRIORITY -> job.priority();
       case NODES -> nodes(job);
       case SUBMIT_TIME -> WireTimes.seconds(job.submitTime());
-      case ELAPSED_SECONDS -> JobRows.elapsedSeconds(job, now);
+      case ELAPSED_SECONDS -> RunTime.seconds(job, now);
     };
   }
 

@@ -4,7 +4,8 @@ import java.util.Map;
 
 /**
  * One line of the queue: a job, or a whole array. What does not apply is null. Times are epoch
- * seconds. An array's row shows the size and times of its first task in the list's order.
+ * seconds. An array's row shows the size and times of one task ({@link
+ * baton.controller.rules.job.ArrayLead}).
  *
  * @param id as Slurm's commands accept it, such as {@code 7}, {@code 7_3} or {@code 7_[4-9]}
  * @param own whether the job belongs to the viewer

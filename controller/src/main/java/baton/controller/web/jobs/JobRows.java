@@ -8,6 +8,7 @@ import baton.controller.query.LargestNodes;
 import baton.controller.query.Requester;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobWords;
+import baton.controller.rules.job.RunTime;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;
@@ -34,15 +35,20 @@ final class JobRows {
     this.largestNodes = new LargestNodes(state);
   }
 
-  /**
-   * @param tasks the counts of the array that the job stands for; null if it stands for itself
-   */
-  JobRow row(Job job, Map<String, Long> tasks) {
+  JobRow row(Job job) {
+    return row(JobWords.id(job), job, null);
+  }
+
+  JobRow row(ArrayRow array) {
+    return row(array.id(), array.lead(), array.tasks());
+  }
+
+  private JobRow row(String id, Job job, Map<String, Long> tasks) {
     JobInfo info = JobView.of(state, job, requester, largestNodes);
     boolean pending = JobLifecycle.isPending(job);
     boolean exited = JobLifecycle.isFinished(job) && job.exitCode() < NoVal.NO_VAL;
     return new JobRow(
-        tasks == null ? JobWords.id(job) : job.arrayJobId().toString(),
+        id,
         Objects.requireNonNullElse(info.jobName(), ""),
         JobWords.user(job),
         job.request().userId().equals(requester.uid()),
@@ -65,7 +71,7 @@ final class JobRows {
         pending ? null : time(info.startTime()),
         pending ? time(info.startTime()) : null,
         pending ? null : time(info.endTime()),
-        elapsedSeconds(job, WireTimes.seconds(requester.now())),
+        RunTime.seconds(job, WireTimes.seconds(requester.now())),
         info.timeLimit() < NoVal.NO_VAL ? info.timeLimit() * SECONDS_PER_MINUTE : null,
         exited ? (int) ((job.exitCode() >> Byte.SIZE) & CODE_OF_STATUS) : null,
         exited ? (int) (job.exitCode() & SIGNAL_OF_STATUS) : null,
@@ -87,22 +93,6 @@ final class JobRows {
         text(info.comment()),
         text(info.tresAllocated() == null ? info.tresRequested() : info.tresAllocated()),
         info.restartCount());
-  }
-
-  /** How long a job has run, without the time that it was suspended. */
-  static long elapsedSeconds(Job job, long now) {
-    if (JobLifecycle.isPending(job) || job.startTime() == null) {
-      return 0;
-    }
-    if (JobLifecycle.isSuspended(job)) {
-      return job.beforeSuspendSeconds();
-    }
-    long until = JobLifecycle.isFinished(job) ? WireTimes.seconds(job.endTime()) : now;
-    return Math.max(
-        0,
-        job.suspendTime() == null
-            ? until - WireTimes.seconds(job.startTime())
-            : until - WireTimes.seconds(job.suspendTime()) + job.beforeSuspendSeconds());
   }
 
   /** What the job holds in all, or else what it asks for. */

@@ -8,9 +8,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.query.Visibility;
-import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobSelector;
-import baton.controller.rules.job.JobWords;
 import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
@@ -20,10 +18,8 @@ import baton.protocol.type.NoVal;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
@@ -97,7 +93,10 @@ public final class JobsApi {
     List<JobRow> rows = new ArrayList<>();
     Failures failures = new Failures();
     failures.each(
-        "listing job", jobs, Job::id, job -> rows.add(maker.row(job, selection.tasksOf(job))));
+        "listing job",
+        jobs,
+        Job::id,
+        job -> rows.add(selection.arrayOf(job).map(maker::row).orElseGet(() -> maker.row(job))));
     quarantine.failed(failures.all());
     requireRoom(rows);
     return new JobPage(
@@ -149,24 +148,23 @@ public final class JobsApi {
           .map(row -> new JobDetail(now(call), row, null))
           .orElseThrow(() -> unknown(id));
     }
-    List<Job> sorted = JobOrder.DEFAULT.sorted(records, now(call));
-    boolean array = id.task() == null && id.job().equals(sorted.get(0).arrayJobId());
-    Job first = array ? standingFor(sorted) : sorted.get(0);
+    Job first = records.get(0);
     JobRows maker = new JobRows(call.state(), call.requester());
-    return new JobDetail(
-        now(call), maker.row(first, array ? tasks(records) : null), maker.submission(first));
+    if (id.task() != null || !id.job().equals(first.arrayJobId())) {
+      return new JobDetail(now(call), maker.row(first), maker.submission(first));
+    }
+    ArrayRow array = withForgottenTasks(ArrayRow.of(records, true), records);
+    return new JobDetail(now(call), maker.row(array), maker.submission(array.lead()));
   }
 
-  /** An array counts as completed only if all its tasks have, also those that left the queue. */
-  private static Job standingFor(List<Job> tasks) {
-    Optional<Job> other =
-        tasks.stream().filter(job -> job.state() != JobState.COMPLETE).findFirst();
-    if (other.isPresent()) {
-      return other.get();
+  /** An array counts as completed only if the tasks that have left the queue did too. */
+  private static ArrayRow withForgottenTasks(ArrayRow array, List<Job> records) {
+    if (array.lead().state() != JobState.COMPLETE
+        || records.stream().allMatch(job -> job.arrayHighestExit() == 0)) {
+      return array;
     }
-    return tasks.stream().allMatch(job -> job.arrayHighestExit() == 0)
-        ? tasks.get(0)
-        : tasks.get(0).toBuilder().state(JobState.FAILED).exitCode(NoVal.NO_VAL).build();
+    Job failed = array.lead().toBuilder().state(JobState.FAILED).exitCode(NoVal.NO_VAL).build();
+    return new ArrayRow(array.id(), failed, array.tasks());
   }
 
   /** A hidden job gets the same answer, so that its existence stays private. */
@@ -175,13 +173,6 @@ public final class JobsApi {
         HttpAnswer.NOT_FOUND,
         "Job %s never existed, is not visible to you, or ended too long ago. Try sacct."
             .formatted(id));
-  }
-
-  private static Map<String, Long> tasks(List<Job> records) {
-    Map<String, Long> tasks = new TreeMap<>();
-    records.forEach(
-        job -> tasks.merge(JobWords.state(job), (long) JobArrays.jobCount(job), Long::sum));
-    return tasks;
   }
 
   private static long now(ApiCall call) {

@@ -1,15 +1,17 @@
 package baton.controller.web.jobs;
 
 import baton.controller.model.Job;
-import baton.controller.model.JobState;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobWords;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -17,11 +19,11 @@ import java.util.stream.IntStream;
 /** The rows that a filter leaves, on all pages. Immutable, so viewers can share it. */
 final class Selection {
   private static final long ROW_BYTES = 16;
-  private static final long ARRAY_BYTES = 200;
+  private static final long ARRAY_BYTES = 300;
 
-  private final List<Job> rows = new ArrayList<>();
+  private final List<Job> rows;
   private final Map<String, Long> states = new TreeMap<>();
-  private final Map<JobId, Map<String, Long>> arrays = new HashMap<>();
+  private final Map<JobId, ArrayRow> arrays = new HashMap<>();
 
   /** The uid of each row: finding one viewer's rows must not visit every job. */
   private final long[] owners;
@@ -32,40 +34,33 @@ final class Selection {
    * @param jobs in the order of the rows
    */
   Selection(List<Job> jobs, Predicate<Job> visible, JobFilter filter) {
-    Map<JobId, Job> leads = new HashMap<>();
+    List<Job> selected = new ArrayList<>();
+    Map<JobId, List<Job>> grouped = new HashMap<>();
+    Set<JobId> narrowed = new HashSet<>();
     for (Job job : jobs) {
-      if (filter.admits(job) && visible.test(job)) {
-        add(job, filter, leads);
+      boolean isSelected = filter.admits(job) && visible.test(job);
+      if (isSelected) {
+        String state = JobWords.state(job);
+        states.merge(state, (long) JobArrays.jobCount(job), Long::sum);
+        isSelected = filter.admitsState(state);
+      }
+      boolean sharesRow = JobArrays.isPart(job) && filter.array().isEmpty();
+      if (isSelected) {
+        selected.add(job);
+        if (sharesRow) {
+          grouped.computeIfAbsent(job.arrayJobId(), any -> new ArrayList<>()).add(job);
+        }
+      } else if (sharesRow) {
+        narrowed.add(job.arrayJobId());
       }
     }
-    rows.removeIf(
-        row ->
-            JobArrays.isPart(row)
-                && !leads.getOrDefault(row.arrayJobId(), row).id().equals(row.id()));
+    grouped.forEach((id, records) -> arrays.put(id, ArrayRow.of(records, !narrowed.contains(id))));
+    rows = selected.stream().filter(this::hasRow).toList();
     owners = rows.stream().mapToLong(job -> job.request().userId().value()).toArray();
   }
 
-  /**
-   * @param leads the task that stands for each array: the first that has not succeeded, if any
-   */
-  private void add(Job job, JobFilter filter, Map<JobId, Job> leads) {
-    String state = JobWords.state(job);
-    long count = JobArrays.jobCount(job);
-    states.merge(state, count, Long::sum);
-    if (!filter.admitsState(state)) {
-      return;
-    }
-    if (!JobArrays.isPart(job) || filter.array().isPresent()) {
-      rows.add(job);
-      return;
-    }
-    Map<String, Long> tasks = arrays.computeIfAbsent(job.arrayJobId(), any -> new TreeMap<>());
-    Job lead = leads.get(job.arrayJobId());
-    if (lead == null || (lead.state() == JobState.COMPLETE && job.state() != JobState.COMPLETE)) {
-      leads.put(job.arrayJobId(), job);
-      rows.add(job);
-    }
-    tasks.merge(state, count, Long::sum);
+  private boolean hasRow(Job job) {
+    return arrayOf(job).map(array -> array.lead().id().equals(job.id())).orElse(true);
   }
 
   /** About how many bytes of memory it takes. */
@@ -81,9 +76,9 @@ final class Selection {
     return states;
   }
 
-  /** The counts of the array that a row stands for; null for a single job. */
-  Map<String, Long> tasksOf(Job row) {
-    return JobArrays.isPart(row) ? arrays.get(row.arrayJobId()) : null;
+  /** The array that a row stands for; empty for a single job. */
+  Optional<ArrayRow> arrayOf(Job row) {
+    return Optional.ofNullable(JobArrays.isPart(row) ? arrays.get(row.arrayJobId()) : null);
   }
 
   List<Job> page(int offset, int limit) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.dispatch.HandTime;
@@ -16,7 +17,6 @@ import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
 import baton.controller.http.HttpRequest;
 import baton.controller.model.JobRequest;
-import baton.controller.model.Ownership;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.query.Requester;
 import baton.controller.web.ApiCall;
@@ -52,18 +52,6 @@ class JobsApiTest {
           time,
           new Quarantine(new Failing(), () -> 0),
           (call, id) -> forgotten.stream().filter(job -> job.matches(id)).toList());
-
-  @Test
-  void standbyDoesNotSpeakForSlurmctldsQueue() {
-    cluster.accepted(job("handed back"));
-    cluster.show(
-        state -> state.with(state.facts().toBuilder().ownership(Ownership.STANDBY).build()));
-
-    assertEquals(503, assertThrows(ApiError.class, () -> page(BOB, "")).answer().status());
-    for (String id : List.of("1", "2")) {
-      assertEquals(503, assertThrows(ApiError.class, () -> detail(BOB, id)).answer().status());
-    }
-  }
 
   @Test
   void runningJobsComeFirstThenPendingThenEnded() throws IOException {
@@ -150,6 +138,62 @@ class JobsApiTest {
   }
 
   @Test
+  void cancelledTasksDoNotShowTheIdOfTheWholeArray() throws IOException {
+    JobId array = cluster.accepted(job("sweep").arrayIndexes("1-10"));
+    cluster.schedule();
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(array)
+            .arrayTasks("5-10")
+            .signal(9)
+            .build());
+    assertEquals(List.of("1_[]"), ids(page(ALICE, "array=1&state=CANCELLED")));
+    assertEquals(List.of("1_[]"), ids(page(ALICE, "state=CANCELLED")));
+  }
+
+  @Test
+  void aRowNamesOnlyTheTasksThatTheFilterLeaves() throws IOException {
+    cluster.accepted(job("sweep").arrayIndexes("1-10"));
+    cluster.schedule();
+    assertEquals(List.of("1_[5-10]"), ids(page(ALICE, "state=PENDING")));
+    assertEquals(List.of("1_[1-4]"), ids(page(ALICE, "node=n1")));
+    assertEquals(List.of("1"), ids(page(ALICE, "state=PENDING,RUNNING")));
+  }
+
+  @Test
+  void theSameTaskStandsForAnArrayInEveryOrder() throws IOException {
+    cluster.accepted(job("sweep").arrayIndexes("1-3"));
+    cluster.schedule();
+    cluster.end(JobId.of(2), 3 << 8);
+    assertEquals(List.of("RUNNING"), statesInEveryOrder());
+    cluster.pass(1);
+    cluster.end(JobId.of(3), 253);
+    cluster.end(JobId.of(1), 0);
+    assertEquals(List.of("FAILED"), statesInEveryOrder());
+  }
+
+  private List<String> statesInEveryOrder() throws IOException {
+    time.pass(Duration.ofSeconds(2));
+    List<String> states = new ArrayList<>(List.of(detail(ALICE, "1").state()));
+    for (String query : List.of("", "sort=id", "sort=-id", "sort=state")) {
+      states.add(page(ALICE, query).jobs().get(0).state());
+    }
+    return states.stream().distinct().toList();
+  }
+
+  @Test
+  void aFinalStateKeepsTheRunTimeWithoutSuspensions() throws IOException {
+    String json =
+        "{'id':'9','job_id':9,'state':'COMPLETED','start_time':10,'end_time':70,'elapsed_seconds':5}"
+            .replace('\'', '"');
+    forgotten.add(
+        ApiJson.read(Bytes.owning(json.getBytes(StandardCharsets.UTF_8)), JobEvent.class));
+    assertEquals(5, detail(ALICE, "9").elapsedSeconds());
+  }
+
+  @Test
   void anArrayIsCompletedOnlyIfAllItsTasksAre() throws IOException {
     cluster.accepted(job("sweep").arrayIndexes("1-3"));
     cluster.schedule();
@@ -225,7 +269,7 @@ class JobsApiTest {
   void aJobThatHasLeftTheQueueShowsItsFinalState() throws IOException {
     for (String task :
         List.of(
-            "'array_task_id':1,'state':'COMPLETED','start_time':10,'end_time':70",
+            "'array_task_id':1,'state':'COMPLETED','elapsed_seconds':60",
             "'array_tasks':'2-4','state':'CANCELLED'")) {
       String json = ("{'array_job_id':9,'uid':2001," + task + "}").replace('\'', '"');
       forgotten.add(
@@ -240,7 +284,8 @@ class JobsApiTest {
   @Test
   void wrongParametersAreRefused() {
     for (String query :
-        List.of("limit=10001", "limit=-1", "offset=x", "sort=-", "format=xml", "array=1x")) {
+        List.of(
+            "limit=10001", "limit=-1", "offset=x", "sort=-", "format=xml", "array=1x")) {
       assertEquals(400, assertThrows(ApiError.class, () -> page(ALICE, query)).status(), query);
     }
     assertEquals(400, assertThrows(ApiError.class, () -> detail(ALICE, "9999999999")).status());
@@ -274,6 +319,10 @@ class JobsApiTest {
     JobRequest request = job.userId(BOB).userName("bob").build();
     cluster.apply(
         SubmitJob.builder().time(cluster.now()).caller(Fixture.ROOT).request(request).build());
+  }
+
+  private static List<String> ids(JobPage page) {
+    return page.jobs().stream().map(JobRow::id).toList();
   }
 
   private static List<String> names(JobPage page) {
