@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -27,7 +28,8 @@ import java.util.function.Function;
 
 /**
  * Registers the API's endpoints, and does for each request what none may forget: it identifies the
- * viewer, waits until the local state is current (ADR 0035), and contains bugs. Thread-safe.
+ * viewer, refuses unknown parameters, waits until the local state is current (ADR 0035), and
+ * contains bugs. Thread-safe.
  */
 public final class Api {
   private static final Duration CURRENT_WITHIN = Duration.ofSeconds(3);
@@ -49,6 +51,10 @@ public final class Api {
   private final Login login;
   private final Function<Duration, CompletionStage<Boolean>> current;
   private final Executor readers;
+  private final boolean onlyOnBaton;
+
+  /** Null admits any. */
+  private final Set<String> parameters;
 
   /**
    * @param current waits until the local state is current, for at most the given time
@@ -60,6 +66,19 @@ public final class Api {
       Login login,
       Function<Duration, CompletionStage<Boolean>> current,
       Executor readers) {
+    this(routes, context, login, current, readers, false, Set.of());
+  }
+
+  private Api(
+      HttpRoutes routes,
+      RpcContext context,
+      Login login,
+      Function<Duration, CompletionStage<Boolean>> current,
+      Executor readers,
+      boolean onlyOnBaton,
+      Set<String> parameters) {
+    this.onlyOnBaton = onlyOnBaton;
+    this.parameters = parameters;
     this.routes = routes;
     this.context = context;
     this.login = login;
@@ -69,18 +88,46 @@ public final class Api {
 
   /** The same API for endpoints that run on other threads. */
   public Api on(Executor threads) {
-    return new Api(routes, context, login, current, threads);
+    return new Api(routes, context, login, current, threads, onlyOnBaton, parameters);
   }
 
   /** The same API for endpoints that must also answer without a quorum. */
   public Api withoutQuorum() {
-    return new Api(routes, context, login, any -> CompletableFuture.completedStage(true), readers);
+    return new Api(
+        routes,
+        context,
+        login,
+        any -> CompletableFuture.completedStage(true),
+        readers,
+        onlyOnBaton,
+        parameters);
   }
 
   /** The same API for the endpoints that log a viewer in. Their viewer is anonymous. */
   public Api withoutLogin() {
     Login nobody = request -> CompletableFuture.completedStage(Viewer.ANONYMOUS);
-    return new Api(routes, context, nobody, current, readers);
+    return new Api(routes, context, nobody, current, readers, onlyOnBaton, parameters);
+  }
+
+  /**
+   * The same API for endpoints that refuse while slurmctld runs the cluster. The state here is then
+   * empty, or as old as the handback.
+   */
+  public Api onlyOnBaton() {
+    return new Api(routes, context, login, current, readers, true, parameters);
+  }
+
+  /**
+   * The same API for endpoints with these query parameters. Others are refused, because a misspelt
+   * filter would select everything.
+   */
+  public Api taking(String... names) {
+    return new Api(routes, context, login, current, readers, onlyOnBaton, Set.of(names));
+  }
+
+  /** The same API for an endpoint whose query another party makes. */
+  public Api takingAnything() {
+    return new Api(routes, context, login, current, readers, onlyOnBaton, null);
   }
 
   public void get(String pattern, Endpoint endpoint) {
@@ -116,6 +163,7 @@ public final class Api {
 
   private CompletionStage<HttpAnswer> serve(
       HttpRequest request, Viewer viewer, AsyncEndpoint endpoint) {
+    requireKnownParameters(request);
     return current
         .apply(CURRENT_WITHIN)
         .thenAccept(Api::requireCurrent)
@@ -142,6 +190,19 @@ public final class Api {
         answer.stream().map(writer -> writer.andThen(closer)));
   }
 
+  private void requireKnownParameters(HttpRequest request) {
+    for (String name : request.query().keySet()) {
+      if (parameters != null && !parameters.contains(name)) {
+        String known =
+            parameters.isEmpty()
+                ? "This route takes none."
+                : "Use one of: " + String.join(", ", new TreeSet<>(parameters)) + ".";
+        throw new ApiError(
+            HttpAnswer.BAD_REQUEST, "'%s' is not a known parameter. %s".formatted(name, known));
+      }
+    }
+  }
+
   private static void requireCurrent(boolean isCurrent) {
     if (!isCurrent) {
       throw new ApiError(
@@ -161,6 +222,10 @@ public final class Api {
 
   private ApiCall call(HttpRequest request, Viewer viewer, Set<String> groups) {
     ClusterState state = context.snapshots().current();
+    if (onlyOnBaton && !state.facts().ownership().runs()) {
+      throw new ApiError(
+          HttpAnswer.UNAVAILABLE, "Baton does not run this cluster now. Use squeue and sinfo.");
+    }
     Requester requester =
         new Requester(
             viewer.uid(),

@@ -13,15 +13,16 @@ import baton.controller.query.Requester;
 public record ApiCall(HttpRequest request, Viewer viewer, ClusterState state, Requester requester) {
 
   /**
-   * While slurmctld runs the cluster, the state here is empty or as old as the handback.
+   * A query parameter that is {@code true} or {@code false}.
    *
-   * @throws ApiError if Baton does not run the cluster
+   * @throws ApiError if it is something else
    */
-  public void requireClusterOnBaton() {
-    if (!state.facts().ownership().runs()) {
-      throw new ApiError(
-          HttpAnswer.UNAVAILABLE, "Baton does not run this cluster now. Use squeue and sinfo.");
-    }
+  public boolean flag(String name, boolean otherwise) {
+    return switch (request.parameter(name).orElse(Boolean.toString(otherwise))) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw new ApiError(HttpAnswer.BAD_REQUEST, name + " is true or false.");
+    };
   }
 
   /**

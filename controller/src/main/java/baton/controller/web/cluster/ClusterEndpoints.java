@@ -27,14 +27,18 @@ public final class ClusterEndpoints {
 
   public void register(Api api) {
     api.get("/api/v1/cluster", call -> ApiJson.answer(seen(call).summary()));
-    api.get("/api/v1/partitions", call -> ApiJson.answer(partitions(call)));
-    api.get("/api/v1/nodes", call -> ApiJson.answer(nodes(call)));
-    api.get("/api/v1/nodes/{name}", call -> ApiJson.answer(node(call)));
-    api.get("/api/v1/node-grid", call -> ApiJson.answer(grid(call)));
+    Api onBaton = api.onlyOnBaton();
+    onBaton.get("/api/v1/partitions", call -> ApiJson.answer(partitions(call)));
+    onBaton
+        .taking("state", "search", "free_gpus", "partition", "offset", "limit")
+        .get("/api/v1/nodes", call -> ApiJson.answer(nodes(call)));
+    onBaton.get("/api/v1/nodes/{name}", call -> ApiJson.answer(node(call)));
+    onBaton
+        .taking("state", "search", "free_gpus")
+        .get("/api/v1/node-grid", call -> ApiJson.answer(grid(call)));
   }
 
   PartitionList partitions(ApiCall call) {
-    call.requireClusterOnBaton();
     if (PartitionAnswers.denied(call.state(), call.requester())) {
       throw withheld("partitions");
     }
@@ -90,7 +94,6 @@ public final class ClusterEndpoints {
   }
 
   private static void requireNodes(ApiCall call) {
-    call.requireClusterOnBaton();
     if (NodeAnswers.denied(call.state(), call.requester())) {
       throw withheld("nodes");
     }

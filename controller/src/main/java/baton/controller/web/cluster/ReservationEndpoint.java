@@ -39,14 +39,16 @@ public final class ReservationEndpoint {
   }
 
   public void register(Api api) {
-    api.add(
-        "GET",
-        "/api/v1/reservations",
-        call -> api.nameForReservations(call).thenApplyAsync(name -> answer(call, name), threads));
+    api.onlyOnBaton()
+        .taking("offset", "limit")
+        .add(
+            "GET",
+            "/api/v1/reservations",
+            call ->
+                api.nameForReservations(call).thenApplyAsync(name -> answer(call, name), threads));
   }
 
   private HttpAnswer answer(ApiCall call, String userName) {
-    call.requireClusterOnBaton();
     Failures failures = new Failures();
     ReservationList list = list(call, userName, ZoneId.systemDefault(), failures);
     context.quarantine().failed(failures.all());

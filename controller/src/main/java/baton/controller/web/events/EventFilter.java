@@ -23,8 +23,6 @@ import java.util.stream.Stream;
 
 /** What a watcher has asked for. A record must match one value of each parameter that is given. */
 final class EventFilter {
-  private static final Set<String> PARAMETERS =
-      Set.of("id", "name", "user", "partition", "state", "kind", "ended", "mode", "after");
   private static final Set<String> STATES =
       Stream.of(
               Stream.of(JobState.values()).map(JobWords::state),
@@ -48,10 +46,9 @@ final class EventFilter {
   /**
    * Reads the query.
    *
-   * @throws ApiError if it is wrong. A misspelt filter would otherwise select everything
+   * @throws ApiError if a value is wrong
    */
   EventFilter(HttpRequest request) {
-    require("parameter", request.query().keySet(), PARAMETERS);
     ids =
         list(request, "id").stream()
             .map(EventFilter::selector)

@@ -110,7 +110,9 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
   }
 
   public void register(Api api) {
-    api.add("GET", "/events", this::open);
+    api.onlyOnBaton()
+        .taking("id", "name", "user", "partition", "state", "kind", "ended", "mode", "after")
+        .add("GET", "/events", this::open);
   }
 
   /**

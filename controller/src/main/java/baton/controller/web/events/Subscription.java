@@ -27,10 +27,6 @@ final class Subscription {
    * @throws ApiError if the request is wrong
    */
   Subscription(ApiCall call) {
-    if (!call.state().facts().ownership().runs()) {
-      throw new ApiError(
-          HttpAnswer.UNAVAILABLE, "Baton does not run this cluster now, so it has no events.");
-    }
     filter = new EventFilter(call.request());
     sight = new Sight(call);
     user = call.viewer().uid();

@@ -48,28 +48,21 @@ public final class ExplanationEndpoint implements AutoCloseable {
   }
 
   public ExplanationEndpoint register(Api api) {
-    api.add(
-        "GET",
-        "/api/v1/jobs/{id}/explanation",
-        call -> {
-          call.requireClusterOnBaton();
-          boolean forecast = wantsForecast(call);
-          ExecutorService thread = forecast ? forecasts : conditions;
-          return turns.take(
-              call.viewer().uid(),
-              () ->
-                  api.nameForReservations(call)
-                      .thenApplyAsync(name -> answer(call, name, forecast), thread));
-        });
+    api.onlyOnBaton()
+        .taking("forecast")
+        .add(
+            "GET",
+            "/api/v1/jobs/{id}/explanation",
+            call -> {
+              boolean forecast = call.flag("forecast", true);
+              ExecutorService thread = forecast ? forecasts : conditions;
+              return turns.take(
+                  call.viewer().uid(),
+                  () ->
+                      api.nameForReservations(call)
+                          .thenApplyAsync(name -> answer(call, name, forecast), thread));
+            });
     return this;
-  }
-
-  private static boolean wantsForecast(ApiCall call) {
-    return switch (call.request().parameter("forecast").orElse("true")) {
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw new ApiError(HttpAnswer.BAD_REQUEST, "forecast is true or false.");
-    };
   }
 
   private HttpAnswer answer(ApiCall call, String userName, boolean forecast) {

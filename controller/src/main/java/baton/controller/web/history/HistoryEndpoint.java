@@ -25,7 +25,7 @@ public final class HistoryEndpoint {
   }
 
   public void register(Api api) {
-    api.get("/api/v1/history", call -> ApiJson.answer(chart(call)));
+    api.taking("range").get("/api/v1/history", call -> ApiJson.answer(chart(call)));
   }
 
   HistoryChart chart(ApiCall call) {

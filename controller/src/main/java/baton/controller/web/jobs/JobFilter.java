@@ -49,7 +49,7 @@ record JobFilter(
     if (words.size() > MOST_WORDS) {
       throw new ApiError(HttpAnswer.BAD_REQUEST, "Search for at most " + MOST_WORDS + " words.");
     }
-    boolean mine = call.request().parameter("mine").orElse("").equals("true");
+    boolean mine = call.flag("mine", false);
     return new JobFilter(
         names(call, "state").stream()
             .map(state -> state.toUpperCase(Locale.ROOT))

@@ -34,6 +34,22 @@ public final class JobsApi {
 
   private static final long MOST_CHARACTERS = 16L << 20;
 
+  private static final String[] LIST_PARAMETERS = {
+    "state",
+    "user",
+    "account",
+    "partition",
+    "node",
+    "reservation",
+    "mine",
+    "q",
+    "array",
+    "sort",
+    "offset",
+    "limit",
+    "format"
+  };
+
   private final long heapBytes;
   private final TimeSource time;
   private final Quarantine quarantine;
@@ -65,12 +81,11 @@ public final class JobsApi {
   }
 
   public void register(Api api) {
-    api.get("/api/v1/jobs", this::list);
-    api.get("/api/v1/jobs/{id}", call -> ApiJson.answer(detail(call)));
+    api.onlyOnBaton().taking(LIST_PARAMETERS).get("/api/v1/jobs", this::list);
+    api.onlyOnBaton().get("/api/v1/jobs/{id}", call -> ApiJson.answer(detail(call)));
   }
 
   HttpAnswer list(ApiCall call) {
-    call.requireClusterOnBaton();
     return switch (call.request().parameter("format").orElse("json")) {
       case "json" -> ApiJson.answer(page(call, DEFAULT_ROWS));
       case "csv" -> JobsCsv.answer(page(call, MOST_ROWS));
@@ -138,7 +153,6 @@ public final class JobsApi {
   }
 
   JobDetail detail(ApiCall call) {
-    call.requireClusterOnBaton();
     JobSelector id =
         JobSelector.parse(call.request().variable("id")).orElseThrow(ApiError::malformedJobId);
     Visibility visibility = new Visibility(call.state(), call.requester());

@@ -77,7 +77,7 @@ public final class OidcEndpoints {
   public void register(Api api) {
     Api open = api.withoutQuorum().withoutLogin();
     open.get(BEGIN, this::begin);
-    open.get(CALLBACK, this::finish);
+    open.takingAnything().get(CALLBACK, this::finish);
   }
 
   private HttpAnswer begin(ApiCall call) {

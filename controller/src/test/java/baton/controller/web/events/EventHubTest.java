@@ -362,7 +362,7 @@ class EventHubTest {
     assertEquals(List.of(), first.watch(BOB, "partition=other").jobs());
     assertEquals(
         List.of("9"), first.watch(BOB, "id=1,9").all("synced", Synced.class).get(0).unknown());
-    for (String wrong : List.of("id=x", "id=", "state=fine", "usr=1", "kind=step", "after=1")) {
+    for (String wrong : List.of("id=x", "id=", "state=fine", "kind=step", "after=1")) {
       assertEquals(400, refusal(first, ALICE, wrong), wrong);
     }
   }

@@ -285,7 +285,7 @@ class JobsApiTest {
   void wrongParametersAreRefused() {
     for (String query :
         List.of(
-            "limit=10001", "limit=-1", "offset=x", "sort=-", "format=xml", "array=1x")) {
+            "limit=10001", "limit=-1", "offset=x", "sort=-", "format=xml", "array=1x", "mine=1")) {
       assertEquals(400, assertThrows(ApiError.class, () -> page(ALICE, query)).status(), query);
     }
     assertEquals(400, assertThrows(ApiError.class, () -> detail(ALICE, "9999999999")).status());

@@ -55,6 +55,7 @@ public final class LoginSite implements AutoCloseable {
   public final HandTime time = new HandTime();
   public final Entrances entrances;
   public final Tokens tokens;
+  public final RpcContext context;
   public final Api api;
   private final HttpRoutes routes = new HttpRoutes();
   private volatile JwtSettings settings;
@@ -65,7 +66,7 @@ public final class LoginSite implements AutoCloseable {
     configure(false, "");
     tokens =
         new Tokens(new OwnTokens(() -> secrets, time), new JwtAuthenticator(() -> settings, time));
-    RpcContext context =
+    context =
         new RpcContext(
             null,
             state::get,
