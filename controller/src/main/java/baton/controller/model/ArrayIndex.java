@@ -9,6 +9,7 @@ import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -103,11 +104,22 @@ public record ArrayIndex(
 
   /** The same for some of its tasks. Costs no more than the span that they cover. */
   public List<JobId> tasksOf(JobId array, BitSet wanted) {
-    ArrayTask first = new ArrayTask(array, Math.max(0, wanted.nextSetBit(0)));
-    return tasks.range(first, new ArrayTask(array, wanted.length())).keys().stream()
-        .filter(key -> wanted.get((int) key.task()))
-        .map(tasks::require)
+    return span(array, wanted).entries().stream()
+        .filter(entry -> wanted.get((int) entry.getKey().task()))
+        .map(Map.Entry::getValue)
         .toList();
+  }
+
+  /** Those of some tasks that have no record of their own. */
+  public BitSet withoutRecords(JobId array, BitSet wanted) {
+    BitSet left = (BitSet) wanted.clone();
+    span(array, wanted).keys().forEach(key -> left.clear((int) key.task()));
+    return left;
+  }
+
+  private SortedTable<ArrayTask, JobId> span(JobId array, BitSet wanted) {
+    ArrayTask first = new ArrayTask(array, Math.max(0, wanted.nextSetBit(0)));
+    return tasks.range(first, new ArrayTask(array, wanted.length()));
   }
 
   /** How many records of an array are one task each. */

@@ -276,35 +276,55 @@ public record ClusterState(
 
   /** A state that is put together, table by table; what follows from them is derived. */
   public static final class Builder {
-    private ClusterConfig config = ClusterConfig.builder().build();
-    private ClusterFacts facts =
-        ClusterFacts.builder()
-            .nextJobId(JobId.of(1))
-            .nextEffectId(EffectId.of(1))
-            .format(Format.newest())
-            .build();
-    private SortedTable<JobId, Job> jobs = SortedTable.empty();
-    private SortedTable<NodeName, Node> nodes = SortedTable.empty();
-    private SortedTable<PartitionName, Partition> partitions = SortedTable.empty();
-    private SortedTable<EffectId, Effect> effects = SortedTable.empty();
-    private SortedTable<StepKey, Step> steps = SortedTable.empty();
-    private SortedTable<Uid, Crontab> crontabs = SortedTable.empty();
-    private OrderedTable<ReservationName, Reservation> reservations = OrderedTable.empty();
-    private OrderedTable<TriggerId, EventTrigger> triggers = OrderedTable.empty();
-    private Accounting accounting = Accounting.NONE;
-    private SortedTable<DbdMessageId, DbdMessage> dbdMessages = SortedTable.empty();
-    private SortedTable<JobCompId, JobCompRecord> jobCompRecords = SortedTable.empty();
-    private Usages usages = Usages.NONE;
-    private Machines machines = Machines.NONE;
-    private NodeOrder order = NodeOrder.EMPTY;
+    private ClusterConfig config;
+    private ClusterFacts facts;
+    private SortedTable<JobId, Job> jobs;
+    private SortedTable<NodeName, Node> nodes;
+    private SortedTable<PartitionName, Partition> partitions;
+    private SortedTable<EffectId, Effect> effects;
+    private SortedTable<StepKey, Step> steps;
+    private SortedTable<Uid, Crontab> crontabs;
+    private OrderedTable<ReservationName, Reservation> reservations;
+    private OrderedTable<TriggerId, EventTrigger> triggers;
+    private Accounting accounting;
+    private SortedTable<DbdMessageId, DbdMessage> dbdMessages;
+    private SortedTable<JobCompId, JobCompRecord> jobCompRecords;
+    private Usages usages;
+    private Machines machines;
+    private NodeOrder order;
 
     /** Null while it is to be derived anew. */
-    private NodeGroups groups = NodeGroups.NONE;
+    private NodeGroups groups;
 
     /** Null while it is to be derived anew. */
-    private StateIndex index = StateIndex.EMPTY;
+    private StateIndex index;
 
-    private Builder() {}
+    /** Not in field initializers: each changed record would pay for an empty cluster. */
+    private Builder() {
+      config = ClusterConfig.builder().build();
+      facts =
+          ClusterFacts.builder()
+              .nextJobId(JobId.of(1))
+              .nextEffectId(EffectId.of(1))
+              .format(Format.newest())
+              .build();
+      jobs = SortedTable.empty();
+      nodes = SortedTable.empty();
+      partitions = SortedTable.empty();
+      effects = SortedTable.empty();
+      steps = SortedTable.empty();
+      crontabs = SortedTable.empty();
+      reservations = OrderedTable.empty();
+      triggers = OrderedTable.empty();
+      accounting = Accounting.NONE;
+      dbdMessages = SortedTable.empty();
+      jobCompRecords = SortedTable.empty();
+      usages = Usages.NONE;
+      machines = Machines.NONE;
+      order = NodeOrder.EMPTY;
+      groups = NodeGroups.NONE;
+      index = StateIndex.EMPTY;
+    }
 
     private Builder(ClusterState from) {
       config = from.config;

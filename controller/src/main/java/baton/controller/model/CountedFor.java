@@ -2,7 +2,6 @@ package baton.controller.model;
 
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,11 +14,6 @@ import java.util.stream.Stream;
  */
 public record CountedFor(AssociationId association, QosId qos, List<PartitionName> partitions)
     implements Comparable<CountedFor> {
-  private static final Comparator<CountedFor> ORDER =
-      Comparator.comparing(CountedFor::association)
-          .thenComparing(CountedFor::qos)
-          .thenComparingInt(one -> one.partitions().size())
-          .thenComparing(one -> one.partitions().toString());
 
   /** Somebody, wherever his jobs may run. */
   public CountedFor(AssociationId association, QosId qos) {
@@ -42,6 +36,12 @@ public record CountedFor(AssociationId association, QosId qos, List<PartitionNam
 
   @Override
   public int compareTo(CountedFor other) {
-    return ORDER.compare(this, other);
+    int order = association.compareTo(other.association);
+    order = order == 0 ? qos.compareTo(other.qos) : order;
+    order = order == 0 ? Integer.compare(partitions.size(), other.partitions.size()) : order;
+    // each search ends at an equal key, which needs no text
+    return order != 0 || partitions.equals(other.partitions)
+        ? order
+        : partitions.toString().compareTo(other.partitions.toString());
   }
 }

@@ -60,10 +60,7 @@ public final class ArrayRecords {
   public static BitSet unknown(Change change, JobId array, BitSet tasks) {
     BitSet unknown = (BitSet) tasks.clone();
     unknown.andNot(unsplit(change, array));
-    for (JobId id : change.arrays().tasksOf(array, unknown)) {
-      unknown.clear((int) change.job(id).arrayTaskId());
-    }
-    return unknown;
+    return change.arrays().withoutRecords(array, unknown);
   }
 
   /** The record of a known task: its own, or the one that stands for it. */

@@ -117,8 +117,13 @@ public final class ArraySplit {
 
   /** Gives each of these tasks a record of its own. */
   public static void split(Change change, Job head, BitSet tasks) {
+    split(change, head, tasks.stream().toArray());
+  }
+
+  /** The same for a few tasks of a large array, which need no bitmap. */
+  public static void split(Change change, Job head, int[] tasks) {
     ArraySplit split = new ArraySplit(change, head);
-    for (int task = tasks.nextSetBit(0); task >= 0; task = tasks.nextSetBit(task + 1)) {
+    for (int task : tasks) {
       change.put(split.take(task).toBuilder());
     }
     split.finish();

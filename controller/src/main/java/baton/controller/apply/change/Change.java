@@ -39,6 +39,7 @@ public final class Change extends ChangingState {
 
   private final List<Failure> passedOver = new ArrayList<>();
   private final List<Object> without = new ArrayList<>();
+  private final SharedRequests requests = new SharedRequests();
 
   public Change(ClusterState before, Instant now) {
     super(before);
@@ -177,6 +178,7 @@ public final class Change extends ChangingState {
     Job from = old == null ? arrayOf(draft) : old;
     Job job =
         draft.toBuilder()
+            .request(requests.of(from, draft))
             .version(old == null ? 1 : old.version() + 1)
             .sluid(sluid(old, draft))
             .waitedFor(waitedFor(from, draft))

@@ -12,14 +12,15 @@ import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** Finds the jobs whose dependencies may be decided by some that have changed. For one command. */
 final class DependentSearch {
@@ -72,6 +73,10 @@ final class DependentSearch {
   }
 
   private static List<JobId> ofTask(Change change, Job task) {
+    Set<JobId> dependents = change.dependents(task.arrayJobId());
+    if (dependents.isEmpty()) {
+      return List.of();
+    }
     return change
         .state()
         .index()
@@ -79,7 +84,7 @@ final class DependentSearch {
         .afterTasks()
         .of(task.arrayJobId(), task.arrayTaskId())
         .stream()
-        .filter(change.dependents(task.arrayJobId())::contains)
+        .filter(dependents::contains)
         .toList();
   }
 
@@ -112,12 +117,10 @@ final class DependentSearch {
   private static Set<JobId> likes(Change change, Job stirred) {
     Set<JobId> alone = new TreeSet<>();
     if (JobArrays.isUnsplit(stirred) && waitsAnew(change, stirred)) {
-      part(change, stirred.id(), stirred.arrayPendingTasks().toBitSet(), alone);
+      part(change, stirred.id(), stirred.arrayPendingTasks().indices(), alone);
     } else if (JobArrays.isTask(stirred) && JobLifecycle.isCompleted(stirred)) {
-      BitSet task = new BitSet();
-      task.set((int) stirred.arrayTaskId());
       for (JobId id : ofTask(change, stirred)) {
-        part(change, id, task, alone);
+        part(change, id, IntStream.of((int) stirred.arrayTaskId()), alone);
       }
     }
     return alone;
@@ -133,25 +136,25 @@ final class DependentSearch {
     return open != null && (before == null || !open.equals(StateIndex.openDependency(before)));
   }
 
-  static void part(Change change, JobId id, BitSet candidates, Set<JobId> alone) {
+  static void part(Change change, JobId id, IntStream candidates, Set<JobId> alone) {
     Job head = change.job(id);
     // an array that ended as it came, and was never changed since, is stirred once more: forgotten
     if (head == null || !JobArrays.isUnsplit(head) || !JobLifecycle.isPending(head)) {
       return;
     }
-    BitSet tasks = head.arrayPendingTasks().toBitSet();
-    tasks.and(candidates);
+    BitString pending = head.arrayPendingTasks();
     List<JobId> arrays =
         Dependencies.corresponding(DependencyExpression.of(StateIndex.openDependency(head)));
-    for (int task = tasks.nextSetBit(0); task >= 0; task = tasks.nextSetBit(task + 1)) {
-      if (!Dependencies.standsAlone(Dependencies.Known.of(change.state()), arrays, task)) {
-        tasks.clear(task);
-      }
-    }
-    if (!tasks.isEmpty()) {
+    Dependencies.Known known = Dependencies.Known.of(change.state());
+    int[] tasks =
+        candidates
+            .filter(task -> task < pending.size() && pending.get(task))
+            .filter(task -> Dependencies.standsAlone(known, arrays, task))
+            .toArray();
+    if (tasks.length > 0) {
       ArraySplit.split(change, head, tasks);
       alone.add(id);
-      tasks.stream().forEach(task -> alone.add(ArrayRecords.record(change, id, task)));
+      IntStream.of(tasks).forEach(task -> alone.add(ArrayRecords.record(change, id, task)));
     }
   }
 }

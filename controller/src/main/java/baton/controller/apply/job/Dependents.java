@@ -130,7 +130,7 @@ public final class Dependents {
     if (change.follows(JobRule.IMPORTED_TASKS_FOLLOW_THEIR_LIKES)) {
       for (JobId id : List.copyOf(waiting)) {
         if (JobArrays.isUnsplit(change.job(id))) {
-          DependentSearch.part(change, id, change.job(id).arrayPendingTasks().toBitSet(), waiting);
+          DependentSearch.part(change, id, change.job(id).arrayPendingTasks().indices(), waiting);
         }
       }
     }

@@ -29,8 +29,8 @@ public final class ClientNotices {
         id -> id,
         id -> {
           Job before = change.jobBefore(id);
-          Job after = change.job(id);
-          if (before != null && after != null && before.state() != after.state()) {
+          Job after = before == null ? null : change.job(id);
+          if (after != null && before.state() != after.state()) {
             moved(change, before, after);
           }
         });

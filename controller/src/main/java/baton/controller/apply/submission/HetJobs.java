@@ -104,11 +104,14 @@ public final class HetJobs {
     int known = followed.size();
     for (JobId id : List.copyOf(change.changedJobs())) {
       Job before = change.jobBefore(id);
-      if (before != null && HetGroups.isComponent(before) && JobLifecycle.isConfiguring(before)) {
+      if (before == null) {
+        continue;
+      }
+      if (HetGroups.isComponent(before) && JobLifecycle.isConfiguring(before)) {
         ready(change, before.hetJobId(), id);
       }
       Job leader = change.job(id);
-      if (before == null || leader == null || !id.equals(leader.hetJobId())) {
+      if (leader == null || !id.equals(leader.hetJobId())) {
         continue;
       }
       boolean ended = JobLifecycle.isFinished(leader) && !JobLifecycle.isFinished(before);

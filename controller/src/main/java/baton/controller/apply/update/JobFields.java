@@ -36,15 +36,15 @@ final class JobFields {
     SlurmError refusal = JobSettings.change(change, caller, job, wanted, request);
     if (job.request().nodeSwitches() == 0
         && job.priority() != 0
-        && request.build().nodeSwitches() > 0
+        && request.nodeSwitches() > 0
         && change.follows(JobRule.TOPOLOGIES_BIND_JOBS)) {
       next.switchWaitStart(change.now());
     }
-    String licenses = request.build().licenses();
+    String licenses = request.licenses();
     if (!JobLifecycle.isPending(job) && !Objects.equals(licenses, job.request().licenses())) {
       next.heldLicenses(licenses);
     }
-    String reservation = request.build().reservation();
+    String reservation = request.reservation();
     // The reason of a held job says who may release it.
     boolean held =
         job.priority() == 0 && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
@@ -75,7 +75,7 @@ final class JobFields {
           refusal == null ? NewNodeCounts.take(change.state(), job, wanted, request) : refusal;
     }
     if (refusal == null) {
-      refusal = NewPartitions.admitted(change, caller, job, wanted, next.build(), request.build());
+      refusal = NewPartitions.admitted(change, caller, job, wanted, next, request);
     }
     if (refusal == null) {
       refusal = NewTimes.change(change, caller, job, wanted, next, request);

@@ -56,7 +56,7 @@ final class JobUpdates {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     Job job =
-        JobLifecycle.isPending(stored)
+        JobLifecycle.isPending(stored) && stored.request().originalSize() != null
             ? stored.toBuilder().request(OriginalRequest.of(stored.request())).build()
             : stored;
     JobChanges wanted = command.changes();
@@ -88,7 +88,7 @@ final class JobUpdates {
       BadConstraintsHold.release(change, next);
     }
     if (refusal == null) {
-      request = next.build().request().toBuilder();
+      request = next.request().toBuilder();
       refusal = nice(change, caller, wanted, next, request);
     }
     if (refusal == null) {
@@ -157,9 +157,8 @@ final class JobUpdates {
    * its reason from the next plan. {@code None} would make that plan take the job for a new one.
    */
   private static void endKeptReason(Change change, Job.Builder next) {
-    Job job = next.build();
     boolean isKept =
-        switch (job.reason()) {
+        switch (next.reason()) {
           case NODE_NOT_AVAILABLE,
               LICENSES,
               PARTITION_CONFIG,
@@ -169,7 +168,7 @@ final class JobUpdates {
           default -> false;
         };
     if (isKept
-        && JobLifecycle.isPending(job)
+        && next.state() == JobState.PENDING
         && change.follows(JobUpdateRule.UPDATES_END_KEPT_REASONS)) {
       next.reason(JobReason.PRIORITY).stateDescription(null);
     }
@@ -269,9 +268,8 @@ final class JobUpdates {
       JobChanges wanted,
       Job.Builder next,
       JobRequest.Builder request) {
-    Job job = next.build();
-    long before = job.request().nice();
-    boolean fixed = job.prioritySetByAdmin() && job.priority() != 0;
+    long before = next.request().nice();
+    boolean fixed = next.prioritySetByAdmin() && next.priority() != 0;
     if (wanted.nice() == NoVal.NO_VAL || wanted.nice() == before || fixed) {
       return null;
     }
@@ -280,7 +278,7 @@ final class JobUpdates {
     }
     if (!Multifactor.isConfigured(change.config())
         || !change.follows(JobUpdateRule.NICE_ENDS_NO_HOLDS)) {
-      long priority = Math.max(2, job.priority() + before - wanted.nice());
+      long priority = Math.max(2, next.priority() + before - wanted.nice());
       next.priority(Math.min(priority, NoVal.NO_VAL - 1));
     }
     request.nice(wanted.nice());

@@ -20,11 +20,10 @@ final class LiftedLimits {
   /** Notes it of a job that has been changed. */
   static void change(
       Change change, Access caller, Job before, JobChanges wanted, Job.Builder next) {
-    Job now = next.build();
-    JobRequest asked = now.request();
+    JobRequest asked = next.request();
     JobRequest was = before.request();
     boolean time =
-        now.timeLimitMinutes() != before.timeLimitMinutes()
+        next.timeLimitMinutes() != before.timeLimitMinutes()
             || wanted.endTime() != null
             || wanted.deadline() != null;
     boolean cpus = asked.minCpus() != was.minCpus() || asked.maxCpus() != was.maxCpus();
@@ -34,7 +33,7 @@ final class LiftedLimits {
     boolean named =
         JobQos.isList(wanted.qos()) || (wanted.qos() != null && caller.may(Permission.FAVOUR_JOBS));
     boolean qos =
-        !now.qosId().equals(before.qosId())
+        !next.qosId().equals(before.qosId())
             || (named && change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE));
     int touched =
         (time ? LiftedLimit.TIME : 0)

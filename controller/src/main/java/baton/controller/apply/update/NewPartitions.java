@@ -97,15 +97,24 @@ final class NewPartitions {
    * Why its partitions refuse a job that gets other ones, another association or another QOS; null
    * if they do not.
    *
-   * @param next the job with those three
-   * @param sized its request with the new size; time and memory are changed later
+   * @param moved the job with those three
+   * @param resized its request with the new size; time and memory are changed later
    */
   static SlurmError admitted(
-      Change change, Access caller, Job job, JobChanges wanted, Job next, JobRequest sized) {
+      Change change,
+      Access caller,
+      Job job,
+      JobChanges wanted,
+      Job.Builder moved,
+      JobRequest.Builder resized) {
     if (!change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
         || caller.may(Permission.FAVOUR_JOBS)
-        || !AccountingSettings.enforcesLimits(change.config())
-        || !NewAssociation.isMoved(job, next.toBuilder().request(sized).build())) {
+        || !AccountingSettings.enforcesLimits(change.config())) {
+      return null;
+    }
+    Job next = moved.build();
+    JobRequest sized = resized.build();
+    if (!NewAssociation.isMoved(job, next.toBuilder().request(sized).build())) {
       return null;
     }
     JobRequest.Builder request =

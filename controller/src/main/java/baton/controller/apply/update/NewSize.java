@@ -89,11 +89,11 @@ final class NewSize {
    * for fewer of them. slurmctld keeps the old sum, and such a job waits.
    */
   static void serveAllTasks(JobRequest before, JobChanges wanted, JobRequest.Builder request) {
-    JobRequest now = request.build();
     boolean grown =
         wanted.cpusPerTask() != NoVal.NO_VAL16
             && wanted.cpusPerTask() > NodeCapacity.cpusPerTask(before);
-    if (grown && now.taskCount() != NoVal.NO_VAL && now.taskCount() > 1) {
+    if (grown && request.taskCount() != NoVal.NO_VAL && request.taskCount() > 1) {
+      JobRequest now = request.build();
       request
           .minCpus(Counts.kept(NodeCapacity.cpusAsked(now)))
           .minCpusPerNode(Math.max(now.minCpusPerNode(), wanted.cpusPerTask()));

@@ -1,7 +1,6 @@
 package baton.controller.model.job;
 
 import baton.protocol.type.JobId;
-import java.util.Comparator;
 
 /**
  * A task of an array, by the array's job id and its number in the array.
@@ -10,11 +9,9 @@ import java.util.Comparator;
  * @param task from 0
  */
 public record ArrayTask(JobId array, long task) implements Comparable<ArrayTask> {
-  private static final Comparator<ArrayTask> ORDER =
-      Comparator.comparing(ArrayTask::array).thenComparingLong(ArrayTask::task);
-
   @Override
   public int compareTo(ArrayTask other) {
-    return ORDER.compare(this, other);
+    int order = array.compareTo(other.array);
+    return order == 0 ? Long.compare(task, other.task) : order;
   }
 }

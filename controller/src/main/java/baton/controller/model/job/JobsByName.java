@@ -18,14 +18,14 @@ public record JobsByName(SortedTable<Key, JobId> jobs) {
    * @param name null for a job without one
    */
   public record Key(Uid owner, String name, JobId id) implements Comparable<Key> {
-    private static final Comparator<Key> ORDER =
-        Comparator.comparingLong((Key key) -> key.owner().value())
-            .thenComparing(Key::name, Comparator.nullsFirst(Comparator.naturalOrder()))
-            .thenComparing(Key::id);
+    private static final Comparator<String> NAMES =
+        Comparator.nullsFirst(Comparator.naturalOrder());
 
     @Override
     public int compareTo(Key other) {
-      return ORDER.compare(this, other);
+      int order = Long.compare(owner.value(), other.owner.value());
+      order = order == 0 ? Objects.compare(name, other.name, NAMES) : order;
+      return order == 0 ? id.compareTo(other.id) : order;
     }
   }
 

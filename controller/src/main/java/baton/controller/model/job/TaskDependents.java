@@ -5,7 +5,6 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -26,12 +25,11 @@ public record TaskDependents(SortedTable<Key, JobId> jobs) {
 
   /** A job that waits for a task. */
   public record Key(long array, long task, JobId id) implements Comparable<Key> {
-    private static final Comparator<Key> ORDER =
-        Comparator.comparingLong(Key::array).thenComparingLong(Key::task).thenComparing(Key::id);
-
     @Override
     public int compareTo(Key other) {
-      return ORDER.compare(this, other);
+      int order = Long.compare(array, other.array);
+      order = order == 0 ? Long.compare(task, other.task) : order;
+      return order == 0 ? id.compareTo(other.id) : order;
     }
   }
 

@@ -17,6 +17,9 @@ public final class BitString {
   private final int size;
   private final long[] words;
 
+  /** The set bits, once counted; otherwise 0. Threads that race store the same number. */
+  private int counted;
+
   private BitString(int size, long[] words) {
     this.size = size;
     this.words = words;
@@ -30,7 +33,9 @@ public final class BitString {
     if (size < 0 || set.length() > size) {
       throw new IllegalArgumentException("bit " + (set.length() - 1) + " of " + size);
     }
-    return new BitString(size, Arrays.copyOf(set.toLongArray(), wordsFor(size)));
+    long[] words = set.toLongArray();
+    int length = wordsFor(size);
+    return new BitString(size, words.length == length ? words : Arrays.copyOf(words, length));
   }
 
   /** All of {@code size} bits set. */
@@ -119,9 +124,12 @@ public final class BitString {
   }
 
   public int cardinality() {
-    int sum = 0;
-    for (long word : words) {
-      sum += Long.bitCount(word);
+    int sum = counted;
+    if (sum == 0) {
+      for (long word : words) {
+        sum += Long.bitCount(word);
+      }
+      counted = sum;
     }
     return sum;
   }
