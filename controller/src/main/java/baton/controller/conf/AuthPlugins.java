@@ -43,7 +43,8 @@ public record AuthPlugins(AuthPlugin auth, AuthPlugin cred) {
     return named(type, conf.release());
   }
 
-  static Optional<AuthPlugin> named(String type, Release release) {
+  /** Empty if Baton or the release lacks the plugin. */
+  public static Optional<AuthPlugin> named(String type, Release release) {
     return switch (type.toLowerCase(Locale.ROOT).replaceFirst("^(auth|cred|crypto)/", "")) {
       case "munge" -> Optional.of(AuthPlugin.MUNGE);
       case "none" -> Optional.of(AuthPlugin.NONE);

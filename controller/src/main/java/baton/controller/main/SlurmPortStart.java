@@ -1,11 +1,11 @@
 package baton.controller.main;
 
-import baton.controller.conf.ClientConf;
 import baton.controller.conf.SlurmConf;
 import baton.controller.http.HttpAnswer;
 import baton.controller.http.HttpRequest;
 import baton.controller.http.HttpRoutes;
 import baton.controller.http.SharedPort;
+import baton.protocol.conf.ClientConf;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -21,7 +21,8 @@ final class SlurmPortStart {
     probes.get("/livez", request -> probe(true));
     probes.get("/healthz", request -> probe(true));
     probes.get("/readyz", request -> probe(isReady.getAsBoolean()));
-    return new SharedPort(routes, () -> !ClientConf.disablesHttp(conf.get().values()));
+    return new SharedPort(
+        routes, () -> !ClientConf.disablesHttp(conf.get().values().set("CommunicationParameters")));
   }
 
   private static CompletionStage<HttpAnswer> probe(boolean passes) {

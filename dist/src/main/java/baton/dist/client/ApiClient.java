@@ -1,9 +1,8 @@
 package baton.dist.client;
 
 import baton.controller.auth.request.RequestBinding;
-import baton.controller.conf.ClientConf;
-import baton.controller.conf.ControllerHost;
 import baton.controller.web.ApiJson;
+import baton.protocol.conf.ClientConf;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.net.URI;
@@ -60,8 +59,7 @@ public final class ApiClient {
     List<URI> addresses = new ArrayList<>();
     try {
       conf = ClientConf.read(slurmConf);
-      for (ControllerHost host : conf.controllers()) {
-        String address = host.address();
+      for (String address : conf.controllers()) {
         String literal = address.contains(":") ? "[" + address + "]" : address;
         addresses.add(new URI("http://" + literal + ":" + conf.port()));
       }
@@ -75,8 +73,7 @@ public final class ApiClient {
               + " sets CommunicationParameters=disable_http, so the Slurm port serves no HTTP.\n"
               + "Ask your administrator for the address of Baton's page, and pass it as --url.");
     }
-    Duration patience = Duration.ofSeconds(Math.max(1, conf.messageTimeout().toSeconds()));
-    return new ApiClient(addresses, true, Credentials.of(conf, environment), patience);
+    return new ApiClient(addresses, true, Credentials.of(conf, environment), conf.messageTimeout());
   }
 
   /**

@@ -1,17 +1,12 @@
 package baton.dist.client;
 
-import java.nio.file.Files;
+import baton.protocol.conf.ClientConf;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options by which a user's command finds the controllers; a picocli mixin. */
 public final class ClientOptions {
-  private static final Path INSTALLED = Path.of("/etc/slurm/slurm.conf");
-
-  /** Where slurmd and sackd keep what they fetch in a configless cluster. */
-  private static final Path FETCHED = Path.of("/run/slurm/conf/slurm.conf");
-
   @Option(
       names = "--slurm-conf",
       paramLabel = "FILE",
@@ -37,13 +32,6 @@ public final class ClientOptions {
   }
 
   private Path file() {
-    if (slurmConf != null) {
-      return slurmConf;
-    }
-    String named = System.getenv("SLURM_CONF");
-    if (named != null && !named.isEmpty()) {
-      return Path.of(named);
-    }
-    return Files.exists(INSTALLED) || !Files.exists(FETCHED) ? INSTALLED : FETCHED;
+    return slurmConf != null ? slurmConf : ClientConf.find(System.getenv());
   }
 }

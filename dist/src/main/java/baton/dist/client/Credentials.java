@@ -1,9 +1,11 @@
 package baton.dist.client;
 
 import baton.controller.auth.request.RequestBinding;
-import baton.controller.conf.ClientConf;
+import baton.controller.conf.AuthPlugins;
 import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.AuthPlugin;
+import baton.protocol.conf.ClientConf;
+import baton.protocol.type.Release;
 import com.sun.security.auth.module.UnixSystem;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +17,7 @@ interface Credentials {
 
   /** Those of the cluster's AuthType, for the user of this process. */
   static Credentials of(ClientConf conf, Map<String, String> environment) throws ApiFailure {
-    return switch (conf.auth()) {
+    return switch (AuthPlugins.named(conf.authType(), Release.NEWEST).orElse(AuthPlugin.MUNGE)) {
       case MUNGE, JWT -> new MungeCredentials(AuthInfo.parse(conf.authInfo(), environment));
       case SLURM -> new SackCredentials(conf.clusterName(), environment);
       case NONE -> {

@@ -84,6 +84,13 @@ final class ApiClientTest {
   }
 
   @Test
+  void slurmctldAddrReplacesTheHosts() throws IOException {
+    controller(request -> saying("first"));
+    controller(request -> saying("floating"));
+    assertEquals("floating", client("SlurmctldAddr=127.0.0.2").get("/x", Said.class).text());
+  }
+
+  @Test
   void aControllerWithoutQuorumIsPassedOverAndNotAskedAgain() throws IOException {
     AtomicInteger asked = new AtomicInteger();
     controller(request -> HttpAnswer.unavailable("no quorum " + asked.incrementAndGet()));

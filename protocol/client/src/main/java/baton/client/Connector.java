@@ -1,7 +1,9 @@
 package baton.client;
 
+import baton.protocol.conf.ClientConf;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.Message;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +100,9 @@ public final class Connector {
   }
 
   /**
-   * Sets how long a call keeps trying while no controller is available. The default is 30 seconds.
+   * Sets how long a call keeps trying while no controller is available, or the queue is full. The
+   * default is 30 seconds. Each controller is tried at least once, and a request that is under way
+   * still waits for its reply.
    *
    * @param time zero to try each controller once
    * @return this connector
@@ -116,11 +120,14 @@ public final class Connector {
    * @throws InterruptedException if the thread is interrupted
    */
   public Slurm connect() throws SlurmException, InterruptedException {
-    ClusterSettings cluster =
-        slurmConf.isEmpty() && !controllers.isEmpty()
-            ? ClusterSettings.DEFAULTS
-            : ClusterSettings.read(
-                slurmConf.isPresent() ? slurmConf.get() : ClusterSettings.find(environment));
+    ClientConf cluster =
+        slurmConf.isEmpty() && !controllers.isEmpty() ? ClientConf.DEFAULTS : read();
+    List<ControllerAddress> addresses =
+        controllers.isEmpty()
+            ? cluster.controllers().stream()
+                .map(host -> new ControllerAddress(host, cluster.port()))
+                .toList()
+            : controllers;
     Credentials credentials =
         tokens.isPresent()
             ? Credentials.tokens(tokens.get())
@@ -128,15 +135,22 @@ public final class Connector {
     Transport transport =
         new Transport(
             credentials, messageTimeout.orElse(cluster.messageTimeout()), cluster.connectTimeout());
-    Controllers reached =
-        new Controllers(
-            controllers.isEmpty() ? cluster.controllers() : controllers, transport, retryTime);
+    Controllers reached = new Controllers(addresses, transport, retryTime);
     try {
       Replies.requireSuccess(reached.ask(Message.empty(MessageType.REQUEST_PING)));
       return new Slurm(reached);
     } catch (SlurmException | InterruptedException | RuntimeException failure) {
       reached.close();
       throw failure;
+    }
+  }
+
+  private ClientConf read() throws SlurmException {
+    try {
+      return ClientConf.read(slurmConf.orElseGet(() -> ClientConf.find(environment)));
+    } catch (IOException unusable) {
+      String advice = slurmConf.isPresent() ? "" : ". Set SLURM_CONF, or name a controller.";
+      throw new SlurmException(unusable.getMessage() + advice, unusable);
     }
   }
 }

@@ -12,14 +12,16 @@ import baton.protocol.auth.DigestType;
 import baton.protocol.auth.LocalAuthenticator;
 import baton.protocol.auth.MungeAuthenticator;
 import baton.protocol.auth.MungePool;
-import baton.protocol.auth.Passwd;
 import baton.protocol.auth.SealOutcome;
+import baton.protocol.auth.UserDatabase;
 import baton.protocol.auth.Verified;
 import baton.protocol.auth.VerifyOutcome;
+import baton.protocol.conf.ClientConf;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -50,7 +52,7 @@ record Credentials(
   private static final Duration MUNGED_RESTART = Duration.ofSeconds(2);
   private static final Pattern EXPIRY = Pattern.compile("\"exp\"\\s*:\\s*(\\d+)");
 
-  static Credentials munge(ClusterSettings cluster, Map<String, String> environment)
+  static Credentials munge(ClientConf cluster, Map<String, String> environment)
       throws SlurmException {
     if (!cluster.authType().toLowerCase(Locale.ROOT).endsWith("munge")) {
       throw new SlurmException(
@@ -76,8 +78,13 @@ record Credentials(
     if (slurmUser.isEmpty()) {
       return Audience.anyone();
     }
-    return Passwd.uidOf(slurmUser.get())
-        .map(Audience::only)
+    Optional<Uid> uid;
+    try {
+      uid = new UserDatabase().uidOf(slurmUser.get());
+    } catch (IOException silent) {
+      throw new UnavailableException("SlurmUser " + slurmUser.get() + ": " + silent.getMessage());
+    }
+    return uid.map(Audience::only)
         .orElseThrow(
             () ->
                 new SlurmException(

@@ -3,22 +3,17 @@ package baton.controller.dispatch.credential;
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.NameServiceFailure;
 import baton.protocol.auth.Caller;
+import baton.protocol.auth.UserDatabase;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Uid;
-import com.sun.jna.Library;
-import com.sun.jna.Memory;
-import com.sun.jna.Native;
-import com.sun.jna.Pointer;
-import com.sun.jna.ptr.IntByReference;
-import com.sun.jna.ptr.PointerByReference;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,41 +21,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Resolves users through the C library, including LDAP. Entries are cached, since bursts of starts
  * need the same few users, and do not expire while the name service is down. Blocks; thread-safe.
- *
- * <p>The layout of {@code struct passwd} is that of Linux on 64 bits (glibc, musl).
  */
 public final class NameService implements IdentitySource {
   private static final Logger LOG = LoggerFactory.getLogger(NameService.class);
-  private static final int STRUCT_BYTES = 48;
-  private static final int NAME_OFFSET = 0;
-  private static final int USER_OFFSET = 16;
-  private static final int GROUP_OFFSET = 20;
-  private static final int GECOS_OFFSET = 24;
-  private static final int HOME_OFFSET = 32;
-  private static final int SHELL_OFFSET = 40;
-  private static final int TEXT_BYTES = 64 << 10;
-  private static final int MAX_GROUP_BYTES = 64 << 20;
-  private static final int ERANGE = 34;
-  private static final int MAX_GROUPS = 65536;
   private static final int MAX_KEPT = 4096;
   private static final Duration KEPT_FOR = Duration.ofMinutes(1);
 
   /** A name service that is down may say that there is no such user, and his launches fail. */
   private static final Duration UNKNOWN_FOR = Duration.ofSeconds(1);
 
-  /** What the C library may return for an entry that is not there: EPERM, ENOENT, ESRCH, EBADF. */
-  private static final Set<Integer> NOT_THERE = Set.of(1, 2, 3, 9);
-
-  /** The functions of the C library; their names and parameters are POSIX's and glibc's. */
-  private interface LibC extends Library {
-    int getpwuid_r(int uid, Pointer entry, Pointer text, long textBytes, PointerByReference found);
-
-    int getpwnam_r(
-        String name, Pointer entry, Pointer text, long textBytes, PointerByReference found);
-
-    int getgrgid_r(int gid, Pointer entry, Pointer text, long textBytes, PointerByReference found);
-
-    int getgrouplist(String user, int group, int[] groups, IntByReference count);
+  /** A question to the user database. */
+  private interface Question<T> {
+    T ask() throws IOException;
   }
 
   /** Who was looked up. */
@@ -73,7 +45,7 @@ public final class NameService implements IdentitySource {
     }
   }
 
-  private final LibC library = Native.load("c", LibC.class);
+  private final UserDatabase database = new UserDatabase();
   private final TimeSource time;
   private final BooleanSupplier namesGroups;
   private final ClientIdentities clients;
@@ -176,53 +148,18 @@ public final class NameService implements IdentitySource {
 
   /** A user's own group; empty for a user that the name service does not know. */
   public Optional<Gid> groupOf(Uid user) {
-    try (Memory entry = new Memory(STRUCT_BYTES);
-        Memory text = new Memory(TEXT_BYTES)) {
-      return find(user, entry, text) ? Optional.of(loginGroup(entry)) : Optional.empty();
-    }
+    return answer(() -> database.user(user)).map(UserDatabase.User::loginGroup);
   }
 
   /** The user with this name, or else with this number, in the login group. Not cached. */
   public Optional<Caller> named(String name) {
-    if (name.indexOf(0) >= 0) {
-      return Optional.empty(); // C would read only the part before it
-    }
-    try (Memory entry = new Memory(STRUCT_BYTES);
-        Memory text = new Memory(TEXT_BYTES)) {
-      PointerByReference found = new PointerByReference();
-      int error = library.getpwnam_r(name, entry, text, TEXT_BYTES, found);
-      if (!isThere(error, found.getValue() != null, "a user by name")
-          && !(isUid(name) && find(Uid.of(Long.parseLong(name)), entry, text))) {
-        return Optional.empty();
-      }
-      Uid user = Uid.of(Integer.toUnsignedLong(entry.getInt(USER_OFFSET)));
-      return Optional.of(new Caller(user, loginGroup(entry), Optional.empty()));
-    }
-  }
-
-  private static boolean isUid(String text) {
-    return text.matches("[0-9]{1,10}") && Long.parseLong(text) <= Integer.MAX_VALUE;
-  }
-
-  private static Gid loginGroup(Memory entry) {
-    return Gid.of(Integer.toUnsignedLong(entry.getInt(GROUP_OFFSET)));
+    return answer(() -> database.userOrUid(name))
+        .map(user -> new Caller(user.uid(), user.loginGroup(), Optional.empty()));
   }
 
   /** A group's name; empty for a group that the name service does not know. */
   public Optional<String> groupName(Gid group) {
-    // the entry lists all members, who may be a whole university
-    for (int bytes = TEXT_BYTES; ; bytes *= 4) {
-      try (Memory entry = new Memory(STRUCT_BYTES);
-          Memory text = new Memory(bytes)) {
-        PointerByReference found = new PointerByReference();
-        int error = library.getgrgid_r((int) group.value(), entry, text, bytes, found);
-        if (error != ERANGE || bytes >= MAX_GROUP_BYTES) {
-          return isThere(error, found.getValue() != null, "group " + group)
-              ? Optional.of(entry.getPointer(NAME_OFFSET).getString(0))
-              : Optional.empty();
-        }
-      }
-    }
+    return answer(() -> database.groupName(group));
   }
 
   /** Nodes need as many names as ids, so a group without a name goes by its number. */
@@ -230,56 +167,28 @@ public final class NameService implements IdentitySource {
     return groups.stream().mapToObj(id -> groupName(Gid.of(id)).orElse(Long.toString(id))).toList();
   }
 
-  private boolean find(Uid user, Memory entry, Memory text) {
-    PointerByReference found = new PointerByReference();
-    int error = library.getpwuid_r((int) user.value(), entry, text, TEXT_BYTES, found);
-    return isThere(error, found.getValue() != null, "user " + user);
-  }
-
-  /** A name service that does not answer must not pass for one that does not know somebody. */
-  static boolean isThere(int error, boolean found, String who) {
-    if (error != 0 && !NOT_THERE.contains(error)) {
-      throw new NameServiceFailure(
-          "the name service cannot look up " + who + ": C library error " + error);
-    }
-    return error == 0 && found;
-  }
-
   private Optional<Identity> lookUp(Uid user, Identity.Builder builder) {
-    try (Memory entry = new Memory(STRUCT_BYTES);
-        Memory text = new Memory(TEXT_BYTES)) {
-      if (!find(user, entry, text)) {
-        return Optional.empty();
-      }
-      String name = entry.getPointer(NAME_OFFSET).getString(0);
-      // from his login group: after newgrp the job has another one, and he keeps both
-      Longs groups = groups(name, loginGroup(entry));
-      return Optional.of(
-          builder
-              .userName(name)
-              .gecos(entry.getPointer(GECOS_OFFSET).getString(0))
-              .homeDirectory(entry.getPointer(HOME_OFFSET).getString(0))
-              .shell(entry.getPointer(SHELL_OFFSET).getString(0))
-              .groupIds(groups)
-              .groupNames(namesGroups.getAsBoolean() ? names(groups) : List.of())
-              .build());
-    }
+    return answer(() -> database.user(user)).map(found -> identityOf(found, builder));
   }
 
-  private Longs groups(String name, Gid group) {
-    IntByReference count = new IntByReference(64);
-    int[] groups = new int[count.getValue()];
-    if (library.getgrouplist(name, (int) group.value(), groups, count) < 0) {
-      // the count now says how many there are
-      groups = new int[Math.min(MAX_GROUPS, Math.max(1, count.getValue()))];
-      count.setValue(groups.length);
-      library.getgrouplist(name, (int) group.value(), groups, count);
+  private Identity identityOf(UserDatabase.User user, Identity.Builder builder) {
+    // from the login group: after newgrp the job has another one, and the user keeps both
+    Longs groups = database.groups(user);
+    return builder
+        .userName(user.name())
+        .gecos(user.gecos())
+        .homeDirectory(user.home())
+        .shell(user.shell())
+        .groupIds(groups)
+        .groupNames(namesGroups.getAsBoolean() ? names(groups) : List.of())
+        .build();
+  }
+
+  private static <T> T answer(Question<T> question) {
+    try {
+      return question.ask();
+    } catch (IOException silent) {
+      throw new NameServiceFailure(silent.getMessage(), silent);
     }
-    int found = Math.min(groups.length, Math.max(0, count.getValue()));
-    long[] ids = new long[found];
-    for (int i = 0; i < found; i++) {
-      ids[i] = Integer.toUnsignedLong(groups[i]);
-    }
-    return Longs.owning(ids);
   }
 }
