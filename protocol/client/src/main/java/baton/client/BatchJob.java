@@ -2,12 +2,10 @@ package baton.client;
 
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -101,12 +99,12 @@ public final class BatchJob {
     }
 
     private Builder options(List<String> words) {
-      Set<SbatchOption> given = EnumSet.noneOf(SbatchOption.class);
-      SbatchOption.parse(words, (option, value) -> given.add(option));
-      if (given.contains(SbatchOption.MEM) && given.contains(SbatchOption.MEM_PER_CPU)) {
+      List<Map.Entry<SbatchOption, String>> given = SbatchOption.parse(words);
+      List<SbatchOption> named = given.stream().map(Map.Entry::getKey).toList();
+      if (named.contains(SbatchOption.MEM) && named.contains(SbatchOption.MEM_PER_CPU)) {
         throw new IllegalArgumentException("--mem and --mem-per-cpu are mutually exclusive");
       }
-      SbatchOption.parse(words, this::set);
+      given.forEach(option -> set(option.getKey(), option.getValue()));
       return this;
     }
 

@@ -2,9 +2,11 @@ package baton.client;
 
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
+import java.time.Duration;
 
 /** What a controller says about itself when the client first talks to it. */
-record ControllerFacts(Release release, int selectTypeParameters, String mpiParams) {
+record ControllerFacts(
+    Release release, int selectTypeParameters, String mpiParams, Duration minJobAge) {
   private static final int ENFORCE_BINDING_GRES = 0x40;
   private static final int ONE_TASK_PER_SHARING_GRES = 0x80;
   private static final long JOB_ENFORCES_BINDING = 1L << 4;

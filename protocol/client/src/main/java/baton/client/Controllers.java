@@ -10,8 +10,8 @@ import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Release;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,11 +20,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tries the controllers in order, from the one that answered last, until one does. Thread-safe. */
 final class Controllers implements AutoCloseable {
   private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(500);
+  private static final int LONGEST_PAUSE_SECONDS = 15;
 
   /**
    * A controller that says one of these has done nothing, and will serve later, or another will.
@@ -35,6 +37,15 @@ final class Controllers implements AutoCloseable {
           SlurmError.ESLURM_IN_STANDBY_USE_BACKUP,
           SlurmError.SLURMCTLD_COMMUNICATIONS_BACKOFF,
           SlurmError.SLURM_PROTOCOL_VERSION_ERROR);
+
+  /** The refusals after which sbatch submits again. The controller has queued no job. */
+  private static final List<SlurmError> NO_ROOM_YET =
+      List.of(
+          SlurmError.EAGAIN,
+          SlurmError.ESLURM_ERROR_ON_DESC_TO_RECORD_COPY,
+          SlurmError.ESLURM_MAX_JOB_COUNT,
+          SlurmError.ESLURM_NODES_BUSY,
+          SlurmError.ESLURM_PORTS_BUSY);
 
   /** Every release knows one of these. A wrong guess leaves an error in slurmctld's log. */
   private static final List<Release> GUESSES =
@@ -49,8 +60,8 @@ final class Controllers implements AutoCloseable {
   private final Duration retryTime;
 
   /**
-   * An entry goes at a failure, since the controller may come back upgraded. It stays at a rate
-   * limit, or asking for the release again would use up the few requests that are allowed.
+   * An entry goes at a failure, since the controller may come back upgraded. It stays while that is
+   * busy, or asking for the release again would use up the requests of a rate limit.
    */
   private final Map<ControllerAddress, ControllerFacts> known = new ConcurrentHashMap<>();
 
@@ -62,15 +73,17 @@ final class Controllers implements AutoCloseable {
   private static final class Miss extends Exception {
     private static final long serialVersionUID = 1;
 
-    final boolean isRateLimit;
-
-    Miss(String why) {
-      this(why, false);
+    enum Kind {
+      ABSENT,
+      BUSY,
+      REJECTS_CREDENTIAL
     }
 
-    Miss(String why, boolean isRateLimit) {
+    final Kind kind;
+
+    Miss(Kind kind, String why) {
       super(why, null, false, false);
-      this.isRateLimit = isRateLimit;
+      this.kind = kind;
     }
   }
 
@@ -86,44 +99,71 @@ final class Controllers implements AutoCloseable {
 
   /** For a request that does no harm if it arrives twice. */
   Replied ask(Message request) throws SlurmException, InterruptedException {
-    return ask(facts -> request, true, retryTime);
+    return ask(facts -> request, true, Deadline.after(retryTime), addresses.size());
   }
 
   /** The same with one round of the controllers, for a caller that has its own deadline. */
   Replied poll(Message request) throws SlurmException, InterruptedException {
-    return ask(facts -> request, true, Duration.ZERO);
+    return ask(facts -> request, true, Deadline.after(Duration.ZERO), addresses.size());
   }
 
   /** For a request that must take effect at most once. */
   Replied askOnce(Function<ControllerFacts, Message> request)
       throws SlurmException, InterruptedException {
-    return ask(request, false, retryTime);
+    return ask(request, false, Deadline.after(retryTime), addresses.size());
   }
 
-  private Replied ask(
-      Function<ControllerFacts, Message> request, boolean repeatable, Duration patience)
+  /** As {@link #askOnce}, but waits for room in the queue, a second longer each time. */
+  Replied submit(Function<ControllerFacts, Message> job)
       throws SlurmException, InterruptedException {
-    Deadline deadline = Deadline.after(patience);
-    List<String> misses = new ArrayList<>();
-    do {
-      misses.clear();
-      int first = preferred;
-      for (int i = 0; i < addresses.size(); i++) {
-        int index = (first + i) % addresses.size();
-        try {
-          Replied reply = attempt(addresses.get(index), request, repeatable);
-          preferred = index;
-          return reply;
-        } catch (Miss miss) {
-          if (!miss.isRateLimit) {
-            known.remove(addresses.get(index));
-          }
-          misses.add(addresses.get(index) + " (" + miss.getMessage() + ")");
+    Deadline deadline = Deadline.after(retryTime);
+    Replied reply = ask(job, false, deadline, addresses.size());
+    int seconds = 1;
+    while (hasNoRoomYet(reply) && deadline.pause(Duration.ofSeconds(seconds))) {
+      seconds = Math.min(seconds + 1, LONGEST_PAUSE_SECONDS);
+      reply = ask(job, false, deadline, 1);
+    }
+    return reply;
+  }
+
+  private static boolean hasNoRoomYet(Replied reply) {
+    return Replies.refusal(reply).filter(one -> NO_ROOM_YET.stream().anyMatch(one::is)).isPresent();
+  }
+
+  /**
+   * @param leastAttempts these are made even after the deadline, so that a controller that hangs
+   *     cannot hide the others
+   */
+  private Replied ask(
+      Function<ControllerFacts, Message> request,
+      boolean repeatable,
+      Deadline deadline,
+      int leastAttempts)
+      throws SlurmException, InterruptedException {
+    Map<ControllerAddress, Miss> misses = new LinkedHashMap<>();
+    int first = preferred;
+    for (int made = 0; made < leastAttempts || !deadline.hasPassed(); made++) {
+      int index = (first + made) % addresses.size();
+      ControllerAddress address = addresses.get(index);
+      try {
+        Replied reply = attempt(address, request, repeatable);
+        preferred = index;
+        return reply;
+      } catch (Miss miss) {
+        if (miss.kind != Miss.Kind.BUSY) {
+          known.remove(address);
         }
+        misses.put(address, miss);
       }
-    } while (deadline.pause(BETWEEN_ROUNDS));
+      if ((made + 1) % addresses.size() == 0) {
+        deadline.pause(BETWEEN_ROUNDS);
+      }
+    }
     throw new UnavailableException(
-        "Unable to contact slurm controller: " + String.join(", ", misses));
+        misses.entrySet().stream()
+            .map(miss -> miss.getKey() + " (" + miss.getValue().getMessage() + ")")
+            .collect(Collectors.joining(", ", "Unable to contact slurm controller: ", "")),
+        misses.values().stream().anyMatch(miss -> miss.kind == Miss.Kind.REJECTS_CREDENTIAL));
   }
 
   private Replied attempt(
@@ -140,22 +180,29 @@ final class Controllers implements AutoCloseable {
       known.remove(address);
       throw new OutcomeUnknownException(lost.detail());
     }
-    return served(outcome);
+    Replied reply = served(outcome);
+    Optional<RefusedException> busy =
+        Replies.refusal(reply).filter(one -> one.is(SlurmError.EAGAIN));
+    if (repeatable && busy.isPresent()) {
+      throw new Miss(Miss.Kind.BUSY, busy.get().getMessage());
+    }
+    return reply;
   }
 
   private Replied served(SendOutcome outcome) throws Miss, SlurmException {
     if (outcome instanceof Replied reply) {
       Optional<RefusedException> refusal = Replies.refusal(reply);
       if (refusal.isPresent() && NOT_SERVING.stream().anyMatch(refusal.get()::is)) {
-        throw new Miss(
-            refusal.get().getMessage(),
-            refusal.get().is(SlurmError.SLURMCTLD_COMMUNICATIONS_BACKOFF));
+        boolean isRateLimit = refusal.get().is(SlurmError.SLURMCTLD_COMMUNICATIONS_BACKOFF);
+        throw new Miss(isRateLimit ? Miss.Kind.BUSY : Miss.Kind.ABSENT, refusal.get().getMessage());
       }
       if (refusal.filter(one -> one.is(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR)).isEmpty()) {
         wasAccepted = true;
       } else if (wasAccepted && transport.usesMunge()) {
-        // The key was right before, so this passes, as when the controller's munged restarts.
-        throw new Miss(refusal.get().getMessage() + "; its munged may be down");
+        // The key was right before, so this may pass, as when the controller's munged restarts.
+        throw new Miss(
+            Miss.Kind.REJECTS_CREDENTIAL,
+            refusal.get().getMessage() + "; its munged may be down, or have another key");
       }
       return reply;
     }
@@ -163,9 +210,10 @@ final class Controllers implements AutoCloseable {
     switch (failure.reason()) {
       case NOT_ENCODABLE -> throw new SlurmException("The request cannot be sent: " + failure);
       case NO_CREDENTIAL -> throw new UnavailableException("There is no credential: " + failure);
-      case NOT_AUTHENTIC -> throw new Miss("its reply cannot be verified: " + failure);
+      case NOT_AUTHENTIC ->
+          throw new Miss(Miss.Kind.REJECTS_CREDENTIAL, "its reply cannot be verified: " + failure);
       case NO_MEMORY -> throw new SlurmException("Java needs more memory (-Xmx): " + failure);
-      default -> throw new Miss(failure.detail());
+      default -> throw new Miss(Miss.Kind.ABSENT, failure.detail());
     }
   }
 
@@ -180,7 +228,10 @@ final class Controllers implements AutoCloseable {
         // A controller that is newer than this library understood the guess.
         Release release = label.find() ? Release.ofLabel(label.group()).orElse(guess) : guess;
         return new ControllerFacts(
-            release, conf.selectTypeParameters(), Objects.requireNonNullElse(conf.mpiParams(), ""));
+            release,
+            conf.selectTypeParameters(),
+            Objects.requireNonNullElse(conf.mpiParams(), ""),
+            Duration.ofSeconds(conf.minJobAge()));
       }
     }
     // Before 24.11 that is all the answer to a bad credential, and waiting would not end.
@@ -188,7 +239,17 @@ final class Controllers implements AutoCloseable {
       throw Replies.refusal(
           SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR, "the token has expired");
     }
+    if (wasAccepted) {
+      // Baton without a quorum may close connections too, but answers pings.
+      SendOutcome ping =
+          transport.send(address, lastRelease, Message.empty(MessageType.REQUEST_PING));
+      if (!isNotUnderstood(ping)) {
+        Replies.requireSuccess(served(ping));
+        throw new Miss(Miss.Kind.ABSENT, "answers only pings");
+      }
+    }
     throw new Miss(
+        Miss.Kind.REJECTS_CREDENTIAL,
         "closes each connection: it rejects the credential, or is no controller of Slurm %s to %s"
             .formatted(Release.OLDEST, Release.NEWEST));
   }

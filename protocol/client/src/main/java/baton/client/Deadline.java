@@ -13,10 +13,18 @@ record Deadline(long startNanos, long lengthNanos) {
     return new Deadline(System.nanoTime(), Long.MAX_VALUE);
   }
 
+  boolean hasPassed() {
+    return nanosLeft() <= 0;
+  }
+
   /** Sleeps for the pause, or until the deadline if that is sooner. False if it had passed. */
   boolean pause(Duration pause) throws InterruptedException {
-    long left = lengthNanos - (System.nanoTime() - startNanos);
+    long left = nanosLeft();
     TimeUnit.NANOSECONDS.sleep(Math.min(left, pause.toNanos()));
     return left > 0;
+  }
+
+  private long nanosLeft() {
+    return lengthNanos - (System.nanoTime() - startNanos);
   }
 }

@@ -26,10 +26,14 @@ public final class Job {
   }
 
   /**
-   * {@return the id; for the pending tasks of an array, that of the array} To cancel that id also
-   * ends the running tasks. To spare them, name each of the {@link #pendingTasks()}.
+   * {@return the id as squeue prints it; for the pending tasks of an array, that of the array} To
+   * cancel that id also ends the running tasks. To spare them, name each of the {@link
+   * #pendingTasks()}.
    */
   public JobId id() {
+    if (info.hetJobId().value() != 0) {
+      return JobId.of(info.hetJobId().value()).withComponent((int) info.hetJobOffset());
+    }
     if (info.arrayJobId().value() == 0) {
       return JobId.of(info.jobId().value());
     }
@@ -156,9 +160,14 @@ public final class Job {
     return WireValues.time(info.endTime());
   }
 
-  /** This entry as the answer to a question about the id. Empty if it is another task. */
+  /**
+   * This entry as the answer to a question about the id. Empty if it is another task or component.
+   */
   Optional<Job> narrowedTo(JobId wanted) {
-    if (wanted.task().isEmpty() || wanted.equals(id())) {
+    if (wanted.task().isEmpty()) {
+      return Optional.of(this).filter(job -> wanted.component().isEmpty() || wanted.equals(id()));
+    }
+    if (wanted.equals(id())) {
       return Optional.of(this);
     }
     int task = wanted.task().getAsInt();
@@ -170,6 +179,11 @@ public final class Job {
   /** Unlike the id, this stays the same when an array's pending tasks become its last task. */
   long recordNumber() {
     return info.jobId().value();
+  }
+
+  /** As {@link #pendingTasks()}, which boxes up to millions of numbers. */
+  BitSet taskMask() {
+    return WireValues.mask(info.arrayTaskString());
   }
 
   private boolean hasEnded() {
@@ -190,10 +204,6 @@ public final class Job {
         && state() != JobState.OUT_OF_MEMORY
         && WireValues.text(info.nodeList()).isPresent()
         && info.exitCode() < NoVal.NO_VAL;
-  }
-
-  private BitSet taskMask() {
-    return WireValues.mask(info.arrayTaskString());
   }
 
   @Override

@@ -37,10 +37,6 @@ final class JobDescriptions {
     this.out = fromCaller(JobDescription.builder(), release);
   }
 
-  static JobDescription of(BatchJob job, Release release) {
-    return of(job, new ControllerFacts(release, 0, ""));
-  }
-
   static JobDescription of(BatchJob job, ControllerFacts controller) {
     return new JobDescriptions(job, controller.release()).describe(controller);
   }

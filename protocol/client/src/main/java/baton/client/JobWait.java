@@ -22,23 +22,30 @@ final class JobWait {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
+  private static final String MISSED = " was cancelled, or forgotten before its end was seen";
+
   private static final System.Logger LOG = System.getLogger(Slurm.class.getName());
 
   private final Slurm slurm;
   private final JobId id;
+  private final Duration rejectionsPassWithin;
 
   /** The controller forgets an array's early tasks long before the last one ends. */
   private final Map<Long, Job> seen = new HashMap<>();
 
-  /** The tasks that were seen to wait, which have no record of their own until they start. */
+  /** The tasks that are known to have waited. They have no record of their own until they start. */
   private final BitSet waited = new BitSet();
 
   /** Why the last question had no answer. */
   private Optional<UnavailableException> outage = Optional.empty();
 
-  JobWait(Slurm slurm, JobId id) {
+  /** Present while each question is rejected for its credential. */
+  private Optional<Deadline> rejectionIsFinal = Optional.empty();
+
+  JobWait(Slurm slurm, JobId id, Duration rejectionsPassWithin) {
     this.slurm = slurm;
     this.id = id;
+    this.rejectionsPassWithin = rejectionsPassWithin;
   }
 
   Optional<Job> within(Deadline deadline) throws SlurmException, InterruptedException {
@@ -64,30 +71,26 @@ final class JobWait {
     try {
       known = slurm.poll(id);
     } catch (UnavailableException unanswered) {
-      if (outage.isEmpty()) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "Still waiting for job " + id + ". " + unanswered.getMessage());
-      }
-      outage = Optional.of(unanswered);
+      endure(unanswered);
       return Optional.empty();
     }
     outage = Optional.empty();
+    rejectionIsFinal = Optional.empty();
+    if (seen.isEmpty()) {
+      waited.or(slurm.dueTasks(id));
+    }
     if (id.task().isPresent() && !known.isEmpty()) {
       // A task leaves its array's record for one of its own when it starts.
       seen.clear();
     }
     known.forEach(job -> seen.put(job.recordNumber(), job));
-    known.forEach(job -> job.pendingTasks().forEach(waited::set));
+    known.forEach(job -> waited.or(job.taskMask()));
     if (!known.stream().allMatch(Job::isFinal)) {
       return Optional.empty();
     }
     Optional<Job> result = seen.values().stream().min(MOST_TELLING);
     if (result.filter(Job::isFinal).isEmpty()) {
-      String missed =
-          result
-              .map(job -> job.id() + " was forgotten before its end was seen")
-              .orElse(id + " is not known");
+      String missed = result.map(job -> job.id() + MISSED).orElse(id + " is not known");
       throw Replies.refusal(SlurmError.ESLURM_INVALID_JOB_ID, "job " + missed + ". Ask sacct.");
     }
     if (result.get().state() == JobState.COMPLETED) {
@@ -96,15 +99,32 @@ final class JobWait {
     return result;
   }
 
+  private void endure(UnavailableException unanswered) throws RefusedException {
+    if (outage.isEmpty()) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "Still waiting for job " + id + ". " + unanswered.getMessage());
+    }
+    outage = Optional.of(unanswered);
+    rejectionIsFinal =
+        unanswered.isRejection()
+            ? rejectionIsFinal.or(() -> Optional.of(Deadline.after(rejectionsPassWithin)))
+            : Optional.empty();
+    if (rejectionIsFinal.filter(Deadline::hasPassed).isPresent()) {
+      throw Replies.refusal(
+          SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR,
+          "gave up on job %s after %d minutes. Has the cluster's key changed? %s"
+              .formatted(id, rejectionsPassWithin.toMinutes(), unanswered.getMessage()));
+    }
+  }
+
   /** A task that failed and was forgotten looks like one that was cancelled while it waited. */
   private void requireEveryTask() throws RefusedException {
     seen.values().forEach(job -> job.id().task().ifPresent(waited::clear));
     if (!waited.isEmpty()) {
       throw Replies.refusal(
           SlurmError.ESLURM_INVALID_JOB_ID,
-          "job "
-              + id.withTask(waited.nextSetBit(0))
-              + " was cancelled, or forgotten before its end was seen. Ask sacct.");
+          "job " + id.withTask(waited.nextSetBit(0)) + MISSED + ". Ask sacct.");
     }
   }
 }

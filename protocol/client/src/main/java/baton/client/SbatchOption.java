@@ -1,11 +1,12 @@
 package baton.client;
 
 import baton.protocol.type.NoVal;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -86,8 +87,9 @@ enum SbatchOption {
     this.value = value;
   }
 
-  /** Gives each option to the sink, in order. One without a value comes with an empty text. */
-  static void parse(List<String> words, BiConsumer<SbatchOption, String> sink) {
+  /** The options and their values, in order. One without a value comes with an empty text. */
+  static List<Map.Entry<SbatchOption, String>> parse(List<String> words) {
+    List<Map.Entry<SbatchOption, String>> given = new ArrayList<>();
     Iterator<String> rest = words.iterator();
     while (rest.hasNext()) {
       String word = rest.next();
@@ -101,9 +103,10 @@ enum SbatchOption {
       if (attached == null && option.value != Value.NONE && !rest.hasNext()) {
         throw new IllegalArgumentException(option.longForm + " needs a value");
       }
-      sink.accept(
-          option, attached != null ? attached : option.value == Value.NONE ? "" : rest.next());
+      String text = attached != null ? attached : option.value == Value.NONE ? "" : rest.next();
+      given.add(Map.entry(option, text));
     }
+    return given;
   }
 
   private static SbatchOption named(String form) {

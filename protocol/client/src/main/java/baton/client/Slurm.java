@@ -17,9 +17,11 @@ import baton.protocol.net.frame.Message;
 import baton.protocol.type.Uid;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A Slurm cluster. One instance serves any number of threads, and its methods block.
@@ -40,7 +42,11 @@ public final class Slurm implements AutoCloseable {
   private static final int SHOW_HIDDEN = 0x1;
   private static final int SIGKILL = 9;
 
+  /** Longer than a restart of munged, or a change of keys on all hosts. */
+  private static final Duration REJECTIONS_PASS_WITHIN = Duration.ofMinutes(10);
+
   private final Controllers controllers;
+  private final SubmittedArrays submitted = new SubmittedArrays();
 
   Slurm(Controllers controllers) {
     this.controllers = controllers;
@@ -82,7 +88,7 @@ public final class Slurm implements AutoCloseable {
 
   /**
    * Submits a job, as {@code sbatch} does. A message from the site's job_submit plugin goes to the
-   * {@link System.Logger} of this class.
+   * {@link System.Logger} of this class. A full queue is tried again ({@link Connector#retryFor}).
    *
    * @param job what to run
    * @return the id of the job or array
@@ -92,15 +98,22 @@ public final class Slurm implements AutoCloseable {
    * @throws InterruptedException if the thread is interrupted
    */
   public JobId submit(BatchJob job) throws SlurmException, InterruptedException {
+    AtomicReference<Deadline> firstForgotten = new AtomicReference<>();
     Replied reply =
-        controllers.askOnce(
-            facts ->
-                new Message(MessageType.REQUEST_SUBMIT_BATCH_JOB, JobDescriptions.of(job, facts)));
+        controllers.submit(
+            facts -> {
+              // The controller counts in whole seconds.
+              firstForgotten.set(Deadline.after(facts.minJobAge().minusSeconds(1)));
+              return new Message(
+                  MessageType.REQUEST_SUBMIT_BATCH_JOB, JobDescriptions.of(job, facts));
+            });
     Replies.requireSuccess(reply);
     if (!(reply.body() instanceof SubmitBatchJobResponse accepted)) {
       throw new OutcomeUnknownException("the controller answered with " + reply.type());
     }
     JobId id = JobId.of(accepted.jobId().value());
+    job.option(SbatchOption.ARRAY)
+        .ifPresent(indexes -> submitted.add(id, indexes, firstForgotten.get()));
     WireValues.text(accepted.jobSubmitUserMessage())
         .ifPresent(note -> LOG.log(System.Logger.Level.WARNING, "job " + id + ": " + note));
     return id;
@@ -134,8 +147,8 @@ public final class Slurm implements AutoCloseable {
   }
 
   /**
-   * Lists what an id stands for: one job, one task, all tasks of an array, or all components of a
-   * heterogeneous job.
+   * Lists what an id stands for: one job, task or component, all tasks of an array, or all
+   * components of a heterogeneous job.
    *
    * @param id the id
    * @return the jobs; empty if the controller has forgotten them, or does not show them
@@ -149,6 +162,10 @@ public final class Slurm implements AutoCloseable {
   /** As {@link #jobs(JobId)}, but tries each controller only once. */
   List<Job> poll(JobId id) throws SlurmException, InterruptedException {
     return jobsIn(controllers.poll(questionAbout(id)), id);
+  }
+
+  BitSet dueTasks(JobId array) {
+    return submitted.dueTasks(array);
   }
 
   private static Message questionAbout(JobId id) {
@@ -190,21 +207,22 @@ public final class Slurm implements AutoCloseable {
   /**
    * Waits until a job has ended for good, however long that takes.
    *
-   * @param id a job, a task, or a whole array
+   * @param id a job, a task, a component, or a whole array
    * @return the job; of an array, a task that did not complete, if one was seen
    * @throws SlurmException if the controller does not know the job, or refuses the caller
    * @throws InterruptedException if the thread is interrupted
    * @see #await(JobId, Duration)
    */
   public Job await(JobId id) throws SlurmException, InterruptedException {
-    return new JobWait(this, id).within(Deadline.never()).orElseThrow();
+    return new JobWait(this, id, REJECTIONS_PASS_WITHIN).within(Deadline.never()).orElseThrow();
   }
 
   /**
    * Waits until a job has ended for good. It asks less and less often, down to every ten seconds,
-   * and keeps waiting while no controller answers. A requeued job has not ended.
+   * and keeps waiting while no controller answers. It gives up after ten minutes in which its
+   * credential is rejected. A requeued job has not ended.
    *
-   * @param id a job, a task, or a whole array
+   * @param id a job, a task, a component, or a whole array
    * @param timeout how long to wait; the job is not cancelled afterwards
    * @return the job; of an array, a task that did not complete, if one was seen
    * @throws TimeoutException if the job has not been seen to end in time; an outage is its cause
@@ -213,15 +231,16 @@ public final class Slurm implements AutoCloseable {
    */
   public Job await(JobId id, Duration timeout)
       throws SlurmException, InterruptedException, TimeoutException {
-    JobWait wait = new JobWait(this, id);
+    JobWait wait = new JobWait(this, id, REJECTIONS_PASS_WITHIN);
     return wait.within(Deadline.after(timeout)).orElseThrow(() -> wait.timedOut(timeout));
   }
 
   /**
    * Cancels a job, as {@code scancel} does. A job that has already ended is no error, until the
-   * controller has forgotten it (MinJobAge).
+   * controller has forgotten it (MinJobAge). Cancelling a heterogeneous job's first component ends
+   * all of them.
    *
-   * @param id a job, a task, or a whole array with its running tasks
+   * @param id a job, a task, a component, or a whole array with its running tasks
    * @throws RefusedException if the controller does not know the job, which scancel passes over
    * @throws SlurmException if no controller answers, or it refuses
    * @throws InterruptedException if the thread is interrupted
@@ -237,7 +256,7 @@ public final class Slurm implements AutoCloseable {
    * Changes a job, as {@code scontrol update} does. If only some tasks of an array refuse the
    * change, the others keep it.
    *
-   * @param id a job, a task, or a whole array
+   * @param id a job, a task, a component, or a whole array
    * @param update what changes
    * @throws OutcomeUnknownException if the change may have been made
    * @throws SlurmException if no controller is available, or it refuses

@@ -1,5 +1,6 @@
 package baton.client;
 
+import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
@@ -41,14 +42,11 @@ final class WireValues {
 
   /** Of a text such as 0x1E. */
   static BitSet mask(String hex) {
-    String digits = text(hex).orElse("").replaceFirst("^0x", "");
-    BitSet bits = new BitSet();
-    for (int place = 0; place < digits.length(); place++) {
-      int digit = Math.max(0, Character.digit(digits.charAt(digits.length() - 1 - place), 16));
-      for (int bit = 0; bit < BITS_PER_DIGIT; bit++) {
-        bits.set(place * BITS_PER_DIGIT + bit, (digit >> bit & 1) != 0);
-      }
+    String digits = text(hex).orElse("");
+    try {
+      return BitString.parseHex(BITS_PER_DIGIT * digits.length(), digits).toBitSet();
+    } catch (IllegalArgumentException malformed) {
+      throw new IllegalStateException("the controller sent a malformed list of tasks", malformed);
     }
-    return bits;
   }
 }

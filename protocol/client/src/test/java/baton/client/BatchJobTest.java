@@ -17,7 +17,11 @@ import org.junit.jupiter.api.Test;
 /** bin/e2e/client compares many more options with sbatch's own. */
 class BatchJobTest {
   private static JobDescription described(BatchJob.Builder job) {
-    return JobDescriptions.of(job.build(), Release.NEWEST);
+    return described(job.build(), Release.NEWEST);
+  }
+
+  private static JobDescription described(BatchJob job, Release release) {
+    return JobDescriptions.of(job, new ControllerFacts(release, 0, "", Duration.ZERO));
   }
 
   private static String refusal(String script) {
@@ -72,7 +76,7 @@ class BatchJobTest {
   void aListOfHostsGivesNoMoreNodesThanTasks() {
     BatchJob job = BatchJob.command("true").options("-w", "n[1-4]", "-n2").build();
     for (Release release : Release.values()) {
-      JobDescription sent = JobDescriptions.of(job, release);
+      JobDescription sent = described(job, release);
       assertEquals(2, sent.minNodes());
       assertEquals(2, sent.maxNodes());
       assertEquals(release == Release.V22_05 ? "n[1-2]" : "n[1-4]", sent.requiredNodes());
@@ -87,7 +91,7 @@ class BatchJobTest {
     Map.of(Release.V23_11, "cpu:8", Release.V24_05, "cpu=8")
         .forEach(
             (release, tres) -> {
-              JobDescription sent = JobDescriptions.of(job, release);
+              JobDescription sent = described(job, release);
               assertEquals(tres, sent.tresPerTask());
               assertTrue(sent.environment().contains("SLURM_TRES_PER_TASK=" + tres));
             });
@@ -127,15 +131,15 @@ class BatchJobTest {
   @Test
   void stepsLearnTheOpenModeWhereTheControllerDoesNotTellThem() {
     BatchJob job = BatchJob.command("true").options("--open-mode=append").build();
-    assertTrue(JobDescriptions.of(job, Release.V24_05).environment().contains("SLURM_OPEN_MODE=a"));
+    assertTrue(described(job, Release.V24_05).environment().contains("SLURM_OPEN_MODE=a"));
   }
 
   @Test
   void mailTypesAddUpBefore2505() {
     BatchJob job =
         BatchJob.script("#!/bin/sh\n#SBATCH --mail-type=fail\n#SBATCH --mail-type=begin\n").build();
-    assertEquals(0x5, JobDescriptions.of(job, Release.V24_11).mailType());
-    assertEquals(0x1, JobDescriptions.of(job, Release.V25_05).mailType());
+    assertEquals(0x5, described(job, Release.V24_11).mailType());
+    assertEquals(0x1, described(job, Release.V25_05).mailType());
   }
 
   @Test

@@ -8,6 +8,7 @@ import baton.protocol.auth.Audience;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.JobInfoResponse;
+import baton.protocol.message.JobStepKill;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.SubmitBatchJobResponse;
 import baton.protocol.net.server.Answer;
@@ -18,6 +19,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +30,10 @@ import org.junit.jupiter.api.Test;
 
 class FailoverTest {
   private static final BatchJob JOB = BatchJob.command("true").build();
+  private static final Answer ACCEPTED =
+      Answer.of(
+          MessageType.RESPONSE_SUBMIT_BATCH_JOB,
+          SubmitBatchJobResponse.builder().jobId(wireId(7)).build());
   private static final long PENDING = 0;
   private static final long COMPLETED = 3;
   private static final long FAILED = 5;
@@ -40,11 +48,7 @@ class FailoverTest {
     first = new ScriptedController("25.05.3");
     second = new ScriptedController("26.05.1");
     slurm = ScriptedController.connect(first, second);
-    second.script =
-        request ->
-            Answer.of(
-                MessageType.RESPONSE_SUBMIT_BATCH_JOB,
-                SubmitBatchJobResponse.builder().jobId(wireId(7)).build());
+    second.script = request -> ACCEPTED;
   }
 
   @AfterEach
@@ -146,6 +150,84 @@ class FailoverTest {
   }
 
   @Test
+  void aFullQueueIsTriedAgainUntilAnOutcomeIsUnknown() throws Exception {
+    try (Slurm patient =
+        ScriptedController.connector(first).retryFor(Duration.ofMinutes(5)).connect()) {
+      answerInTurn(
+          Answer.returnCode(SlurmError.EAGAIN),
+          ACCEPTED,
+          Answer.returnCode(SlurmError.ESLURM_ERROR_ON_DESC_TO_RECORD_COPY),
+          Answer.none());
+      assertEquals(JobId.of(7), patient.submit(JOB));
+      assertThrows(OutcomeUnknownException.class, () -> patient.submit(JOB));
+      assertEquals(4, first.received.size());
+    }
+  }
+
+  @Test
+  void aBusyControllerPassesOnAQuestionButNotAnUpdate() throws Exception {
+    first.script = request -> Answer.returnCode(SlurmError.EAGAIN);
+    second.script = request -> jobs();
+    assertThrows(RefusedException.class, () -> slurm.update(JobId.of(7), JobUpdate.HOLD));
+    assertEquals(List.of(), slurm.jobs());
+  }
+
+  @Test
+  void aLaterRoundEndsWhenTheTimeIsUp() throws Exception {
+    Answer standby = Answer.returnCode(SlurmError.ESLURM_IN_STANDBY_MODE);
+    Duration retryTime = Duration.ofMillis(900);
+    second.script = request -> standby;
+    first.script =
+        request ->
+            first.received.size() == 1
+                ? standby
+                : new CompletableFuture<Answer>()
+                    .completeOnTimeout(standby, retryTime.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+    try (Slurm client = ScriptedController.connector(first, second).retryFor(retryTime).connect()) {
+      assertThrows(UnavailableException.class, client::jobs);
+      assertEquals(1, second.received.size());
+    }
+  }
+
+  @Test
+  void aTaskThatWasCancelledBeforeTheFirstQuestionIsMissed() throws Exception {
+    Answer twoTasks = jobs(task(1, COMPLETED), task(5, COMPLETED));
+    answerInTurn(ACCEPTED, twoTasks, ACCEPTED, twoTasks);
+    JobId whole = slurm.submit(BatchJob.command("true").array("1-5:4%2").build());
+    assertEquals(JobState.COMPLETED, slurm.await(whole).state());
+    JobId cut = slurm.submit(BatchJob.command("true").array("[1,4-5]").build());
+    assertEquals(
+        "Invalid job id specified: job 7_4 was cancelled, or forgotten before its end was seen."
+            + " Ask sacct.",
+        assertThrows(RefusedException.class, () -> slurm.await(cut)).getMessage());
+  }
+
+  @Test
+  void afterMinJobAgeAnAbsentTaskMayHaveCompleted() throws Exception {
+    first.minJobAge = 0;
+    answerInTurn(ACCEPTED, jobs(task(2, COMPLETED)));
+    try (Slurm client = ScriptedController.connect(first)) {
+      JobId array = client.submit(BatchJob.command("true").array("1-2").build());
+      assertEquals(JobState.COMPLETED, client.await(array).state());
+    }
+  }
+
+  @Test
+  void aComponentIsFoundAndNamedAsSlurmDoes() throws Exception {
+    JobInfo leader =
+        JobInfo.builder().jobId(wireId(15)).hetJobId(wireId(15)).hetJobOffset(0).build();
+    JobInfo other = leader.toBuilder().jobId(wireId(16)).hetJobOffset(1).jobState(FAILED).build();
+    answerInTurn(jobs(leader, other), jobs(leader, other), Answer.success());
+    assertEquals(
+        "[15+0, 15+1]", slurm.jobs(JobId.of(15)).stream().map(Job::id).toList().toString());
+    JobId component = JobId.parse("15+1");
+    assertEquals(component, slurm.await(component, Duration.ZERO).id());
+    slurm.cancel(component);
+    assertEquals("15+1", ((JobStepKill) first.received.get(2).body()).jobIdString());
+  }
+
+  @Test
   void waitingRemembersAFailedTaskThatTheControllerHasForgotten() throws Exception {
     answerInTurn(jobs(task(1, FAILED), task(2, PENDING)), jobs(task(2, COMPLETED)));
     assertEquals(JobId.parse("7_1"), slurm.await(JobId.of(7)).id());
@@ -220,6 +302,30 @@ class FailoverTest {
     answerInTurn(unchecked, unchecked, jobs(task(1, COMPLETED)));
     assertThrows(RefusedException.class, () -> slurm.await(JobId.of(7)));
 
+    try (Slurm client = asIfWithMunge()) {
+      assertEquals(JobState.COMPLETED, client.await(JobId.of(7)).state());
+    }
+  }
+
+  @Test
+  void waitingEndsAtAKeyThatHasChangedForGoodButNotAtALostQuorum() throws Exception {
+    try (Slurm client = asIfWithMunge()) {
+      first.script = request -> Answer.returnCode(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR);
+      assertThrows(RefusedException.class, () -> lookWithoutPatience(client));
+      first.onlyPings = true;
+      assertEquals(Optional.empty(), lookWithoutPatience(client));
+      first.hangsUp = true;
+      assertThrows(RefusedException.class, () -> lookWithoutPatience(client));
+      first.stop();
+      assertEquals(Optional.empty(), lookWithoutPatience(client));
+    }
+  }
+
+  private static Optional<Job> lookWithoutPatience(Slurm client) throws Exception {
+    return new JobWait(client, JobId.of(7), Duration.ZERO).within(Deadline.after(Duration.ZERO));
+  }
+
+  private Slurm asIfWithMunge() {
     Credentials likeMunge =
         new Credentials(
             Credentials.tokens(() -> "token").authenticator(),
@@ -227,10 +333,7 @@ class FailoverTest {
             () -> false,
             true);
     Transport transport = new Transport(likeMunge, Duration.ofMinutes(1), Duration.ofMinutes(1));
-    try (Slurm client =
-        new Slurm(new Controllers(List.of(first.address()), transport, Duration.ZERO))) {
-      assertEquals(JobState.COMPLETED, client.await(JobId.of(7)).state());
-    }
+    return new Slurm(new Controllers(List.of(first.address()), transport, Duration.ZERO));
   }
 
   private static String tokenUntil(long epochSecond) {

@@ -35,11 +35,17 @@ final class ScriptedController implements AutoCloseable {
   /** Closes every connection without a reply, as 22.05 does when it rejects a credential. */
   volatile boolean hangsUp;
 
+  /** Answers only pings, as Baton may without a quorum. */
+  volatile boolean onlyPings;
+
   /** Reported with the release. */
   volatile int selectTypeParameters;
 
   /** Reported with the release; null for none. */
   volatile String mpiParams;
+
+  /** Reported with the release. */
+  volatile long minJobAge = 3600;
 
   ScriptedController(String version) throws IOException {
     server =
@@ -54,7 +60,7 @@ final class ScriptedController implements AutoCloseable {
   }
 
   private Answer answer(Request request, String version) {
-    if (hangsUp) {
+    if (hangsUp || (onlyPings && request.type() != MessageType.REQUEST_PING)) {
       return Answer.none();
     }
     return switch (request.type()) {
@@ -67,6 +73,7 @@ final class ScriptedController implements AutoCloseable {
                 .version(version)
                 .selectTypeParameters(selectTypeParameters)
                 .mpiParams(mpiParams)
+                .minJobAge(minJobAge)
                 .build());
       }
       default -> {
