@@ -1,8 +1,8 @@
 package baton.controller.machine;
 
 import baton.controller.model.machine.GroupSecret;
-import baton.controller.snapshot.Digests;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -122,7 +122,7 @@ final class SecretVault {
   private static byte[] cipher(
       int mode, String name, long generation, byte[] nonce, byte[] text, PrivateKey authority)
       throws IOException {
-    MessageDigest key = Digests.sha256();
+    MessageDigest key = Sha256.newDigest();
     key.update("baton group secrets 1".getBytes(StandardCharsets.UTF_8));
     key.update(authority.getEncoded());
     try {

@@ -24,8 +24,8 @@ public final class Digests {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Returns a fresh SHA-256 computation. */
-  public static MessageDigest sha256() {
+  /** Returns a fresh SHA-256 computation. This package may not use the one in baton.protocol. */
+  static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {

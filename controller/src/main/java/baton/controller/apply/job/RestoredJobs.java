@@ -18,6 +18,7 @@ import baton.controller.model.machine.Machines;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
@@ -171,6 +172,6 @@ public final class RestoredJobs {
             || BackedUpRuns.mayHaveMovedTo(change.facts(), job, node)
             || BackedUpRuns.isCronInDoubt(change.facts(), job, change.node(node))
             || BackedUpRuns.IN_DOUBT.equals(job.stateDescription())
-            || UnsavedWork.BEGUN.equals(job.stateDescription()));
+            || DoubtfulHolds.BEGUN.equals(job.stateDescription()));
   }
 }

@@ -31,10 +31,6 @@ import java.util.List;
  * job_mgr.c, which kills them.
  */
 public final class UnsavedWork {
-  static final String BEGUN = DoubtfulHolds.BEGUN;
-
-  static final String UNSENT = DoubtfulHolds.UNSENT;
-
   /** Nodes say within seconds what they run. Nothing that waited is started before. */
   private static final long SECONDS_TO_SPEAK = 15;
 
@@ -122,7 +118,7 @@ public final class UnsavedWork {
     Job job = change.job(saved.id());
     boolean ran = JobLifecycle.isActive(saved);
     if (ran && job != null && JobLifecycle.isPending(job) && !Cron.isOf(job)) {
-      RestoredJobs.hold(change, job, BEGUN);
+      RestoredJobs.hold(change, job, DoubtfulHolds.BEGUN);
     }
   }
 
@@ -165,9 +161,9 @@ public final class UnsavedWork {
         && job.submitTime().isBefore(taken)) {
       if (Cron.isOf(job)) {
         // nobody could release it: it waits for its next time
-        change.put(job.toBuilder().cronDue(true).stateDescription(BEGUN));
+        change.put(job.toBuilder().cronDue(true).stateDescription(DoubtfulHolds.BEGUN));
       } else {
-        RestoredJobs.hold(change, job, BEGUN);
+        RestoredJobs.hold(change, job, DoubtfulHolds.BEGUN);
       }
     }
   }
@@ -186,7 +182,7 @@ public final class UnsavedWork {
         NextRun.again(change, job)
             .priority(0)
             .reason(JobReason.HELD_BY_USER)
-            .stateDescription(UNSENT)
+            .stateDescription(DoubtfulHolds.UNSENT)
             .accrueTime(null);
     JobEnd.requeue(change, held.build(), JobState.NODE_FAIL);
     return true;

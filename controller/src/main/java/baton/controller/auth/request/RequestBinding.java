@@ -1,8 +1,8 @@
 package baton.controller.auth.request;
 
-import baton.controller.snapshot.Digests;
 import baton.protocol.auth.AuthPlugin;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
@@ -30,9 +30,7 @@ public record RequestBinding(String method, String target, Bytes body) {
    */
   public Bytes payload() {
     String digest =
-        body.isEmpty()
-            ? ""
-            : " " + HexFormat.of().formatHex(Digests.sha256().digest(body.toByteArray()));
+        body.isEmpty() ? "" : " " + HexFormat.of().formatHex(Sha256.of(body.toByteArray()));
     String text = "baton-http " + method + " " + target + digest;
     return Bytes.owning(text.getBytes(StandardCharsets.UTF_8));
   }

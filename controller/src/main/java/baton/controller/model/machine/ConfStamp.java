@@ -1,8 +1,7 @@
 package baton.controller.model.machine;
 
+import baton.protocol.type.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -40,12 +39,7 @@ public final class ConfStamp {
         append(inputs, "node", machine.name().value(), address, machine.facts(), machine.gres());
       }
     }
-    try {
-      byte[] bytes = inputs.toString().getBytes(StandardCharsets.UTF_8);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(inputs.toString().getBytes(StandardCharsets.UTF_8)));
   }
 
   private static void append(StringBuilder inputs, String... values) {

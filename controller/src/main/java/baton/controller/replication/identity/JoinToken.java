@@ -1,5 +1,6 @@
 package baton.controller.replication.identity;
 
+import baton.protocol.type.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -82,7 +83,7 @@ public record JoinToken(
       MemberIdentity issuer, int version, String id, String address, long expires, String number) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
-      MessageDigest key = MessageDigest.getInstance("SHA-256");
+      MessageDigest key = Sha256.newDigest();
       key.update(("baton join token " + version).getBytes(StandardCharsets.UTF_8));
       mac.init(
           new SecretKeySpec(

@@ -1,6 +1,7 @@
 package baton.controller.replication.identity;
 
 import baton.controller.replication.storage.DamagedDataException;
+import baton.protocol.type.Sha256;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -235,7 +236,7 @@ public record MemberIdentity(
         text.append(name).append('=').append(all.getProperty(name)).append('\n');
       }
     }
-    return Hex.of(Certificates.sha256(text.toString().getBytes(StandardCharsets.UTF_8)));
+    return Hex.of(Sha256.of(text.toString().getBytes(StandardCharsets.UTF_8)));
   }
 
   private static String require(Properties all, String key) {

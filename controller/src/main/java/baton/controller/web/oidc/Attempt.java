@@ -1,6 +1,6 @@
 package baton.controller.web.oidc;
 
-import baton.controller.snapshot.Digests;
+import baton.protocol.type.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -34,7 +34,7 @@ record Attempt(String verifier) {
   }
 
   private static String digest(String text) {
-    return base64(Digests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+    return base64(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static String base64(byte[] bytes) {

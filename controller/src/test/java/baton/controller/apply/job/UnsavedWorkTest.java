@@ -32,6 +32,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.BitString;
@@ -227,7 +228,7 @@ final class UnsavedWorkTest {
     missTwice();
     assertEquals(JobState.PENDING, cluster.job(ID).state());
     assertEquals(0, cluster.job(ID).priority());
-    assertEquals(UnsavedWork.UNSENT, cluster.job(ID).stateDescription());
+    assertEquals(DoubtfulHolds.UNSENT, cluster.job(ID).stateDescription());
   }
 
   /** It was saved while PrologSlurmctld ran, and may have run and ended since. */

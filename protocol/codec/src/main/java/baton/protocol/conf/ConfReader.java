@@ -2,6 +2,7 @@ package baton.protocol.conf;
 
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
+import baton.protocol.type.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -10,7 +11,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -43,7 +43,7 @@ public final class ConfReader {
   private int files;
   private int bytes;
   private int hash;
-  private final MessageDigest digest = sha256();
+  private final MessageDigest digest = Sha256.newDigest();
 
   /** Takes the statements as they come, blank ones and includes aside. */
   public interface Sink {
@@ -60,14 +60,6 @@ public final class ConfReader {
     this.problems = problems;
     this.sink = sink;
     this.release = release;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError("every Java runtime has SHA-256", impossible);
-    }
   }
 
   public void read(Path file) {
