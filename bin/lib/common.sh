@@ -28,6 +28,11 @@ die() {
   exit "$status"
 }
 
+# pom_property DIRECTORY NAME: a property of the pom.xml there, without the seconds that Maven needs to start.
+pom_property() {
+  sed -n "s|.*<$2>\(.*\)</$2>.*|\1|p" "$1/pom.xml"
+}
+
 need_root() {
   [ "$EUID" = 0 ] || die -2 "namespaces, chroot and several users need root"
 }

@@ -49,10 +49,19 @@ stage() {
   mkdir "$staged"
   (cd "$sources" && cp -r LICENSE NOTICE CHANGELOG.md dist/{THIRD-PARTY,licenses,monitoring,templates} dist/src/main/{bin,classes.list} \
     dist/target/baton/lib "$staged")
-  cp "$sources/dist/target/bom.json" "$staged/sbom.cdx.json"
+  write_sbom <"$sources/dist/target/bom.json" >"$staged/sbom.cdx.json"
   "$staged/bin/baton" generate-completion | sed 1d >"$staged/completion"
   quietly "writing the manual" write_manual
   normalize "$staged"
+}
+
+# Maven describes libraries as they are published. One that is shipped changed must not have the original's checksums.
+# JLine's POM names its licence vaguely, and the text has three clauses.
+write_sbom() {
+  jq --arg shipped "$(sha256sum "$staged"/lib/*.jar)" '.components[] |= (
+    if any(.hashes[]?; .alg == "SHA-256" and (.content | inside($shipped))) then .
+    else del(.hashes) | .pedigree = {notes: "Repacked for Baton: see THIRD-PARTY."} end |
+    if .group == "org.jline" then .licenses = [{license: {id: "BSD-3-Clause"}}] else . end)'
 }
 
 # picocli writes the pages as AsciiDoc from what --help says.

@@ -2,12 +2,10 @@
 # Sourced by bin/package: a Maven repository with the client library, in the form that Maven Central takes.
 # shellcheck disable=SC2154  # the caller's and build.sh's
 
-pom_property() { sed -n "s|.*<$1>\(.*\)</$1>.*|\1|p" "$sources/pom.xml"; }
-
 make_maven() {
   local repository=$work/maven release group
   release=$("$top/bin/lib/version" --maven)
-  group=$(pom_property publish.groupId)
+  group=$(pom_property "$sources" publish.groupId)
   quietly "compiling baton-client $release" maven "$release" -P publish -pl protocol/client -am clean package
   add_artifact protocol/codec baton-protocol
   add_artifact protocol/client baton-client
@@ -18,7 +16,7 @@ make_maven() {
   if [ -z "$key" ] || [[ $release = *-SNAPSHOT ]]; then return; fi
   jar --create --no-manifest --file "$work/baton-client-$release-bundle.zip" -C "$repository" .
   deliver "$work/baton-client-$release-bundle.zip"
-  [[ $group = *.* && $(pom_property publish.url) != *.invalid/* ]] ||
+  [[ $group = *.* && $(pom_property "$sources" publish.url) != *.invalid/* ]] ||
     say "Maven Central will refuse this bundle until pom.xml has a real publish.groupId and publish.url"
 }
 

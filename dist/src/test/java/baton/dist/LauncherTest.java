@@ -7,6 +7,7 @@ import baton.protocol.program.TestProgram;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,11 +35,7 @@ final class LauncherTest {
 
   @Test
   void theClassArchiveIsMadeAndUsedInADirectoryWithASpace() throws Exception {
-    Path bin = Files.createDirectories(home.resolve("my apps/bin"));
-    for (String script : new String[] {"baton", "make-class-archive"}) {
-      TestProgram.write(bin.resolve(script), Files.readString(Path.of("src/main/bin", script)));
-    }
-    Files.createFile(bin.resolveSibling("classes.list"));
+    Path bin = install("my apps");
     TestProgram.write(
         Files.createDirectory(home.resolve("bin")).resolve("java"),
         """
@@ -55,8 +52,43 @@ final class LauncherTest {
     assertEquals("opened\nopened\n", Files.readString(bin.resolveSibling("classes.jsa")));
   }
 
-  private void run(Path script) throws Exception {
+  @Test
+  void onlyAnArchiveThatJavaRejectsIsStale() throws Exception {
+    Path make = install("baton").resolve("make-class-archive");
+    Path archive = home.resolve("baton/classes.jsa");
+    Path build = Files.writeString(home.resolve("build"), "17.0.1\n");
+    TestProgram.write(
+        Files.createDirectory(home.resolve("bin")).resolve("java"),
+        """
+        #!/bin/sh
+        for word; do
+          case $word in -XX:SharedArchiveFile=*) archive=${word#*=} ;; esac
+        done
+        case $* in
+          *-Xshare:dump*) tee -a "$JAVA_HOME/dumps" <"$JAVA_HOME/build" >"$archive" ;;
+          *-Xshare:on*) [ -z "$archive" ] || cmp "$JAVA_HOME/build" "$archive" ;;
+        esac
+        """);
+    run(make, "--if-stale");
+    run(make, "--if-stale");
+    Files.writeString(build, "17.0.2\n");
+    run(make, "--if-stale");
+    assertEquals("17.0.1\n17.0.2\n", Files.readString(home.resolve("dumps")));
+    assertEquals("17.0.2\n", Files.readString(archive));
+  }
+
+  private Path install(String directory) throws Exception {
+    Path bin = Files.createDirectories(home.resolve(directory).resolve("bin"));
+    for (String script : new String[] {"baton", "make-class-archive"}) {
+      TestProgram.write(bin.resolve(script), Files.readString(Path.of("src/main/bin", script)));
+    }
+    Files.createFile(bin.resolveSibling("classes.list"));
+    return bin;
+  }
+
+  private void run(Path script, String... arguments) throws Exception {
     ProcessBuilder shell = new ProcessBuilder(script.toString());
+    shell.command().addAll(List.of(arguments));
     shell.environment().remove("BATON_HOME");
     shell.environment().put("JAVA_HOME", home.toString());
     Process process = shell.redirectErrorStream(true).start();
