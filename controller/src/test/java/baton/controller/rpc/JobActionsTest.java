@@ -98,7 +98,8 @@ class JobActionsTest {
 
   @Test
   void aListOfTasksThatIsEmptyOrCutShortReachesNone() throws IOException {
-    submit(job().arrayIndexes("1-4"));
+    // Slurm's way of reading a list takes "[]" for task 0.
+    submit(job().arrayIndexes("0-4"));
     Job before = stored(1);
     for (String tasks : List.of("", "1,3...")) {
       for (String action : List.of("cancel", "hold", "release")) {
