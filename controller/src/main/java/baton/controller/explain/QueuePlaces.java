@@ -3,6 +3,7 @@ package baton.controller.explain;
 import baton.controller.fault.Failures;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.PrivateDataFlag;
@@ -39,6 +40,13 @@ final class QueuePlaces {
    */
   record Standing(Explanation.Place place, Condition behind) {}
 
+  /** What decides {@link #mayMeet}. A long queue repeats few of these, and a list can be long. */
+  private record NodeList(String nodes, long minNodes, long maxNodes) {
+    static NodeList of(JobRequest request) {
+      return new NodeList(request.requiredNodes(), request.minNodes(), request.maxNodes());
+    }
+  }
+
   QueuePlaces(Inquiry inquiry, Job job) {
     this.inquiry = inquiry;
     this.job = job;
@@ -47,6 +55,7 @@ final class QueuePlaces {
 
   Standing in(PartitionName partition) {
     Map<PartitionName, Boolean> overlaps = new HashMap<>();
+    Map<NodeList, Boolean> meets = new HashMap<>();
     Set<JobId> seen = new HashSet<>();
     List<JobQueue.Entry> ahead = new ArrayList<>();
     JobQueue.Entry own = null;
@@ -60,7 +69,8 @@ final class QueuePlaces {
       } else if (overlaps.computeIfAbsent(
               entry.name(),
               name -> name.equals(partition) || inquiry.state.overlap(name, partition))
-          && mayMeet(entry.job(), partition)) {
+          && meets.computeIfAbsent(
+              NodeList.of(entry.job().request()), list -> mayMeet(entry.job(), partition))) {
         if (!inquiry.visibility.shows(entry.job())) {
           behindHidden |= own == null;
         } else if (seen.add(entry.job().id()) && own == null) {
@@ -90,9 +100,12 @@ final class QueuePlaces {
     return new Standing(place, Inquiry.condition(JobReason.PRIORITY, text));
   }
 
-  /** False for a job that can only get nodes which this one cannot: it holds up no others. */
+  /**
+   * False for a job that needs exactly some nodes which this one cannot use. A job with a choice
+   * among named nodes holds up its whole partition.
+   */
   private boolean mayMeet(Job other, PartitionName partition) {
-    List<String> only = SuitableNodes.confinedTo(other.request());
+    List<String> only = SuitableNodes.exactlyNamed(other.request());
     return only.isEmpty()
         || only.stream()
             .map(NodeName::of)

@@ -27,16 +27,17 @@ final class SuitableNodes implements Predicate<Node> {
     this.request = request;
     this.features = FeatureRequest.of(config, request);
     this.needs = GresRequest.of(request).needs();
-    this.only = new HashSet<>(confinedTo(request));
+    List<String> exact = exactlyNamed(request);
+    this.only = new HashSet<>(exact.isEmpty() ? RequiredNodes.of(request).any().hosts() : exact);
     this.excluded = new HashSet<>(NodeSelector.hosts(request.excludedNodes()).hosts());
   }
 
-  /** The only nodes that --nodelist leaves a job; empty if it may get others. */
-  static List<String> confinedTo(JobRequest request) {
+  /** The nodes of --nodelist if the job gets all of them and no others; otherwise empty. */
+  static List<String> exactlyNamed(JobRequest request) {
     RequiredNodes named = RequiredNodes.of(request);
     boolean namesAll =
         named.all().size() >= Math.max(1, Math.max(request.minNodes(), request.maxNodes()));
-    return (namesAll ? named.all() : named.any()).hosts();
+    return namesAll ? named.all().hosts() : List.of();
   }
 
   @Override
