@@ -62,9 +62,10 @@ sealed interface Content {
       return page.jobs();
     }
 
+    /** The list in {@code 7_[4-9]} changes as tasks start and end. */
     @Override
     public String key(JobRow row) {
-      return row.id();
+      return row.id().replaceFirst("_\\[.*", "");
     }
   }
 

@@ -44,6 +44,19 @@ final class ArrayRowsTest {
   }
 
   @Test
+  void theCursorStaysOnAnArrayWhoseTasksChange() throws IOException {
+    View view = new View.NodeJobs("n1");
+    for (String id : List.of("7_[4-6]", "7")) {
+      TopModel model = withRow(view, "{'id':'7_[1-3]','tasks':{'RUNNING':3}}");
+      String rows = "{'id':'8'},{'id':'" + id + "','tasks':{'RUNNING':3}}";
+      JobPage next = json("{'total':2,'jobs':[" + rows + "]}", JobPage.class);
+      assertEquals(
+          Optional.of(id),
+          target(model.answered(view, model.cluster(), new Content.Jobs(next)), Key.CANCEL));
+    }
+  }
+
+  @Test
   void aRowWithoutTaskNumbersOpensNothing() throws IOException {
     TopModel model = showing(new View.Tasks("7"), "7_[]");
     assertEquals(model.pane(), model.press(Key.ENTER).model().pane());

@@ -68,8 +68,11 @@ function Elapsed({ job }) {
   return html`${used}${limit > 0 && html`<span class="muted"> / ${duration(limit)}</span>`}`;
 }
 
-/** @param {string} id an array's pending tasks, such as `7_[4-9]`, share the array's page */
-export const jobLink = (id) => html`<a href=${href(['jobs', id.replace(/_\[.*/, '')])}>${id}</a>`;
+/** @param {string} id the list in `7_[4-9]` changes as tasks start and end, but `7` stays */
+const withoutTaskList = (id) => id.replace(/_\[.*/, '');
+
+/** @param {string} id several tasks, such as `7_[4-9]`, share the array's page */
+export const jobLink = (id) => html`<a href=${href(['jobs', withoutTaskList(id)])}>${id}</a>`;
 
 /** @type {(now: number) => import('./components.js').Column[]} */
 const columns = (now) => [
@@ -129,5 +132,5 @@ const columns = (now) => [
 export function JobTable({ page, label = 'Jobs', sort, onSort }) {
   const useful = (column) => column.title !== 'GRES' || page.jobs.some((job) => job.gres);
   return html`<${Table} label=${label} columns=${columns(page.now).filter(useful)}
-    rows=${page.jobs} rowKey=${(job) => job.id} sort=${sort} onSort=${onSort} />`;
+    rows=${page.jobs} rowKey=${(job) => withoutTaskList(job.id)} sort=${sort} onSort=${onSort} />`;
 }
