@@ -16,7 +16,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Plays one future, cycle by cycle, until a job starts. Used once. */
 final class Rehearsal {
@@ -56,8 +58,11 @@ final class Rehearsal {
   /** Whether anything has been assumed yet. */
   private boolean assumes;
 
-  /** The last job without a time limit that had to end; null if none had to. */
-  private JobId unlimited;
+  /** The jobs without a time limit that have ended, whether they were in the way or not. */
+  private final Set<JobId> unlimited = new HashSet<>();
+
+  /** The jobs that ended when time last passed. */
+  private final Set<JobId> endedLast = new HashSet<>();
 
   Rehearsal(ClusterState state, Target target, Instant now, ZoneId zone, Work work, Timing timing) {
     this.timing = timing;
@@ -171,11 +176,14 @@ final class Rehearsal {
       return false;
     }
     List<Job> ending = agenda.endingBy(next.plus(timing.close()));
+    endedLast.clear();
     for (Job job : ending) {
       lastProgress = next;
+      // a task's own id may exist in this future alone
+      JobId id = JobArrays.isPart(job) ? job.arrayJobId() : job.id();
+      endedLast.add(id);
       if (agenda.isUnlimited(job)) {
-        // a task's own id may exist in this future alone
-        unlimited = JobArrays.isPart(job) ? job.arrayJobId() : job.id();
+        unlimited.add(id);
       }
     }
     assumes = true;
@@ -202,14 +210,21 @@ final class Rehearsal {
   }
 
   private Forecast started() {
-    if (unlimited != null) {
-      return new Forecast(Certainty.DEPENDS_ON_UNLIMITED_JOB, null, unlimited, null);
+    if (!unlimited.isEmpty()) {
+      return new Forecast(Certainty.DEPENDS_ON_UNLIMITED_JOB, null, unlimitedInTheWay(), null);
     }
     if (nodeReturned) {
       return Forecast.at(Certainty.OPEN, cluster.now());
     }
     return Forecast.at(
         assumes ? Certainty.IF_LIMITS_ARE_USED : Certainty.NEXT_CYCLE, cluster.now());
+  }
+
+  /** Null if it may be any of several: a user may cancel the job that is named. */
+  private JobId unlimitedInTheWay() {
+    Set<JobId> suspects =
+        endedLast.size() == 1 && unlimited.containsAll(endedLast) ? endedLast : unlimited;
+    return suspects.size() == 1 ? suspects.iterator().next() : null;
   }
 
   /**
@@ -219,7 +234,7 @@ final class Rehearsal {
    */
   private Forecast unfinished(Instant bound) {
     Instant planned = target.waiting(cluster.state()).map(Job::expectedStart).orElse(null);
-    if (planned != null && !planned.isBefore(cluster.now()) && unlimited == null) {
+    if (planned != null && !planned.isBefore(cluster.now()) && unlimited.isEmpty()) {
       return new Forecast(Certainty.BACKFILL_PLAN, planned, null, bound);
     }
     return bound == null

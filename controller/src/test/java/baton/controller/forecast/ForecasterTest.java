@@ -85,6 +85,39 @@ class ForecasterTest {
         ask(queued(wholeNode(10))).forecast());
   }
 
+  /** On the node that the other jobs of these tests cannot use. */
+  private void runEndlessBystander() {
+    queued(wholeNode(NoVal.INFINITE).partitions(List.of(PartitionName.of("it's"))));
+  }
+
+  @Test
+  void ofUnlimitedJobsThatStartedTogetherNoneIsBlamed() {
+    queued(wholeNode(NoVal.INFINITE));
+    runEndlessBystander();
+    assertEquals(
+        new Forecast(Certainty.DEPENDS_ON_UNLIMITED_JOB, null, null, null),
+        ask(queued(wholeNode(10))).forecast());
+  }
+
+  @Test
+  void anUnlimitedJobThatOnlyEndsMeanwhileIsNotBlamed() {
+    queued(wholeNode(NoVal.INFINITE));
+    cluster.pass(60);
+    runEndlessBystander();
+    queued(wholeNode(10));
+    assertEquals(
+        new Forecast(Certainty.DEPENDS_ON_UNLIMITED_JOB, null, null, null),
+        ask(queued(wholeNode(10))).forecast());
+  }
+
+  @Test
+  void ofSeveralUnlimitedJobsTheOneWhoseEndStartsTheJobIsNamed() {
+    JobId first = queued(wholeNode(NoVal.INFINITE));
+    JobId next = queued(wholeNode(NoVal.INFINITE));
+    assertEquals(first, ask(next).forecast().unlimitedJob());
+    assertEquals(next, ask(queued(wholeNode(10))).forecast().unlimitedJob());
+  }
+
   @Test
   void aPartitionIsSuggestedOnlyToWhoSeesIt() {
     queued(wholeNode(60));
