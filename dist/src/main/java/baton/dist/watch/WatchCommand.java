@@ -163,7 +163,7 @@ public final class WatchCommand implements Callable<Integer> {
     add(query, "kind", kinds);
     add(query, "id", jobs);
     add(query, "user", users);
-    add(query, "user", me ? List.of(System.getProperty("user.name")) : List.of());
+    add(query, "mine", me ? List.of("true") : List.of());
     add(query, "partition", partitions);
     add(query, "state", states);
     names.forEach(name -> add(query, "name", List.of(name)));

@@ -9,7 +9,9 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.job.JobWords;
+import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
+import baton.controller.web.Viewer;
 import baton.protocol.type.JobId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -48,7 +50,8 @@ final class EventFilter {
    *
    * @throws ApiError if a value is wrong
    */
-  EventFilter(HttpRequest request) {
+  EventFilter(ApiCall call) {
+    HttpRequest request = call.request();
     ids =
         list(request, "id").stream()
             .map(EventFilter::selector)
@@ -56,6 +59,9 @@ final class EventFilter {
                 Collectors.groupingBy(JobSelector::job, LinkedHashMap::new, Collectors.toList()));
     names = Set.copyOf(request.query().getOrDefault("name", List.of()));
     users = list(request, "user");
+    if (call.flag("mine", false)) {
+      users.add(ownId(call.viewer()));
+    }
     partitions = list(request, "partition");
     states =
         list(request, "state").stream()
@@ -70,6 +76,15 @@ final class EventFilter {
             : kinds.contains("node");
     ended = !ids.isEmpty() || choice(request, "ended", Set.of("true", "false")).contains("true");
     notifies = choice(request, "mode", Set.of("events", "notify")).contains("notify");
+  }
+
+  /** Not the name: a job that was accepted during an outage of the name service has none. */
+  private static String ownId(Viewer viewer) {
+    if (!viewer.authenticated()) {
+      throw new ApiError(
+          HttpAnswer.UNAUTHORIZED, "Log in to follow your own jobs, or name a user.");
+    }
+    return Long.toString(viewer.uid().value());
   }
 
   private static JobSelector selector(String text) {

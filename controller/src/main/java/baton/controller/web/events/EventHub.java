@@ -111,7 +111,8 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
 
   public void register(Api api) {
     api.onlyOnBaton()
-        .taking("id", "name", "user", "partition", "state", "kind", "ended", "mode", "after")
+        .taking(
+            "id", "name", "user", "mine", "partition", "state", "kind", "ended", "mode", "after")
         .add("GET", "/events", this::open);
   }
 

@@ -27,7 +27,7 @@ final class Subscription {
    * @throws ApiError if the request is wrong
    */
   Subscription(ApiCall call) {
-    filter = new EventFilter(call.request());
+    filter = new EventFilter(call);
     sight = new Sight(call);
     user = call.viewer().uid();
     sharesLimit = call.requester().operator() || !call.viewer().authenticated();

@@ -19,6 +19,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.job.JobSelector;
 import baton.controller.web.ApiError;
+import baton.controller.web.Viewer;
 import baton.controller.web.events.WatchedCluster.Client;
 import baton.protocol.type.JobId;
 import java.io.IOException;
@@ -365,6 +366,15 @@ class EventHubTest {
     for (String wrong : List.of("id=x", "id=", "state=fine", "kind=step", "after=1")) {
       assertEquals(400, refusal(first, ALICE, wrong), wrong);
     }
+  }
+
+  @Test
+  void theViewersOwnJobsAreFoundThoughNoNameServiceKnewTheirOwner() {
+    submit();
+
+    assertEquals(List.of("1 PENDING"), first.watch(ALICE, "mine=true").jobs());
+    assertEquals(List.of(), first.watch(BOB, "mine=true").jobs());
+    assertEquals(401, refusal(first, Viewer.ANONYMOUS.uid().value(), "mine=true"));
   }
 
   @Test

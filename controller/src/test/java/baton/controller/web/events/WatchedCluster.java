@@ -98,8 +98,8 @@ final class WatchedCluster implements AutoCloseable, TimeSource, FaultHandler {
             Map.of());
     Requester requester =
         new Requester(Uid.of(uid), Gid.of(uid), uid == 0, Release.NEWEST, 0, cluster.now());
-    return new ApiCall(
-        request, new Viewer(Uid.of(uid), Gid.of(uid), true), cluster.state(), requester);
+    Viewer viewer = new Viewer(Uid.of(uid), Gid.of(uid), uid != Viewer.ANONYMOUS.uid().value());
+    return new ApiCall(request, viewer, cluster.state(), requester);
   }
 
   /** Opens a stream, or throws the {@link ApiError}. */
