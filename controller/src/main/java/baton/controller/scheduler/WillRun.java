@@ -54,8 +54,8 @@ import java.util.stream.Stream;
  * at their limits until it fits.
  *
  * <p>Like slurmctld's, the estimate is simpler than a real selection. It uses only the nodes of
- * {@code --nodelist}, takes the most nodes of a range, ignores preferred and counted features, and
- * looks at reservations only once.
+ * {@code --nodelist}, takes the most nodes of a range, ignores preferred and counted features and
+ * the owners and MCS labels of nodes, and looks at reservations only once.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c.
  */

@@ -10,8 +10,10 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.ShareMode;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -118,5 +120,16 @@ final class ExpectedStartTest {
     JobId id = three.accepted(Fixture.batch().minNodes(2).features("[fast*1&slow*1]"));
     three.schedule();
     assertEquals("n[2-3]", three.job(id).expectedNodes());
+  }
+
+  @Test
+  void anEstimateIgnoresWhoOwnsANode() {
+    Fixture one = Fixture.withNodes(1);
+    one.accepted(Fixture.batch().shareMode(ShareMode.FOR_USER).timeLimitMinutes(10));
+    one.schedule();
+    Job own = one.job(one.accepted(Fixture.batch()));
+    Job other =
+        own.toBuilder().request(own.request().toBuilder().userId(Uid.of(7)).build()).build();
+    assertEquals(one.now(), WillRun.of(one.state(), other, one.now()).orElseThrow().time());
   }
 }

@@ -183,7 +183,7 @@ final class NodeOffers {
       boolean bothShare) {
     if (bothShare && mayShareWholeNodes(pool)) {
       return (exclusive && !other.held().gres().isNone())
-          || pool.nodes().exclusivity.separates(other, request, partition);
+          || pool.nodes().separates(other, request, partition);
     }
     return (exclusive && !other.suspended()) || excludes(pool, other, request, partition);
   }
@@ -198,7 +198,7 @@ final class NodeOffers {
     if (other.wholeNode() == 1 && !other.suspended()) {
       return true;
     }
-    return pool.nodes().exclusivity.separates(other, request, partition);
+    return pool.nodes().separates(other, request, partition);
   }
 
   static BitString wholeSockets(BitString free, NodeDefinition defined) {

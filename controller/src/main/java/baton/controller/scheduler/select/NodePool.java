@@ -78,10 +78,14 @@ public final class NodePool {
         AbsentJobs.NONE);
   }
 
-  /** The pool of {@code --test-only}, for which select/linear sees all nodes at once. */
+  /**
+   * The pool of {@code --test-only}, for which select/linear sees all nodes at once, and no node
+   * belongs to a user or an MCS label.
+   */
   public static NodePool forEstimate(ClusterState snapshot, Instant now) {
     NodePool pool = new NodePool(snapshot, now);
     pool.nodes.linearSets.merge();
+    pool.nodes.ignoreOwners();
     return pool.during(now, now);
   }
 

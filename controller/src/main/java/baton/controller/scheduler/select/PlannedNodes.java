@@ -85,7 +85,8 @@ final class PlannedNodes {
 
   final OfferCache offers;
   final GangRoom gangRoom = new GangRoom();
-  final NodeExclusivity exclusivity;
+  private final NodeExclusivity exclusivity;
+  private boolean ignoresOwners;
   final ClearedRooms clearedRooms = new ClearedRooms(this);
   final LinearNodeSets linearSets = new LinearNodeSets(this);
 
@@ -482,5 +483,14 @@ final class PlannedNodes {
     offers.taken(place, occupation, occupation.from().isAfter(now));
     int index = all.size() - 1;
     profiles.forEach((outlook, profile) -> take(profile, outlook.rows(), place, index));
+  }
+
+  void ignoreOwners() {
+    ignoresOwners = true;
+  }
+
+  /** True if a user's or an MCS label's claim keeps the request off the other job's node. */
+  boolean separates(Holding other, JobRequest request, Partition partition) {
+    return !ignoresOwners && exclusivity.separates(other, request, partition);
   }
 }
