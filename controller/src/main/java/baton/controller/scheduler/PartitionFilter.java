@@ -17,6 +17,7 @@ import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
@@ -254,13 +255,19 @@ final class PartitionFilter {
     if (request.reservation() == null || MagneticReservations.of(request) != null) {
       return null;
     }
-    return unfitReasons
-        .computeIfAbsent(
-            RequestShape.of(entry.job(), entry.partition()),
-            shape ->
-                Optional.ofNullable(
-                    new ReservationFit(snapshot, now).reason(request, entry.partition())))
-        .orElse(null);
+    ReservationFit fit = new ReservationFit(snapshot, now);
+    JobReason unfit =
+        unfitReasons
+            .computeIfAbsent(
+                RequestShape.of(entry.job(), entry.partition()),
+                shape -> Optional.ofNullable(fit.reason(request, entry.partition())))
+            .orElse(null);
+    // slurmctld checks whether the reservation admits the job before it looks at its nodes
+    boolean isBarred =
+        unfit != null
+            && !fit.holdsUnfitJobs()
+            && ReservedNodes.chosen(snapshot, entry.job(), entry.partition(), now).isEmpty();
+    return isBarred ? JobReason.RESERVATION : unfit;
   }
 
   /** A job that waits, with what is to be said of those of its partitions that do not take it. */

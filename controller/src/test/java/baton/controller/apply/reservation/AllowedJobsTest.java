@@ -9,6 +9,8 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.DeletePartition;
+import baton.controller.command.JobChanges;
+import baton.controller.command.UpdateJob;
 import baton.controller.model.Format;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -21,6 +23,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -177,5 +180,20 @@ class AllowedJobsTest {
     assertEquals(SlurmError.ESLURM_RESERVATION_EMPTY, site.make(site.wish("r").qos("high")));
     assertNull(site.make(site.wish("r").users("alice").qos("+typo")));
     assertEquals("+typo", site.get("r").qos());
+  }
+
+  @Test
+  void aJobThatIsNotAllowedShowsThatBeforeItsSize() {
+    site.make(site.wish("r").nodes("n3").qos("high"));
+    JobId id = cluster.accepted(job("low").priorityAsked(0).minNodes(2).minCpus(2));
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .changes(JobChanges.builder().priority(NoVal.INFINITE).build())
+            .build());
+    cluster.schedule();
+    assertEquals(JobReason.RESERVATION, cluster.job(id).reason());
   }
 }
