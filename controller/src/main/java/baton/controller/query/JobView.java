@@ -324,16 +324,15 @@ public final class JobView {
         .ntasksPerTres(request.tasksPerGpu() == NoVal.NO_VAL16 ? 0 : request.tasksPerGpu());
   }
 
-  /** Without accounting what it asked for is shown at most. */
+  /** A pending job may show the text that it asked with, in its own spelling. */
   private String qos(boolean isPending) {
-    boolean shown =
-        !job.qosId().equals(QosId.NONE)
-            || (isPending && Behaviour.ASKED_QOS_IS_SHOWN.in(requester.release()));
-    if (isPending && JobQos.isList(request.qos())) {
-      return request.qos();
+    String asked = request.qos();
+    boolean showsAsked = isPending && Behaviour.ASKED_QOS_IS_SHOWN.in(requester.release());
+    if ((showsAsked && asked != null && !asked.isEmpty()) || (isPending && JobQos.isList(asked))) {
+      return asked;
     }
     String name = JobQos.name(state, job);
-    name = name == null && shown ? request.qos() : name;
+    name = name == null && (showsAsked || !job.qosId().equals(QosId.NONE)) ? asked : name;
     // Where QOS exist, slurmctld sends an empty name for a job that has none.
     return name == null && !state.accounting().qos().isEmpty() ? "" : name;
   }

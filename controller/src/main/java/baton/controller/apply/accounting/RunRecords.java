@@ -8,6 +8,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.PartitionName;
 import baton.controller.model.job.Sluid;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobRecords;
@@ -16,7 +17,10 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
@@ -24,6 +28,9 @@ import java.util.Set;
 final class RunRecords {
   private final Change change;
   private final Set<JobId> told = new HashSet<>();
+
+  /** The partitions of new jobs that have several, before they were sorted. */
+  private final Map<JobId, List<PartitionName>> askedOrders = new HashMap<>();
 
   RunRecords(Change change) {
     this.change = change;
@@ -77,6 +84,9 @@ final class RunRecords {
   void became(JobTransition transition) {
     Job from = transition.from();
     Job to = latest(change, transition.to());
+    if (from == null && to.request().partitions().size() > 1 && keepsAskedOrder()) {
+      askedOrders.put(to.id(), transition.to().request().partitions());
+    }
     if (transition.requeues() && JobLifecycle.isFinished(from)) {
       requeuedAfterEnd(from, transition.to());
       return;
@@ -223,8 +233,21 @@ final class RunRecords {
     } else if (isLaunched(before, job)) {
       started(job); // its start is later if its nodes had to boot
     } else if (isNew(job) || isOther(before, job)) {
-      start(job);
+      start(asAsked(job));
     }
+  }
+
+  /** True if slurmctld records a new job before it sorts the job's partitions. */
+  private boolean keepsAskedOrder() {
+    return change.follows(AccountingRule.RECORDS_KEEP_THE_ASKED_ORDER)
+        && Behaviour.NEW_JOBS_ARE_RECORDED_AT_ONCE.in(EmulatedRelease.of(change.config()));
+  }
+
+  private Job asAsked(Job job) {
+    List<PartitionName> asked = askedOrders.get(job.id());
+    return asked == null
+        ? job
+        : job.toBuilder().request(job.request().toBuilder().partitions(asked).build()).build();
   }
 
   /** Its record ends, and another one begins: what it had until now is not what it has from now. */
@@ -267,16 +290,18 @@ final class RunRecords {
   }
 
   /** True if its record would say something else; its age alone is no reason. */
-  private static boolean isOther(Job before, Job job) {
+  private boolean isOther(Job before, Job job) {
     // a run stays booked under its reservation when that ends and leaves the job's list
     JobRequest asked =
         job.runsIn() == null || JobLifecycle.isPending(job)
             ? before.request()
             : before.request().toBuilder().reservation(job.request().reservation()).build();
+    // a pending job's record names all its partitions, whichever was tried last
+    boolean namesAll = JobLifecycle.isPending(job) && keepsAskedOrder();
     return !asked.equals(job.request())
         || !Objects.equals(before.eligibleTime(), job.eligibleTime())
         || !Objects.equals(before.arrayPendingTasks(), job.arrayPendingTasks())
-        || !Objects.equals(before.partition(), job.partition())
+        || (!Objects.equals(before.partition(), job.partition()) && !namesAll)
         || (before.hetJobId() != null && !before.hetJobId().equals(job.hetJobId()))
         || (before.priority() == 0) != (job.priority() == 0)
         || before.timeLimitMinutes() != job.timeLimitMinutes()

@@ -157,6 +157,9 @@ public enum AccountingRule implements FormatRule {
   /** A waiting job whose association is another user's or account's now looks for its own. */
   WAITING_JOBS_LEAVE_OTHERS_ASSOCIATIONS(Format.V5),
 
+  /** From 24.11 a pending job's record has its partitions as written; they were sorted by tier. */
+  RECORDS_KEEP_THE_ASKED_ORDER(Format.V5),
+
   /** Jobs get completion records (JobCompType); the key was ignored. */
   JOBS_GET_COMPLETION_RECORDS(Format.V5),
 

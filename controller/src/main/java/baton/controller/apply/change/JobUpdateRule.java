@@ -82,6 +82,9 @@ public enum JobUpdateRule implements FormatRule {
   /** A job stores its requested TRES, those of its last run, and the size of its last trial. */
   JOBS_STORE_THEIR_COUNTS(Format.V5),
 
+  /** An update to the QOS that a job has leaves its request alone; it stored the new text. */
+  REPEATED_QOS_KEEPS_ITS_SPELLING(Format.V5),
+
   /** With 22.05 a job needs all nodes of an updated list; it got as many as it had asked for. */
   UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5),
 

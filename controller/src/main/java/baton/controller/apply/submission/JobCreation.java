@@ -8,6 +8,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.job.Dependents;
+import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.job.Priorities;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.CountedFor;
@@ -75,6 +76,12 @@ final class JobCreation {
     }
     job.stateDescription(held ? null : RunnableCheck.allowGroupsText(change, request));
     waiting(change, job, held, verdict.limit(), dependency);
+    if (verdict.sorts() && request.partitions().size() > 1) {
+      // only now, because the job's record for slurmdbd may need the order that was asked for
+      Job.Builder sorted = change.job(id).toBuilder();
+      PartitionOrder.sort(change, sorted);
+      change.put(sorted);
+    }
     return new Reply.JobAccepted(id, verdict.note());
   }
 

@@ -34,15 +34,20 @@ final class TrialSelection implements FirstAttempt.Selection {
    * @param text the refusal's detail; null for none
    * @param note what the client of a queued job is told; null for nothing
    * @param limit what keeps a queued job out of all its partitions; null for nothing
+   * @param sorts whether the job's partitions are to be sorted once it is stored
    */
-  record Verdict(SlurmError refusal, String text, SlurmError note, JobReason limit) {
+  record Verdict(SlurmError refusal, String text, SlurmError note, JobReason limit, boolean sorts) {
     static Verdict refused(SlurmError error, String text) {
-      return new Verdict(error, text, null, null);
+      return new Verdict(error, text, null, null, false);
     }
 
     static Verdict queued(SlurmError note, PartitionAdmission.Denial denial) {
       return new Verdict(
-          null, null, note, denial == null || denial.isForOthers() ? null : denial.reason());
+          null, null, note, denial == null || denial.isForOthers() ? null : denial.reason(), false);
+    }
+
+    Verdict sorting() {
+      return new Verdict(refusal, text, note, limit, true);
     }
   }
 
@@ -70,11 +75,12 @@ final class TrialSelection implements FirstAttempt.Selection {
         job.switchWaitStart(change.now());
       }
     }
-    if (result.error() == SlurmError.SLURM_SUCCESS && job.request().batch()) {
-      PartitionOrder.sort(change, job);
-    }
     boolean isSilent = job.request().batch() && result.error() == SlurmError.ESLURM_PARTITION_DOWN;
-    return Verdict.queued(isSilent ? null : FirstAttempt.note(result.error()), result.denial());
+    Verdict queued =
+        Verdict.queued(isSilent ? null : FirstAttempt.note(result.error()), result.denial());
+    return result.error() == SlurmError.SLURM_SUCCESS && job.request().batch()
+        ? queued.sorting()
+        : queued;
   }
 
   /** For most batch jobs, limits matter only if they avert a refusal. Checking them is costly. */

@@ -65,14 +65,18 @@ final class NewAssociation {
     }
     // Where QOS are not enforced, an unknown name is no error, and the job keeps its QOS.
     boolean keepsQos = standing.qos().equals(QosId.NONE);
+    boolean same = standing.qos().equals(job.qosId()) && !JobQos.isList(wanted.qos());
     if (!pending) {
       // It was let start under the limits of its QOS, and counts against them until it ends.
-      boolean same = standing.qos().equals(job.qosId()) && !JobQos.isList(wanted.qos());
       return same || keepsQos ? null : SlurmError.ESLURM_JOB_NOT_PENDING;
     }
     request.account(standing.request().account());
     next.associationId(standing.association());
-    if (!keepsQos) {
+    boolean isRepeated =
+        same
+            && !JobQos.isList(before.qos())
+            && change.follows(JobUpdateRule.REPEATED_QOS_KEEPS_ITS_SPELLING);
+    if (!keepsQos && !isRepeated) {
       request.qos(standing.request().qos());
       next.qosId(standing.qos());
     }

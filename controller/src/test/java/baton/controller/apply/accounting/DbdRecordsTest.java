@@ -829,4 +829,28 @@ class DbdRecordsTest {
         reserve(false, ReservationChanges.builder().licenses("matlab").durationMinutes(40));
     assertEquals(first.startTime(), second.startTime());
   }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 'short,main'", "24.11, 'main,short'"})
+  void aPendingJobIsRecordedWithItsPartitionsAsWritten(String release, String recorded) {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition urgent =
+        Partition.builder()
+            .name(PartitionName.of("short"))
+            .members(main.members())
+            .priorityTier(2)
+            .build();
+    cluster.configure(config -> config.release(release).partitions(List.of(main, urgent)));
+    told();
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .beginTime(cluster.now().plusSeconds(3600))
+                .partitions(List.of(main.name(), urgent.name())));
+    cluster.schedule();
+    assertEquals(List.of(urgent.name(), main.name()), cluster.job(id).request().partitions());
+    assertEquals(
+        List.of(recorded),
+        told().stream().map(one -> ((DbdJobStart) one.body()).partition()).distinct().toList());
+  }
 }

@@ -77,4 +77,15 @@ final class WithdrawnQosTest {
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(job).state());
   }
+
+  @Test
+  void aPendingJobShowsItsQosAsItWasWritten() {
+    JobId job = cluster.accepted(Fixture.batch().qos("HIGH"));
+    Requester asker = new Requester(Uid.of(0), Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    assertEquals("HIGH", JobView.of(cluster.state(), cluster.job(job), asker).qos());
+    accounted.byRoot(job, JobChanges.builder().qos("High"));
+    assertEquals("HIGH", JobView.of(cluster.state(), cluster.job(job), asker).qos());
+    cluster.schedule();
+    assertEquals("high", JobView.of(cluster.state(), cluster.job(job), asker).qos());
+  }
 }

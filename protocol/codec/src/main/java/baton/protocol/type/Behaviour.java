@@ -685,6 +685,8 @@ public enum Behaviour {
 
   /** The controller numbers the records of jobs by their SLUIDs; before, slurmdbd did. */
   CONTROLLERS_NUMBER_RECORDS(V24_11),
+  /** A new job's record is sent during its submission, not later by a thread (job_mgr.c). */
+  NEW_JOBS_ARE_RECORDED_AT_ONCE(V24_11),
   /** All steps of a resized job belong to the record from before its first resize. */
   STEPS_STAY_IN_THE_FIRST_RECORD(V26_05),
 
