@@ -4,9 +4,18 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.time.Duration;
 
-/** What a controller says about itself when the client first talks to it. */
+/**
+ * What a controller says about itself when the client first talks to it.
+ *
+ * @param minJobAge zero if it never forgets a job
+ */
 record ControllerFacts(
     Release release, int selectTypeParameters, String mpiParams, Duration minJobAge) {
+  /** Until a controller has answered. */
+  static final ControllerFacts ASSUMED =
+      new ControllerFacts(Release.NEWEST, 0, "", Duration.ofMinutes(5));
+
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
   private static final int ENFORCE_BINDING_GRES = 0x40;
   private static final int ONE_TASK_PER_SHARING_GRES = 0x80;
   private static final long JOB_ENFORCES_BINDING = 1L << 4;
@@ -21,6 +30,17 @@ record ControllerFacts(
   /** Whether mpirun's Hydra is told to launch with srun, if the user has chosen no launcher. */
   boolean hydraUsesSrun() {
     return !mpiParams.contains("disable_slurm_hydra_bootstrap");
+  }
+
+  /** Until then, the controller shows every job that ends from now on. It counts whole seconds. */
+  Deadline firstForgotten() {
+    return minJobAge.isZero() ? Deadline.never() : Deadline.after(minJobAge.minusSeconds(1));
+  }
+
+  /** Between questions about a job, so that it cannot end and be forgotten meanwhile. */
+  Duration longestPause() {
+    Duration half = minJobAge.dividedBy(2);
+    return half.isZero() || half.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : half;
   }
 
   private long when(int parameter, long flag) {

@@ -28,6 +28,9 @@ final class Controllers implements AutoCloseable {
   private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(500);
   private static final int LONGEST_PAUSE_SECONDS = 15;
 
+  /** As long as scancel waits. By that pace Baton tells a person from an old slurmd. */
+  private static final int FIRST_CANCEL_PAUSE_SECONDS = 5;
+
   /**
    * A controller that says one of these has done nothing, and will serve later, or another will.
    */
@@ -67,7 +70,7 @@ final class Controllers implements AutoCloseable {
 
   private volatile int preferred;
   private volatile boolean wasAccepted;
-  private volatile Release lastRelease = Release.NEWEST;
+  private volatile ControllerFacts lastFacts = ControllerFacts.ASSUMED;
 
   /** Why one controller gave no answer. The request may be sent again. */
   private static final class Miss extends Exception {
@@ -93,8 +96,8 @@ final class Controllers implements AutoCloseable {
     this.retryTime = retryTime;
   }
 
-  Release lastRelease() {
-    return lastRelease;
+  ControllerFacts lastFacts() {
+    return lastFacts;
   }
 
   /** For a request that does no harm if it arrives twice. */
@@ -113,21 +116,40 @@ final class Controllers implements AutoCloseable {
     return ask(request, false, Deadline.after(retryTime), addresses.size());
   }
 
-  /** As {@link #askOnce}, but waits for room in the queue, a second longer each time. */
+  /** As {@link #askOnce}, but waits for room in the queue. */
   Replied submit(Function<ControllerFacts, Message> job)
       throws SlurmException, InterruptedException {
+    return insist(job, false, NO_ROOM_YET, 1);
+  }
+
+  /** As {@link #ask(Message)}, but waits while the job is between two states. */
+  Replied cancel(Message kill) throws SlurmException, InterruptedException {
+    return insist(
+        facts -> kill,
+        true,
+        List.of(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE),
+        FIRST_CANCEL_PAUSE_SECONDS);
+  }
+
+  /** Asks again after the passing refusals, and waits a second longer each time. */
+  private Replied insist(
+      Function<ControllerFacts, Message> request,
+      boolean repeatable,
+      List<SlurmError> passing,
+      int firstPauseSeconds)
+      throws SlurmException, InterruptedException {
     Deadline deadline = Deadline.after(retryTime);
-    Replied reply = ask(job, false, deadline, addresses.size());
-    int seconds = 1;
-    while (hasNoRoomYet(reply) && deadline.pause(Duration.ofSeconds(seconds))) {
+    Replied reply = ask(request, repeatable, deadline, addresses.size());
+    int seconds = firstPauseSeconds;
+    while (isOneOf(passing, reply) && deadline.pause(Duration.ofSeconds(seconds))) {
       seconds = Math.min(seconds + 1, LONGEST_PAUSE_SECONDS);
-      reply = ask(job, false, deadline, 1);
+      reply = ask(request, repeatable, deadline, 1);
     }
     return reply;
   }
 
-  private static boolean hasNoRoomYet(Replied reply) {
-    return Replies.refusal(reply).filter(one -> NO_ROOM_YET.stream().anyMatch(one::is)).isPresent();
+  private static boolean isOneOf(List<SlurmError> errors, Replied reply) {
+    return Replies.refusal(reply).filter(one -> errors.stream().anyMatch(one::is)).isPresent();
   }
 
   /**
@@ -174,7 +196,7 @@ final class Controllers implements AutoCloseable {
       facts = findFacts(address);
       known.put(address, facts);
     }
-    lastRelease = facts.release();
+    lastFacts = facts;
     SendOutcome outcome = transport.send(address, facts.release(), request.apply(facts));
     if (!repeatable && outcome instanceof SendFailure lost && lost.reason().mayHaveArrived()) {
       known.remove(address);
@@ -242,7 +264,7 @@ final class Controllers implements AutoCloseable {
     if (wasAccepted) {
       // Baton without a quorum may close connections too, but answers pings.
       SendOutcome ping =
-          transport.send(address, lastRelease, Message.empty(MessageType.REQUEST_PING));
+          transport.send(address, lastFacts.release(), Message.empty(MessageType.REQUEST_PING));
       if (!isNotUnderstood(ping)) {
         Replies.requireSuccess(served(ping));
         throw new Miss(Miss.Kind.ABSENT, "answers only pings");

@@ -13,8 +13,10 @@ import java.util.OptionalInt;
 public final class Job {
   private static final long BASE_STATE = 0xff;
 
+  private static final long COMPLETING = 1L << 15;
+
   /** The flags REQUEUE, REQUEUE_HOLD, SPECIAL_EXIT and COMPLETING: the job may run again. */
-  private static final long UNSETTLED = 1L << 10 | 1L << 11 | 1L << 12 | 1L << 15;
+  private static final long UNSETTLED = 1L << 10 | 1L << 11 | 1L << 12 | COMPLETING;
 
   private static final int SIGNAL_OF_STATUS = 0x7f;
   private static final int CODE_OF_STATUS = 0xff;
@@ -174,6 +176,13 @@ public final class Job {
     return id().number() == wanted.number() && taskMask().get(task)
         ? Optional.of(new Job(info.toBuilder().arrayTaskId(task).arrayTaskString(null).build()))
         : Optional.empty();
+  }
+
+  /** This job after its nodes have cleaned up. Empty if they are not doing so. */
+  Optional<Job> afterCleanup() {
+    return (info.jobState() & COMPLETING) == 0
+        ? Optional.empty()
+        : Optional.of(new Job(info.toBuilder().jobState(info.jobState() & ~COMPLETING).build()));
   }
 
   /** Unlike the id, this stays the same when an array's pending tasks become its last task. */

@@ -20,7 +20,6 @@ final class JobWait {
           .thenComparing(job -> job.endTime().orElse(Instant.MIN), Comparator.reverseOrder());
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
   private static final String MISSED = " was cancelled, or forgotten before its end was seen";
 
@@ -35,6 +34,12 @@ final class JobWait {
 
   /** The tasks that are known to have waited. They have no record of their own until they start. */
   private final BitSet waited = new BitSet();
+
+  /** The jobs that were cleaning up in the last answer, as they will be afterwards. */
+  private List<Job> cleanedUp = List.of();
+
+  /** Until then, the controller shows every run that has ended since the last answer. */
+  private Deadline firstForgotten = Deadline.after(Duration.ZERO);
 
   /** Why the last question had no answer. */
   private Optional<UnavailableException> outage = Optional.empty();
@@ -53,7 +58,8 @@ final class JobWait {
     Optional<Job> ended = look();
     while (ended.isEmpty() && deadline.pause(pause)) {
       Duration longer = pause.plus(pause.dividedBy(2));
-      pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
+      Duration longest = slurm.facts().longestPause();
+      pause = longer.compareTo(longest) < 0 ? longer : longest;
       ended = look();
     }
     return ended;
@@ -67,6 +73,7 @@ final class JobWait {
   }
 
   private Optional<Job> look() throws SlurmException, InterruptedException {
+    Deadline nextForgotten = slurm.facts().firstForgotten();
     List<Job> known;
     try {
       known = slurm.poll(id);
@@ -79,6 +86,12 @@ final class JobWait {
     if (seen.isEmpty()) {
       waited.or(slurm.dueTasks(id));
     }
+    // MinJobAge counts from a job's end, so a long cleanup is followed by no final state.
+    if (!firstForgotten.hasPassed()) {
+      cleanedUp.forEach(job -> seen.put(job.recordNumber(), job));
+    }
+    cleanedUp = known.stream().flatMap(job -> job.afterCleanup().stream()).toList();
+    firstForgotten = nextForgotten;
     if (id.task().isPresent() && !known.isEmpty()) {
       // A task leaves its array's record for one of its own when it starts.
       seen.clear();

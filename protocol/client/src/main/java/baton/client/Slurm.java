@@ -83,7 +83,7 @@ public final class Slurm implements AutoCloseable {
 
   /** {@return the release that the controller was last spoken to in, such as {@code 24.11}} */
   public String release() {
-    return controllers.lastRelease().label();
+    return facts().release().label();
   }
 
   /**
@@ -102,8 +102,7 @@ public final class Slurm implements AutoCloseable {
     Replied reply =
         controllers.submit(
             facts -> {
-              // The controller counts in whole seconds.
-              firstForgotten.set(Deadline.after(facts.minJobAge().minusSeconds(1)));
+              firstForgotten.set(facts.firstForgotten());
               return new Message(
                   MessageType.REQUEST_SUBMIT_BATCH_JOB, JobDescriptions.of(job, facts));
             });
@@ -162,6 +161,10 @@ public final class Slurm implements AutoCloseable {
   /** As {@link #jobs(JobId)}, but tries each controller only once. */
   List<Job> poll(JobId id) throws SlurmException, InterruptedException {
     return jobsIn(controllers.poll(questionAbout(id)), id);
+  }
+
+  ControllerFacts facts() {
+    return controllers.lastFacts();
   }
 
   BitSet dueTasks(JobId array) {
@@ -238,7 +241,7 @@ public final class Slurm implements AutoCloseable {
   /**
    * Cancels a job, as {@code scancel} does. A job that has already ended is no error, until the
    * controller has forgotten it (MinJobAge). Cancelling a heterogeneous job's first component ends
-   * all of them.
+   * all of them. A job that cannot be cancelled yet is tried again ({@link Connector#retryFor}).
    *
    * @param id a job, a task, a component, or a whole array with its running tasks
    * @throws RefusedException if the controller does not know the job, which scancel passes over
@@ -248,7 +251,7 @@ public final class Slurm implements AutoCloseable {
   public void cancel(JobId id) throws SlurmException, InterruptedException {
     JobStepKill kill = JobStepKill.builder().jobIdString(id.toString()).signal(SIGKILL).build();
     Replies.requireSuccess(
-        controllers.ask(new Message(MessageType.REQUEST_KILL_JOB, kill)),
+        controllers.cancel(new Message(MessageType.REQUEST_KILL_JOB, kill)),
         SlurmError.ESLURM_ALREADY_DONE);
   }
 

@@ -3,6 +3,7 @@ package baton.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.protocol.auth.Audience;
 import baton.protocol.error.SlurmError;
@@ -164,6 +165,21 @@ class FailoverTest {
     }
   }
 
+  /**
+   * Baton refuses root's first cancellation of a requeued job, if an old slurmd may have sent it.
+   */
+  @Test
+  void aCancellationThatComesTooEarlyIsRepeated() throws Exception {
+    Answer tooEarly = Answer.returnCode(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
+    answerInTurn(tooEarly, tooEarly, Answer.success());
+    assertThrows(RefusedException.class, () -> slurm.cancel(JobId.of(7)));
+    try (Slurm patient =
+        ScriptedController.connector(first).retryFor(Duration.ofMinutes(5)).connect()) {
+      patient.cancel(JobId.of(7));
+      assertEquals(3, first.received.size());
+    }
+  }
+
   @Test
   void aBusyControllerPassesOnAQuestionButNotAnUpdate() throws Exception {
     first.script = request -> Answer.returnCode(SlurmError.EAGAIN);
@@ -205,11 +221,30 @@ class FailoverTest {
 
   @Test
   void afterMinJobAgeAnAbsentTaskMayHaveCompleted() throws Exception {
-    first.minJobAge = 0;
+    first.minJobAge = 1;
     answerInTurn(ACCEPTED, jobs(task(2, COMPLETED)));
     try (Slurm client = ScriptedController.connect(first)) {
       JobId array = client.submit(BatchJob.command("true").array("1-2").build());
       assertEquals(JobState.COMPLETED, client.await(array).state());
+    }
+  }
+
+  @Test
+  void aControllerWithoutMinJobAgeForgetsNoTask() throws Exception {
+    first.minJobAge = 0;
+    answerInTurn(ACCEPTED, jobs(task(2, COMPLETED)));
+    try (Slurm client = ScriptedController.connect(first)) {
+      JobId array = client.submit(BatchJob.command("true").array("1-2").build());
+      assertThrows(RefusedException.class, () -> client.await(array));
+    }
+  }
+
+  @Test
+  void waitingAsksTwiceWithinAShortMinJobAge() throws Exception {
+    assertEquals(Duration.ofSeconds(10), slurm.facts().longestPause());
+    first.minJobAge = 2;
+    try (Slurm client = ScriptedController.connect(first)) {
+      assertEquals(Duration.ofSeconds(1), client.facts().longestPause());
     }
   }
 
@@ -241,6 +276,23 @@ class FailoverTest {
         Answer.returnCode(SlurmError.ESLURM_IN_STANDBY_MODE),
         jobs(task(1, COMPLETED)));
     assertEquals(JobState.COMPLETED, slurm.await(JobId.of(7)).state());
+  }
+
+  /** MinJobAge counts from the end, so a job that cleans up for longer is forgotten at once. */
+  @Test
+  void aJobThatIsForgottenRightAfterItsCleanupHasEndedAsItWasSeen() throws Exception {
+    Answer cleansUp = jobs(task(1, COMPLETED | COMPLETING));
+    Answer unknown = Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID);
+    answerInTurn(cleansUp, unknown, cleansUp, unknown);
+    Job ended = slurm.await(JobId.parse("7_1"));
+    assertEquals(JobState.COMPLETED, ended.state());
+    assertTrue(ended.isFinal());
+
+    // Between these two answers it might have been requeued, run again, and been forgotten.
+    first.minJobAge = 1;
+    try (Slurm client = ScriptedController.connect(first)) {
+      assertThrows(RefusedException.class, () -> client.await(JobId.of(7)));
+    }
   }
 
   @Test
