@@ -24,6 +24,16 @@ class RepliesTest {
     assertEquals("ESLURM_JOB_FINISHED", reported(ESLURM_JOB_FINISHED));
   }
 
+  @Test
+  void aRefusalOfAComponentHasTheWordsOfScancel() {
+    assertEquals(
+        "Operation not permitted on individual component of heterogeneous job",
+        Replies.refusal(SlurmError.ESLURM_NOT_WHOLE_HET_JOB, null).getMessage());
+    assertEquals(
+        "Job not heterogeneous job",
+        Replies.refusal(SlurmError.ESLURM_NOT_HET_JOB, null).getMessage());
+  }
+
   private static String reported(SlurmError... errors) {
     List<JobArrayError> results =
         Stream.of(errors)
