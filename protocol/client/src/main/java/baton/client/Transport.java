@@ -10,6 +10,8 @@ import baton.protocol.net.frame.Message;
 import baton.protocol.type.Release;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -19,7 +21,8 @@ import java.util.function.BooleanSupplier;
 
 /** Sends one message to one controller, and blocks until its outcome is known. Thread-safe. */
 final class Transport implements AutoCloseable {
-  private static final int MOST_CONNECTIONS = 32;
+  private static final int CONNECTIONS_PER_CONTROLLER = 32;
+  private static final int MOST_CONNECTIONS = 1024;
   private static final int MOST_WAITING = 100_000;
 
   /** Slurm's own limit. The list of 100,000 jobs has about 100 MB. */
@@ -37,9 +40,10 @@ final class Transport implements AutoCloseable {
 
   /**
    * Callers wait here. In the client's queue they would use up their time for a reply, so that a
-   * burst of submissions would be sent at the last moment, and their outcomes be unknown.
+   * burst of submissions would be sent at the last moment, and their outcomes be unknown. Each
+   * controller has its own, or one that hangs would keep calls from the others.
    */
-  private final Semaphore connections = new Semaphore(MOST_CONNECTIONS, true);
+  private final Map<ControllerAddress, Semaphore> freeConnections = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
 
@@ -81,9 +85,12 @@ final class Transport implements AutoCloseable {
     if (peer.isUnresolved()) {
       return new SendFailure(SendFailure.Reason.UNREACHABLE, "unknown host");
     }
+    Semaphore connections =
+        freeConnections.computeIfAbsent(
+            controller, any -> new Semaphore(CONNECTIONS_PER_CONTROLLER, true));
     if (!connections.tryAcquire(options.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
       return new SendFailure(
-          SendFailure.Reason.TOO_MANY, "all connections of this client are in use");
+          SendFailure.Reason.TOO_MANY, "all of this client's connections to it are in use");
     }
     try {
       if (closed) {

@@ -1,6 +1,7 @@
 package baton.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.protocol.auth.Audience;
@@ -11,13 +12,20 @@ import baton.protocol.auth.AuthSection;
 import baton.protocol.auth.LocalAuthenticator;
 import baton.protocol.auth.SealOutcome;
 import baton.protocol.auth.VerifyOutcome;
+import baton.protocol.message.JobInfoRequest;
+import baton.protocol.message.MessageType;
+import baton.protocol.net.client.Replied;
+import baton.protocol.net.client.SendOutcome;
+import baton.protocol.net.frame.Message;
 import baton.protocol.net.server.Answer;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.Release;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
@@ -32,15 +40,7 @@ class TransportTest {
     try (ScriptedController controller = new ScriptedController("26.05.1");
         Slurm slurm = ScriptedController.connect(controller)) {
       controller.script = request -> answer.join();
-      List<Thread> callers = new ArrayList<>();
-      while (callers.size() <= CONNECTIONS) {
-        Thread caller = new Thread(new FutureTask<>(slurm::jobs));
-        callers.add(caller);
-        caller.start();
-        while (caller.isAlive() && caller.getState() != Thread.State.TIMED_WAITING) {
-          Thread.sleep(1);
-        }
-      }
+      List<Thread> callers = waitingCallers(CONNECTIONS + 1, slurm::jobs);
       callers.get(CONNECTIONS).interrupt();
       callers.get(CONNECTIONS).join();
       answer.complete(Answer.success());
@@ -50,6 +50,41 @@ class TransportTest {
       slurm.cancel(JobId.of(7));
       assertEquals(CONNECTIONS + 1, controller.received.size());
     }
+  }
+
+  @Test
+  void aControllerThatHangsLeavesConnectionsForTheOthers() throws Exception {
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    Message question = new Message(MessageType.REQUEST_JOB_INFO, JobInfoRequest.DEFAULT);
+    Duration patience = Duration.ofMinutes(1);
+    try (ScriptedController hung = new ScriptedController("26.05.1");
+        ScriptedController sound = new ScriptedController("26.05.1");
+        Transport transport =
+            new Transport(Credentials.tokens(() -> "token"), patience, patience)) {
+      hung.script = request -> answer.join();
+      List<Thread> callers =
+          waitingCallers(
+              CONNECTIONS, () -> transport.send(hung.address(), Release.NEWEST, question));
+      SendOutcome outcome = transport.send(sound.address(), Release.NEWEST, question);
+      long stillWaiting = callers.stream().filter(Thread::isAlive).count();
+      answer.complete(Answer.success());
+      assertInstanceOf(Replied.class, outcome);
+      assertEquals(CONNECTIONS, stillWaiting);
+    }
+  }
+
+  private static List<Thread> waitingCallers(int count, Callable<?> call)
+      throws InterruptedException {
+    List<Thread> callers = new ArrayList<>();
+    while (callers.size() < count) {
+      Thread caller = new Thread(new FutureTask<>(call));
+      callers.add(caller);
+      caller.start();
+      while (caller.isAlive() && caller.getState() != Thread.State.TIMED_WAITING) {
+        Thread.sleep(1);
+      }
+    }
+    return callers;
   }
 
   /** munged stops between a request and its reply. */
