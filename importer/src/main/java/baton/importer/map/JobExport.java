@@ -40,6 +40,7 @@ import baton.protocol.state.SavedStep;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -244,15 +245,19 @@ final class JobExport {
     }
   }
 
-  /** Before 26.05 slurmctld fails a job if any one of its partitions is not there. */
+  /**
+   * Before 26.05 slurmctld fails a job if any one of its partitions is not there. It takes the
+   * first for the job's own, which it goes on to show for a job that ended without a start.
+   */
   private void partitions(Job now, SavedJob.Builder saved) {
     List<PartitionName> asked = now.request().partitions();
     PartitionName runsIn = JobLifecycle.isPending(now) ? null : now.partition();
     List<PartitionName> left =
         asked.stream()
             .filter(name -> name.equals(runsIn) || state.partitions().contains(name))
+            .sorted(Comparator.comparing(name -> !name.equals(runsIn)))
             .toList();
-    if (!left.isEmpty() && left.size() < asked.size()) {
+    if (!left.isEmpty() && !left.equals(asked)) {
       saved.partition(RequestFacts.text(left));
     }
   }
@@ -311,12 +316,21 @@ final class JobExport {
   private void associate(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
     String qos = now.request().qos();
     String named = was.details().qosRequested();
-    long qosId =
+    // without enforcement, a job may name a QOS that has no record, and so no number
+    boolean isOnlyNamed =
         now.qosId().equals(QosId.NONE)
+            && qos != null
+            && !qosIds.containsKey(qos)
+            && !AccountingSettings.enforcesQos(state.config());
+    long qosId =
+        now.qosId().equals(QosId.NONE) && !isOnlyNamed
             ? qosIds.getOrDefault(qos, was.qosId())
             : now.qosId().value();
     // slurmctld takes the first QOS that has either this name or this number
-    if (JobQos.isList(qos) || JobQos.isList(named) || (named != null && qosId != was.qosId())) {
+    if (isOnlyNamed
+        || JobQos.isList(qos)
+        || JobQos.isList(named)
+        || (named != null && qosId != was.qosId())) {
       inDetails(saved, details -> details.qosRequested(qos));
     }
     saved

@@ -115,7 +115,7 @@ public final class JobImport {
         .dependency(DependencyItems.words(details))
         .beginTime(later ? begin : null)
         .qos(
-            JobQos.isList(details.qosRequested())
+            JobQos.isList(details.qosRequested()) || saved.qosId() == 0
                 ? details.qosRequested()
                 : qosNames.get(saved.qosId()))
         .cron(cron)

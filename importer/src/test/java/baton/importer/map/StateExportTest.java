@@ -50,6 +50,7 @@ import io.netty.buffer.Unpooled;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -325,6 +326,41 @@ class StateExportTest {
     SavedJob saved = export.of(was).get(0);
     assertEquals("high", saved.details().qosRequested());
     assertEquals(7, saved.qosId());
+  }
+
+  /** Without accounting, the name is all that a job has of its QOS. */
+  @ParameterizedTest
+  @ValueSource(strings = {"24.11", "26.05"})
+  void aQosWithoutARecordMigratesByName(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job held = fixture.job("held");
+    JobRequest request = held.request().toBuilder().qos("unknown").build();
+    SavedJob saved =
+        savedAlone(fixture, held.toBuilder().request(request).qosId(QosId.NONE).build());
+    assertEquals("unknown", saved.details().qosRequested());
+    assertEquals(0, saved.qosId());
+    assertEquals("unknown", taken(fixture, saved).request().qos());
+  }
+
+  @Test
+  void aJobThatEndedWithoutAStartKeepsItsPartition() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    List<PartitionName> names = List.copyOf(fixture.state().partitions().keys()).subList(0, 2);
+    Job held = fixture.job("held");
+    Job cancelled =
+        held.toBuilder()
+            .state(JobState.CANCELLED)
+            .request(held.request().toBuilder().partitions(names).build())
+            .partition(names.get(1))
+            .build();
+    assertEquals(names.get(1), taken(fixture, savedAlone(fixture, cancelled)).partition());
+  }
+
+  private static Job taken(ImportedFixture fixture, SavedJob saved) {
+    ClusterState state = fixture.state();
+    return new JobImport(
+            state.order(), new SavedGres(state.config()), state.facts().now(), Map.of())
+        .of(saved, JobImport.Blobs.NONE);
   }
 
   /** With one name alone slurmctld would end it when that reservation is over. */
