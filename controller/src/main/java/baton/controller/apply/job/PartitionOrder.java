@@ -45,17 +45,21 @@ public final class PartitionOrder {
     if (change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)) {
       change.each(
           "ordering the partitions of job",
-          change.state().pendingJobs(),
+          change.jobs().values().stream().filter(PartitionOrder::hasChoice).toList(),
           Job::id,
           job -> useShownOrder(change, job));
     }
   }
 
+  /** False once a job has run: its start has moved its partition to the front. */
+  private static boolean hasChoice(Job job) {
+    return job.request().partitions().size() > 1
+        && (JobLifecycle.isPending(job) || job.allocation().isEmpty());
+  }
+
   private static void useShownOrder(Change change, Job job) {
     List<PartitionName> shown = job.request().partitions();
-    boolean differs =
-        shown.size() > 1
-            && !(shown.get(0).equals(job.partition()) && shown.equals(TierOrder.tried(job)));
+    boolean differs = !(shown.get(0).equals(job.partition()) && shown.equals(TierOrder.tried(job)));
     if (differs && !JobLifecycle.isCompleting(job) && change.partition(shown.get(0)) != null) {
       change.put(job.toBuilder().partition(shown.get(0)).triedPartitions(List.of()));
     }

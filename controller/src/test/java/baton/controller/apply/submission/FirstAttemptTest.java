@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
@@ -126,6 +127,17 @@ final class FirstAttemptTest {
   void aReconfigurationReturnsAJobToItsFirstPartition() {
     configure("24.11", 0);
     JobId id = cluster.accepted(job("one,rest"));
+    assertEquals("rest", cluster.job(id).partition().value());
+    configure("24.11", ANY);
+    assertEquals("one", cluster.job(id).partition().value());
+  }
+
+  @Test
+  void aReconfigurationAlsoReturnsAJobThatEndedWithoutAStart() {
+    configure("24.11", 0);
+    JobId id = cluster.accepted(job("one,rest"));
+    cluster.apply(
+        SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).signal(9).build());
     assertEquals("rest", cluster.job(id).partition().value());
     configure("24.11", ANY);
     assertEquals("one", cluster.job(id).partition().value());
