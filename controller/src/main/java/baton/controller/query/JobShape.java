@@ -223,13 +223,18 @@ final class JobShape {
     JobTres held = JobTres.held(state, job);
     info.tresAllocated(TresText.of(held)).billableTres(held.billing());
     Allocation allocation = job.allocation().get(0);
+    if (allocation.wholeNode() == 1 && SelectPlugin.isLinear(state.config())) {
+      allocation = GresText.withUnheld(allocation, gresOfNodes());
+    }
     info.gresTotal(GresText.total(allocation));
     if (!JobLifecycle.isFinished(job) && info.build().gresTotal() != null) {
-      List<List<NodeGres>> nodes =
-          shares.stream()
-              .map(share -> state.nodes().get(share.node()).map(Node::gres).orElse(List.of()))
-              .toList();
-      info.gresDetail(GresText.byNode(allocation, nodes, release));
+      info.gresDetail(GresText.byNode(allocation, gresOfNodes(), release));
     }
+  }
+
+  private List<List<NodeGres>> gresOfNodes() {
+    return shares.stream()
+        .map(share -> state.nodes().get(share.node()).map(Node::gres).orElse(List.of()))
+        .toList();
   }
 }

@@ -168,6 +168,44 @@ public final class GresText {
     return sum + "(" + each + ")";
   }
 
+  /**
+   * Whole nodes as select/linear shows them: with a count of 0 for the devices that the job lacks.
+   *
+   * @param nodes what each node of the allocation has
+   */
+  public static Allocation withUnheld(Allocation allocation, List<List<NodeGres>> nodes) {
+    Set<String> names = new LinkedHashSet<>();
+    nodes.stream()
+        .flatMap(List::stream)
+        .filter(one -> !one.groups().isEmpty() && !GresKind.isShare(one.name()))
+        .filter(one -> !GresFlag.EXPLICIT.isIn(one.flags()))
+        .forEach(one -> names.add(one.name()));
+    List<NodeAllocation> shares = new ArrayList<>();
+    for (int n = 0; n < allocation.nodes().size(); n++) {
+      NodeAllocation share = allocation.nodes().get(n);
+      List<HeldGres> shown = new ArrayList<>(share.gres());
+      for (String name : names) {
+        if (share.gres().stream().noneMatch(held -> held.name().equals(name))) {
+          shown.addAll(noneOf(name, nodes.get(n)));
+        }
+      }
+      shares.add(share.toBuilder().gres(shown).build());
+    }
+    return allocation.toBuilder().nodes(shares).build();
+  }
+
+  /** One entry for each type of the node's devices, or one without a type if it has none. */
+  private static List<HeldGres> noneOf(String name, List<NodeGres> node) {
+    HeldGres none = HeldGres.builder().name(name).count(0).build();
+    List<HeldGres> byType =
+        node.stream()
+            .filter(one -> one.name().equals(name))
+            .flatMap(one -> types(one).stream())
+            .map(type -> none.toBuilder().type(type).devices(BitString.EMPTY).build())
+            .toList();
+    return byType.isEmpty() ? List.of(none) : byType;
+  }
+
   /** All that a job has: {@code gpu:a100:4,gpu:v100:0}; null for nothing. */
   public static String total(Allocation allocation) {
     Map<GresKind, Long> totals =

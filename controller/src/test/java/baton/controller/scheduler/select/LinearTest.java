@@ -7,14 +7,27 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.model.Format;
+import baton.controller.model.GresGroup;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeGres;
+import baton.controller.model.NodeName;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.query.JobView;
+import baton.controller.query.Requester;
 import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobInfo;
+import baton.protocol.type.BitString;
+import baton.protocol.type.Gid;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +107,41 @@ final class LinearTest extends SelectionScene {
   void memoryIsNotShared() {
     assertEquals("n1", nodesOf(in("force").memoryMiB(901)));
     assertEquals("", nodesOf(in("force").requiredNodes("n1")));
+  }
+
+  @Test
+  void aJobWithWholeNodesShowsThatItHasNoneOfTheirGpus() {
+    Job whole = started(in("main").minNodes(3).maxNodes(3).minCpus(3));
+    Job sharing = started(in("force"));
+    addGpus("n1", "a100");
+    addGpus("n2", "t4");
+    addGpus("n4", "t4");
+    assertEquals("gpu:a100:0,gpu:t4:0,gpu:0", detail(whole).gresTotal());
+    assertEquals(
+        Arrays.asList("gpu:a100:0(IDX:)", "gpu:t4:0(IDX:)", null), detail(whole).gresDetail());
+    assertEquals(List.of(), detail(sharing).gresDetail());
+  }
+
+  private Job started(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return cluster.job(id);
+  }
+
+  private void addGpus(String name, String type) {
+    GresGroup group =
+        GresGroup.builder().type(type).count(2).devices(BitString.ofIndices(2, 0, 1)).build();
+    NodeGres gpus = NodeGres.builder().name("gpu").count(2).groups(List.of(group)).build();
+    Node node = cluster.state().nodes().require(NodeName.of(name));
+    cluster.show(state -> state.with(node.toBuilder().gres(List.of(gpus)).build()));
+  }
+
+  private JobInfo detail(Job job) {
+    int showDetail = 2;
+    return JobView.of(
+        cluster.state(),
+        job,
+        new Requester(Uid.ROOT, Gid.of(0), true, Release.V24_11, showDetail, cluster.now()));
   }
 
   @Test
