@@ -2,6 +2,7 @@ package baton.controller.model;
 
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.TaskDependents;
 import baton.protocol.type.JobId;
@@ -22,6 +23,7 @@ import java.util.function.Predicate;
  * @param delayed those that wait until another has run for some time, or until they are cancelled
  *     for their dependency
  * @param gangSuspended those that gang scheduling has suspended
+ * @param exclusiveTopo those that run or are suspended with {@code --exclusive=topo}
  * @param afterTasks those that wait for single tasks of arrays
  */
 public record JobSubsets(
@@ -32,6 +34,7 @@ public record JobSubsets(
     SortedTable<JobId, Job> cron,
     SortedTable<JobId, Job> delayed,
     SortedTable<JobId, Job> gangSuspended,
+    SortedTable<JobId, Job> exclusiveTopo,
     TaskDependents afterTasks) {
   static final JobSubsets NONE = of(List.of());
 
@@ -48,6 +51,7 @@ public record JobSubsets(
         those(jobs, JobSubsets::isOfCron),
         those(jobs, JobSubsets::isDelayed),
         those(jobs, GangRole::isWaiting),
+        those(jobs, JobSubsets::holdsExclusiveTopo),
         afterTasks);
   }
 
@@ -61,6 +65,7 @@ public record JobSubsets(
         replace(cron, old, next, JobSubsets::isOfCron),
         replace(delayed, old, next, JobSubsets::isDelayed),
         replace(gangSuspended, old, next, GangRole::isWaiting),
+        replace(exclusiveTopo, old, next, JobSubsets::holdsExclusiveTopo),
         afterTasks.with(dependent(old), dependent(next)));
   }
 
@@ -100,6 +105,12 @@ public record JobSubsets(
 
   private static boolean isOfCron(Job job) {
     return job != null && (job.cronDue() || RequestFlag.CRON_JOB.isIn(job.request().bitFlags()));
+  }
+
+  private static boolean holdsExclusiveTopo(Job job) {
+    return job != null
+        && (job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED)
+        && job.request().shareMode() == ShareMode.FOR_TOPOLOGY;
   }
 
   private static boolean isDelayed(Job job) {

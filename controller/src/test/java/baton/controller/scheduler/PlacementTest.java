@@ -22,6 +22,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.topology.TopologyDefinition;
@@ -256,6 +257,33 @@ final class PlacementTest {
     assertEquals("{10, 11}", ExclusiveBlocks.blocked(cluster.state()).toString());
     cluster.end(owner, 0);
     assertEquals("n11", placed(other));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {"24.05; {}", "24.11; {3, 5}", "26.05; {3, 5}"})
+  void anExclusiveLeafShowsAsBlockedButKeepsNobodyOut(String release, String blocked) {
+    use(release, TREE);
+    JobId owner = cluster.accepted(nodes(1).requiredNodes("n5").shareMode(ShareMode.FOR_TOPOLOGY));
+    assertEquals("n5", placed(owner));
+    assertEquals("n4", placed(nodes(1).requiredNodes("n4")));
+    assertEquals(blocked, ExclusiveBlocks.blocked(cluster.state()).toString());
+    cluster.end(owner, 0);
+    assertEquals("{}", ExclusiveBlocks.blocked(cluster.state()).toString());
+  }
+
+  @Test
+  void eachJobOfAnExclusiveTopoPartitionBlocksTheRestOfItsLeaf() {
+    use("24.11", TREE);
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition exclusive =
+        main.toBuilder().flags(main.flags() | PartitionFlag.EXCLUSIVE_TOPOLOGY.bit()).build();
+    cluster.configure(config -> config.partitions(List.of(exclusive)));
+    placed(nodes(2).requiredNodes("n[1-2]"));
+    assertEquals("{2}", ExclusiveBlocks.blocked(cluster.state()).toString());
+    placed(nodes(1).requiredNodes("n3"));
+    assertEquals("{0, 1, 2}", ExclusiveBlocks.blocked(cluster.state()).toString());
   }
 
   @Test

@@ -9,13 +9,19 @@ import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.model.topology.SwitchTree;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.UnitIndex;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.topology.Topologies;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -56,8 +62,53 @@ public final class ExclusiveBlocks {
         .orElse(null);
   }
 
-  /** The places of the unused nodes in exclusive blocks, which sinfo shows as blocked. */
+  /** The places of the nodes that sinfo shows as blocked. */
   public static BitSet blocked(ClusterState state) {
+    BitSet blocked = unusedInBlocks(state);
+    if (Behaviour.EXCLUSIVE_LEAVES_SHOW_AS_BLOCKED.in(EmulatedRelease.of(state.config()))) {
+      exclusiveInTrees(state).forEach(job -> blocked.or(restOfLeaves(state, job)));
+    }
+    return blocked;
+  }
+
+  /** Reads the holdings only of partitions with ExclusiveTopo, so that other trees cost nothing. */
+  private static Stream<Job> exclusiveInTrees(ClusterState state) {
+    Stream<Job> byPartition =
+        state.partitions().values().stream()
+            .filter(one -> PartitionFlag.EXCLUSIVE_TOPOLOGY.isIn(one.flags()))
+            .filter(one -> Topologies.of(state, one) instanceof SwitchTree)
+            .flatMap(
+                one ->
+                    one.members().stream()
+                        .flatMap(node -> state.holdingsOn(node).stream())
+                        .filter(holding -> one.name().equals(holding.partition())))
+            .map(holding -> holder(state, holding))
+            .filter(Objects::nonNull);
+    Set<JobId> seen = new HashSet<>();
+    return Stream.concat(state.index().subsets().exclusiveTopo().values().stream(), byPartition)
+        .filter(job -> seen.add(job.id()));
+  }
+
+  /** The other nodes of a job's leaf switches. Unlike those of a block, other jobs may use them. */
+  private static BitSet restOfLeaves(ClusterState state, Job job) {
+    BitSet rest = new BitSet();
+    Partition partition = state.partitions().get(job.partition()).orElse(null);
+    if (partition != null && Topologies.of(state, partition) instanceof SwitchTree tree) {
+      List<Integer> own =
+          job.allocation().stream()
+              .flatMap(allocation -> allocation.nodes().stream())
+              .map(share -> state.order().indexOf(share.node()))
+              .filter(place -> place >= 0)
+              .toList();
+      tree.index().unitsOf(own).stream()
+          .filter(unit -> tree.switches().get(unit).level() == 0)
+          .forEach(leaf -> rest.or(tree.index().nodesOf(leaf)));
+      own.forEach(rest::clear);
+    }
+    return rest;
+  }
+
+  private static BitSet unusedInBlocks(ClusterState state) {
     BitSet blocked = new BitSet();
     if (!arePossible(state)) {
       return blocked;
