@@ -320,8 +320,7 @@ final class HetBackfill {
    * nothing.
    */
   private void reserveOneByOne(List<Job> components, BackfillSchedule view, Instant last) {
-    List<Job> ranked = new ArrayList<>(components);
-    ranked.sort(Comparator.comparingInt(this::tier).thenComparingLong(Job::priority).reversed());
+    List<Job> ranked = ranked(components);
     if (ownPlace(ranked.get(0), view, now, last) == null) {
       return;
     }
@@ -338,6 +337,13 @@ final class HetBackfill {
       schedule.reserveNodes(job, place);
       from = place.start();
     }
+  }
+
+  /** In the order in which slurmctld's backfill examines them. */
+  private List<Job> ranked(List<Job> components) {
+    List<Job> ranked = new ArrayList<>(components);
+    ranked.sort(Comparator.comparingInt(this::tier).thenComparingLong(Job::priority).reversed());
+    return ranked;
   }
 
   private int tier(Job component) {
@@ -419,13 +425,36 @@ final class HetBackfill {
 
   /** Reports a job that free nodes would not help. */
   private void tellObstacles(HetPlacement.Attempt answer) {
-    if (answer.reason() != JobReason.NONE) {
-      answer.components().stream().filter(Eligibility::isWaiting).forEach(this::tellObstacle);
+    if (answer.reason() == JobReason.NONE) {
+      return;
+    }
+    boolean isSkipped = false;
+    for (Job job : ranked(answer.components().stream().filter(Eligibility::isWaiting).toList())) {
+      tellObstacle(job, isSkipped);
+      isSkipped = isSkipped || endsTurns(job);
     }
   }
 
-  /** A component that only waits for another shows Resources, as with slurmctld. */
-  private void tellObstacle(Job job) {
+  /** After a component at a limit on jobs or wall time, slurmctld's backfill skips the others. */
+  private boolean endsTurns(Job component) {
+    if (!SlotPolicy.hasBackfill(run.config())
+        || Eligibility.reason(run.config(), component, now) != null
+        || run.denial(component).isPresent()) {
+      return false;
+    }
+    JobReason limit = limitOf(component);
+    return limit != null
+        && limit.limit() != null
+        && !StartLimits.isOnTres(limit)
+        && !SlotPolicy.allowsSlotDespite(run.config(), limit);
+  }
+
+  /**
+   * A component that only waits for another shows Resources, as with slurmctld.
+   *
+   * @param isSkipped whether it shows only a limit that its submission or an earlier turn has found
+   */
+  private void tellObstacle(Job job, boolean isSkipped) {
     JobReason notYet = Eligibility.reason(run.config(), job, now);
     if (notYet != null) {
       boolean isHeld = job.priority() == 0 && notYet == job.reason();
@@ -439,6 +468,13 @@ final class HetBackfill {
     }
     JobReason limit = limitOf(job);
     limit = limit == null ? limitOfPlace(job) : limit;
+    if (isSkipped
+        && limit != null
+        && limit.limit() != null
+        && limit != job.reason()
+        && !PendingReasons.isNew(job)) {
+      limit = null;
+    }
     PendingReasons.Shown missed =
         limit == null ? reasons.missedAtSubmission(job, lastPartition(job)) : null;
     if (missed != null) {

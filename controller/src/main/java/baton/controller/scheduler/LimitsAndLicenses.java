@@ -5,13 +5,16 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.resource.Licenses;
+import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.PoweredNodes;
+import baton.controller.rules.priority.TrialCpus;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
@@ -36,6 +39,7 @@ final class LimitsAndLicenses {
     JobReason of(LimitsAndLicenses usage, Job job, PartitionName name, Partition partition);
   }
 
+  private final ClusterState snapshot;
   private final ClusterConfig config;
   private final Instant now;
   private final StartLimits limits;
@@ -44,6 +48,7 @@ final class LimitsAndLicenses {
   private final PoweredNodes powered;
 
   LimitsAndLicenses(ClusterState snapshot, NodePool pool, Instant now) {
+    this.snapshot = snapshot;
     this.config = snapshot.config();
     this.now = now;
     this.powered = new PoweredNodes(snapshot);
@@ -95,6 +100,26 @@ final class LimitsAndLicenses {
   /** The limit that will probably hold the job once nodes are free. */
   Optional<JobReason> likelyLimit(JobQueue.Entry entry) {
     return limits.ofProspect(entry.job(), entry.partition());
+  }
+
+  /**
+   * True if the limit that a job shows still holds its whole cores or nodes. They are estimated,
+   * because its nodes may be down.
+   */
+  boolean stillHolds(JobQueue.Entry entry) {
+    Job job = entry.job();
+    Partition partition = entry.partition();
+    if (!StartLimits.followsSelection(job.reason()) || partition.members().isEmpty()) {
+      return false;
+    }
+    JobRequest asked = PartitionMemory.in(snapshot, partition, job.request());
+    JobRequest tried =
+        asked.toBuilder()
+            .minCpus(TrialCpus.estimate(snapshot, asked, partition))
+            .addedCpus(0)
+            .originalSize(null)
+            .build();
+    return limits.ofRequest(job, partition, tried) == job.reason();
   }
 
   /** The limits that let it have no further node; null for none. */

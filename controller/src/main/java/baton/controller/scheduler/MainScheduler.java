@@ -329,6 +329,10 @@ final class MainScheduler {
     Job job = entry.job();
     PendingReasons.Shown shown = reasons.of(entry, stage, answer);
     waiting.of(job).refused(entry, shown.reason(), shown.text());
+    if (shown.reason() != JobReason.RESOURCES && limits.stillHolds(entry)) {
+      // slurmctld checks limits after a failed selection too, with the CPUs of the last good one
+      waiting.of(job).refused(entry, job.reason(), null);
+    }
     boolean awaitsRoom = answer.reason() == JobReason.RESOURCES || answer.reserved();
     if (awaitsRoom || namesAwaitedNodes(entry)) {
       waiting.of(job).reserved(entry);

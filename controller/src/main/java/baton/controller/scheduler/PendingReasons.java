@@ -160,6 +160,10 @@ final class PendingReasons {
     PartitionFilter.Exclusion exclusion = partitionFilter.exclusion(job, partition);
     boolean stays = backfill && exclusion.isKnownToBackfill();
     if (stage == Stage.BEHIND_OTHERS) {
+      if (stays && soFar == JobReason.RESOURCES) {
+        // an earlier turn has replaced backfill's reason, and this one replaces that in turn
+        return PRIORITY;
+      }
       boolean general = soFar == exclusion.reason() || soFar == JobReason.RESOURCES;
       return general && !stays && !isToldBehindOthers(entry, exclusion, backfill) ? PRIORITY : null;
     }

@@ -205,6 +205,13 @@ public final class StartLimits {
     return reason != null && countsUnallocatedMemory(reason);
   }
 
+  /** The limit on TRES that the job would exceed with this request; null for none. */
+  public JobReason ofRequest(Job job, Partition partition, JobRequest request) {
+    return on
+        ? met(asStarted(job, partition.name()), JobTres.asked(state, request, partition))
+        : null;
+  }
+
   private JobReason met(LimitedJob limited, JobTres amounts) {
     return new TresLimits(books, limited, Amounts.of(amounts), null).met();
   }

@@ -90,7 +90,8 @@ public final class TrialCpus {
                 EmulatedRelease.of(state.config())));
   }
 
-  private static long estimate(ClusterState state, JobRequest request, Partition partition) {
+  /** The CPUs that a trial would count in a partition that has nodes. */
+  public static long estimate(ClusterState state, JobRequest request, Partition partition) {
     long nodes = Math.max(1, request.minNodes());
     if (NodeCapacity.areWholeNodes(state.config(), request, partition)) {
       Tres all = ConfiguredTres.ofPartition(state, partition.name());

@@ -43,6 +43,19 @@ final class ComponentLimitsTest {
         reasons(1, job(), job().minCpus(2)));
   }
 
+  @Test
+  void aLaterComponentLearnsOfALimitOnJobsOnlyAtItsSubmission() {
+    cluster.accepted(job().minNodes(2).minCpus(2).shareMode(0));
+    cluster.schedule();
+    reasons(2, job(), job());
+    limited.alice(alice -> alice.groupJobs(0));
+    JobReason limit = JobReason.ASSOC_GRP_JOB;
+    assertEquals(List.of(limit, limit), reasons(4, job(), job()));
+    assertEquals(List.of(limit, JobReason.RESOURCES), reasons(2));
+    cluster.schedule();
+    assertEquals(List.of(limit, limit), reasons(4));
+  }
+
   private static JobRequest.Builder job() {
     return Fixture.batch().timeLimitMinutes(10);
   }
@@ -55,6 +68,10 @@ final class ComponentLimitsTest {
             .toList();
     cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
     cluster.schedule();
+    return reasons(leader);
+  }
+
+  private List<JobReason> reasons(int leader) {
     return Stream.of(leader, leader + 1).map(id -> cluster.job(JobId.of(id)).reason()).toList();
   }
 }

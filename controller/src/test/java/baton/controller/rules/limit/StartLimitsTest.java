@@ -27,6 +27,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -326,6 +327,31 @@ class StartLimitsTest {
     cluster.schedule();
     assertNotNull(cluster.job(beside).startTime());
     assertEquals(JobReason.ASSOC_GRP_NODE, cluster.job(wide).reason());
+  }
+
+  @Test
+  void aLimitOnWholeNodesStillShowsWhenTheNodeIsDown() {
+    limited.qos(one -> one.maxTresPerJob(TWO));
+    JobId id = cluster.accepted(Fixture.batch().shareMode(0).excludedNodes("n2"));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_CPU_PER_JOB, cluster.job(id).reason());
+    cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_CPU_PER_JOB, cluster.job(id).reason());
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=9")));
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+  }
+
+  @Test
+  void aSecondQosThatThePartitionDeniesWaitsBehindTheFirst() {
+    cluster.configure(config -> config.release(Release.V24_11.label()));
+    limited.qos(one -> one.priority(10)).partitionQos(one -> one).partition(main -> main.qos(null));
+    cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).shareMode(0));
+    JobId id = cluster.accepted(Fixture.batch().qos("normal,ofmain"));
+    limited.partition(main -> main.denyQos("ofmain"));
+    cluster.schedule();
+    assertEquals(JobReason.PRIORITY, cluster.job(id).reason());
   }
 
   @Test
