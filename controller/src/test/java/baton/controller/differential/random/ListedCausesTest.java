@@ -437,6 +437,37 @@ final class ListedCausesTest {
   }
 
   @Test
+  void linearExcusesNoGpusThatBatonLeavesOut() throws IOException {
+    String steps = "conf SelectType=select/linear;conf GresTypes=gpu;a = bob sbatch --gres=gpu:2 x";
+    for (List<String> pair :
+        List.of(
+            List.of("JobId={a} JOB_GRES=gpu:t4:0", "JobId={a} JOB_GRES=gpu:t4:2"),
+            List.of(
+                "JobId={a} AllocTRES=cpu=4,billing=4",
+                "JobId={a} AllocTRES=cpu=4,billing=4,gres/gpu=2"),
+            List.of(
+                "NodeName=n1 GresUsed=gpu:t4:0(IDX:N/A)", "NodeName=n1 GresUsed=gpu:t4:2(IDX:0-1)"),
+            List.of("JobId={a} TRES=cpu=4,billing=4", "JobId={a} TRES=cpu=4,billing=4,gres/gpu=2"),
+            List.of("HOME=x", "HOME=x;CUDA_VISIBLE_DEVICES=0,1"))) {
+      assertTrue(new Results("24.11", pair.get(0), pair.get(1)).passAfter(steps), pair.get(1));
+      assertFalse(new Results("24.11", pair.get(1), pair.get(0)).passAfter(steps), pair.get(1));
+    }
+  }
+
+  @Test
+  void aLiftedMaxWallExcusesOnlyMoreTime() throws IOException {
+    String steps =
+        "conf AccountingStorageEnforce=limits;root scontrol update PartitionName=main QOS=shared"
+            + ";root sacctmgr -i modify qos shared set MaxWall=30;a = bob sbatch --hold x;%s";
+    String limit = "JOBID|STATE|TIME_LIMIT;{a}|PENDING|";
+    Results more = new Results("24.11", limit + "30:00", limit + "UNLIMITED");
+    Results less = new Results("24.11", limit + "30:00", limit + "10:00");
+    assertTrue(more.passAfter(steps.formatted("event reconfigure")));
+    assertFalse(more.passAfter(steps.formatted("")));
+    assertFalse(less.passAfter(steps.formatted("event reconfigure")));
+  }
+
+  @Test
   void aSuspendedJobsMemoryExcusesOnlyAnotherNode() throws IOException {
     String steps =
         "conf SelectType=select/linear;conf SelectTypeParameters=CR_Memory"
