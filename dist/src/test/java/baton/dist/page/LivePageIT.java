@@ -145,7 +145,7 @@ class LivePageIT {
   @Test
   void anArrayIsOneRowAndTheKeyboardOpensIt() throws Exception {
     String id = cluster.submit("bob", "-H", "-J", "sweep", "--array=1-500", "--wrap", "true");
-    browser.open("#/?q=sweep");
+    browser.open("#/?q=sweep&utm_source=mail"); // a stray parameter changes nothing
     browser.awaitText("tbody", "500 pending");
     assertEquals(id, browser.text("tbody a"));
     new Actions(browser.driver()).sendKeys("j", Keys.ENTER).perform();

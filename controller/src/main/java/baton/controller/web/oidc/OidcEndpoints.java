@@ -75,9 +75,10 @@ public final class OidcEndpoints {
    * @param api runs on threads that may wait for the provider
    */
   public void register(Api api) {
-    Api open = api.withoutQuorum().withoutLogin();
+    // A provider may also start a login, and adds its own parameters to both addresses.
+    Api open = api.withoutQuorum().withoutLogin().takingAnything();
     open.get(BEGIN, this::begin);
-    open.takingAnything().get(CALLBACK, this::finish);
+    open.get(CALLBACK, this::finish);
   }
 
   private HttpAnswer begin(ApiCall call) {

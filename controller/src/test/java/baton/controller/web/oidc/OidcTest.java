@@ -107,6 +107,12 @@ class OidcTest {
     assertEquals(403, site.ask(LoginSite.PLAIN, BEGIN).status());
   }
 
+  @Test
+  void aProviderMayStartALoginWithItsOwnParameters() throws Exception {
+    start(false);
+    assertEquals(HttpAnswer.SEE_OTHER, site.ask(TLS, BEGIN + "?iss=provider").status());
+  }
+
   private String logIn(String user, BiFunction<JWTCreator.Builder, Algorithm, String> sign)
       throws IOException {
     HttpAnswer begun = site.ask(TLS, BEGIN);

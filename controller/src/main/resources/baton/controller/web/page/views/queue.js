@@ -11,6 +11,8 @@ const ROWS = 50;
 const MOST_CSV_ROWS = 10_000;
 /** Filters that links from other views set. */
 const LINKED = ['user', 'account', 'partition', 'node', 'reservation'];
+/** The API refuses other parameters, such as those that a mail program adds to a link. */
+const FORWARDED = [...LINKED, 'q', 'mine', 'sort'];
 const TABS = { '': 'All', running: 'Running', pending: 'Pending', ended: 'Ended' };
 
 /** A changed filter starts again on the first page. */
@@ -18,7 +20,8 @@ const filterBy = (changes) => setQuery({ ...changes, offset: '' });
 
 /** @param {{ query: Record<string, string> }} props */
 export function Queue({ query }) {
-  const { phase = '', offset, ...given } = query;
+  const { phase = '', offset } = query;
+  const given = Object.fromEntries(FORWARDED.map((name) => [name, query[name]]));
   const filters = { ...given, state: Object.hasOwn(PHASES, phase) && PHASES[phase].join() };
   const answer = useApi('jobs', { query: { ...filters, offset, limit: ROWS }, every: 5 });
   const states = answer.data?.states;
