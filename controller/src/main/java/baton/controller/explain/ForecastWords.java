@@ -4,7 +4,9 @@ import baton.controller.forecast.Certainty;
 import baton.controller.forecast.Forecast;
 import baton.controller.forecast.Suggestion;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.query.Visibility;
+import baton.controller.rules.job.JobArrays;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -37,7 +39,7 @@ public final class ForecastWords {
             Optional.ofNullable(forecast.unlimitedJob())
                 .flatMap(state.jobs()::get)
                 .filter(visibility::shows)
-                .map(job -> "job " + Words.id(job))
+                .map(ForecastWords::jobOrArray)
                 .orElse("another job");
         yield expected(
             forecast, "none", "It must wait for " + other + ", which has no time limit.");
@@ -79,6 +81,11 @@ public final class ForecastWords {
     String doubt = change.forecast().certainty() == Certainty.OPEN ? " The gain is not sure." : "";
     return new Explanation.Suggestion(
         text + cut + doubt, change.command(), seconds(change.forecast()));
+  }
+
+  /** The record with an array's id is that of its last task, which need not be in the way. */
+  private static String jobOrArray(Job job) {
+    return JobArrays.isPart(job) ? "a task of array " + job.arrayJobId() : "job " + Words.id(job);
   }
 
   private static Explanation.ExpectedStart expected(

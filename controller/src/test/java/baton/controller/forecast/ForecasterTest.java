@@ -8,11 +8,17 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
 import baton.controller.explain.Explainer;
+import baton.controller.explain.ForecastWords;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.query.Requester;
+import baton.controller.query.Visibility;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.OptionalLong;
@@ -116,6 +122,18 @@ class ForecasterTest {
     JobId next = queued(wholeNode(NoVal.INFINITE));
     assertEquals(first, ask(next).forecast().unlimitedJob());
     assertEquals(next, ask(queued(wholeNode(10))).forecast().unlimitedJob());
+  }
+
+  @Test
+  void anUnlimitedArrayIsNotNamedByItsLastTask() {
+    JobId array = queued(wholeNode(NoVal.INFINITE).minCpus(2).arrayIndexes("1-2"));
+    cluster.end(array, 0); // task 2, which has the array's id
+    Forecast forecast = ask(queued(wholeNode(10))).forecast();
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    Visibility all = new Visibility(cluster.state(), root);
+    assertEquals(
+        "It must wait for a task of array 1, which has no time limit.",
+        ForecastWords.of(forecast, cluster.state(), all, cluster.now()).text());
   }
 
   @Test
