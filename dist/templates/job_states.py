@@ -12,8 +12,10 @@ import sys
 import tempfile
 from pathlib import Path
 
-# Exists while the directory is complete and kept up to date.
+# Exists once the directory has all jobs.
 SYNCED = ".synced"
+# Exists from a break of the stream until its next event. Jobs may be missing meanwhile.
+INTERRUPTED = ".interrupted"
 
 
 def read(directory, job_id):
@@ -32,8 +34,18 @@ def is_synced(directory):
     return bool(directory) and Path(directory, SYNCED).exists()
 
 
-def follow(directory, events):
-    for line in events:
+def is_current(directory):
+    return is_synced(directory) and not Path(directory, INTERRUPTED).exists()
+
+
+def follow(directory, lines):
+    interrupted = Path(directory, INTERRUPTED)
+    for line in lines:
+        if not line.startswith("{"):
+            sys.stderr.write(line)
+            if line.endswith("Reconnecting.\n"):
+                interrupted.touch()
+            continue
         event = json.loads(line)
         if event["event"] == "synced":
             Path(directory, SYNCED).touch()
@@ -41,6 +53,8 @@ def follow(directory, events):
             # A reader must never see half of a file.
             Path(directory, ".new").write_text(json.dumps(event))
             Path(directory, ".new").replace(Path(directory, str(event.get("job_id", event["id"]))))
+        if interrupted.exists():
+            interrupted.unlink()
 
 
 def main():
@@ -48,7 +62,10 @@ def main():
     with tempfile.TemporaryDirectory(prefix="job-states-") as directory:
         print(directory, flush=True)
         command = ["baton", "watch", "--me", "--json"]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, encoding="utf-8") as watch:
+        # One pipe keeps the order of events and interruptions.
+        with subprocess.Popen(
+            command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8"
+        ) as watch:
             try:
                 follow(directory, watch.stdout)
             finally:

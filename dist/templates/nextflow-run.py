@@ -32,7 +32,8 @@ def squeue(arguments):
     options = dict(zip(rest[::2], rest[1::2]))
     partitions = options.pop("-p", None)
     understood = query == STATUS_QUERY and len(rest) % 2 == 0 and options == {"-u": getpass.getuser()}
-    if not understood or not job_states.is_synced(directory):
+    # Nextflow takes a job that is missing from the answer for dead, and may submit it again.
+    if not understood or not job_states.is_current(directory):
         os.execv(os.environ["BATON_REAL_SQUEUE"], ["squeue", *arguments])
     for job in job_states.read_all(directory):
         if partitions is None or set(partitions.split(",")) & set(job.get("partition", "").split(",")):
