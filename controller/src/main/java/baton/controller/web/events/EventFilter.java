@@ -40,6 +40,7 @@ final class EventFilter {
   private final Set<String> users;
   private final Set<String> partitions;
   private final Set<String> states;
+  private final boolean mine;
   private final boolean jobs;
   private final boolean nodes;
   private final boolean ended;
@@ -59,7 +60,8 @@ final class EventFilter {
                 Collectors.groupingBy(JobSelector::job, LinkedHashMap::new, Collectors.toList()));
     names = Set.copyOf(request.query().getOrDefault("name", List.of()));
     users = list(request, "user");
-    if (call.flag("mine", false)) {
+    mine = call.flag("mine", false);
+    if (mine) {
       users.add(ownId(call.viewer()));
     }
     partitions = list(request, "partition");
@@ -135,6 +137,14 @@ final class EventFilter {
 
   boolean hasIds() {
     return !ids.isEmpty();
+  }
+
+  /**
+   * Whether jobs in hidden partitions count. They do for {@code squeue -j} and {@code -p}, and a
+   * workflow engine that follows its own jobs takes a missing one for dead.
+   */
+  boolean reachesHiddenPartitions() {
+    return hasIds() || !partitions.isEmpty() || mine;
   }
 
   Set<String> partitions() {

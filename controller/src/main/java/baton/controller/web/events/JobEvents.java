@@ -2,6 +2,7 @@ package baton.controller.web.events;
 
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
@@ -116,11 +117,16 @@ final class JobEvents {
   }
 
   private static String partition(Job job) {
-    List<PartitionName> asked = job.request().partitions();
-    if (JobLifecycle.isPending(job) && asked.size() > 1) {
-      return asked.stream().map(PartitionName::value).collect(Collectors.joining(","));
-    }
-    return job.partition() == null ? null : job.partition().value();
+    String several = JobLifecycle.isPending(job) ? severalPartitions(job.request()) : null;
+    return several != null || job.partition() == null ? several : job.partition().value();
+  }
+
+  /** Null unless it asks for more than one. */
+  static String severalPartitions(JobRequest request) {
+    List<PartitionName> asked = request.partitions();
+    return asked.size() > 1
+        ? asked.stream().map(PartitionName::value).collect(Collectors.joining(","))
+        : null;
   }
 
   private static List<String> flags(Job job) {

@@ -90,10 +90,9 @@ final class Sight {
   }
 
   /**
-   * @param byId whether the viewer has named the job. Its partition may then be hidden. It must be
-   *     the same in all calls
+   * @param anyPartition whether the job's partition may be hidden. It must be the same in all calls
    */
-  boolean shows(ShownJob job, boolean byId) {
+  boolean shows(ShownJob job, boolean anyPartition) {
     if (operator) {
       return true;
     }
@@ -101,9 +100,13 @@ final class Sight {
       verdicts.clear();
     }
     JobEvent event = job.event();
+    String partitions = job.askedPartitions() == null ? event.partition() : job.askedPartitions();
     return verdicts.computeIfAbsent(
-        new Scope(event.uid(), event.account(), job.mcsLabel(), event.partition(), event.isFinal()),
-        scope -> byId ? visibility().showsOwner(scope.asJob()) : visibility().shows(scope.asJob()));
+        new Scope(event.uid(), event.account(), job.mcsLabel(), partitions, event.isFinal()),
+        scope ->
+            anyPartition
+                ? visibility().showsOwner(scope.asJob())
+                : visibility().shows(scope.asJob()));
   }
 
   /**
@@ -119,7 +122,7 @@ final class Sight {
       return filter.wantsJobs()
           && (filter.matches(job.after.event(), inDoubt)
               || (job.before != null && filter.matches(job.before, false)))
-          && shows(job.after, filter.hasIds());
+          && shows(job.after, filter.reachesHiddenPartitions());
     }
     Update.OfNode node = (Update.OfNode) update;
     return filter.wantsNodes()

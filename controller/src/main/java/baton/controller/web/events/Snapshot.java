@@ -119,7 +119,7 @@ final class Snapshot {
   }
 
   private Optional<byte[]> frame(ShownJob job) {
-    return filter.matches(job.event(), false) && sight.shows(job, filter.hasIds())
+    return filter.matches(job.event(), false) && sight.shows(job, filter.reachesHiddenPartitions())
         ? Optional.of(Frames.of("job", job.event()))
         : Optional.empty();
   }

@@ -139,9 +139,7 @@ final class StateDifference {
     }
     if (!lost.isEmpty()) {
       ShownJob cancelled =
-          new ShownJob(
-              JobEvents.ofCancelledTasks(last, lost, after.facts().now()),
-              last.request().mcsLabel());
+          ShownJob.of(JobEvents.ofCancelledTasks(last, lost, after.facts().now()), last.request());
       add(new Update.OfJob(null, cancelled, true, false));
       forgotten.add(cancelled);
     }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The jobs of one state, sorted and filtered on demand. Viewers who may see the same jobs share the
@@ -75,11 +76,14 @@ final class QueueSnapshot {
             ? new Audience(
                 requester.operator(), requester.uid(), requester.gid(), requester.groups())
             : new Audience(requester.operator(), null, null, Set.of());
+    // As with squeue -p, a partition that is named may be hidden.
+    Predicate<Job> visible =
+        filter.partitions().isEmpty() ? visibility::shows : visibility::showsOwner;
     long now = requester.now().getEpochSecond();
     Selection selection =
         selections.computeIfAbsent(
             new Question(audience, filter, order),
-            any -> new Selection(jobs(order, now), visibility::shows, filter));
+            any -> new Selection(jobs(order, now), visible, filter));
     while (selections.size() > MOST_SELECTIONS || (selections.size() > 1 && weight() > mostBytes)) {
       selections.remove(selections.keySet().iterator().next());
     }

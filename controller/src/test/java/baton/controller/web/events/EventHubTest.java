@@ -15,7 +15,10 @@ import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.job.JobSelector;
 import baton.controller.web.ApiError;
@@ -375,6 +378,56 @@ class EventHubTest {
     assertEquals(List.of("1 PENDING"), first.watch(ALICE, "mine=true").jobs());
     assertEquals(List.of(), first.watch(BOB, "mine=true").jobs());
     assertEquals(401, refusal(first, Viewer.ANONYMOUS.uid().value(), "mine=true"));
+  }
+
+  /** It has n2, and main keeps n1. */
+  private PartitionName addHiddenPartition() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition spare =
+        main.toBuilder()
+            .name(PartitionName.of("spare"))
+            .flags(PartitionFlag.HIDDEN.bit())
+            .nodes("n2")
+            .members(main.members().subList(1, 2))
+            .build();
+    Partition rest = main.toBuilder().nodes("n1").members(main.members().subList(0, 1)).build();
+    cluster.configure(config -> config.partitions(List.of(rest, spare)));
+    return spare.name();
+  }
+
+  @Test
+  void aHiddenPartitionHidesNoJobFromWhoNamesItOrFollowsHisOwn() {
+    JobId id = cluster.accepted(Fixture.batch().partitions(List.of(addHiddenPartition())));
+    Client unnamed = first.watch(ALICE, "");
+    Client named = first.watch(BOB, "partition=spare");
+    Client own = first.watch(ALICE, "mine=true");
+    cluster.schedule();
+    cluster.end(id, 0);
+    first.tick();
+
+    assertEquals(List.of(), unnamed.jobs());
+    assertEquals(List.of("1 PENDING", "1 COMPLETED!"), named.jobs());
+    assertEquals(named.jobs(), own.jobs());
+
+    cluster.configure(config -> config.privateData(PrivateDataFlag.JOBS.bit()));
+    assertEquals(List.of(), first.watch(BOB, "partition=spare").jobs());
+    assertEquals(List.of(), first.watch(BOB, "mine=true&user=" + ALICE).jobs());
+  }
+
+  @Test
+  void aJobWithAChoiceOfPartitionsStaysInSightWhenItStartsInAHiddenOne() {
+    List<PartitionName> both = List.of(PartitionName.of("main"), addHiddenPartition());
+    cluster.accepted(Fixture.batch().minCpus(4).name("other"));
+    cluster.schedule();
+    JobId id = cluster.accepted(Fixture.batch().name("either").partitions(both));
+    Client client = first.watch(ALICE, "name=either");
+    cluster.schedule();
+    first.tick();
+    cluster.end(id, 0);
+    first.tick();
+
+    assertEquals(List.of("2 PENDING", "2 RUNNING", "2 COMPLETED!"), client.jobs());
+    assertEquals("spare", client.all("job", JobEvent.class).get(2).partition());
   }
 
   @Test

@@ -17,6 +17,9 @@ import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
 import baton.controller.http.HttpRequest;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.query.Requester;
 import baton.controller.web.ApiCall;
@@ -119,6 +122,21 @@ class JobsApiTest {
     assertEquals(List.of("Train-A"), names(page(BOB, "node=n1")));
     assertEquals(List.of("train-b"), names(page(BOB, "q=2")));
     assertEquals(List.of(), names(page(BOB, "account=none")));
+  }
+
+  @Test
+  void namingAHiddenPartitionListsItsJobs() throws IOException {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition spare =
+        main.toBuilder().name(PartitionName.of("spare")).flags(PartitionFlag.HIDDEN.bit()).build();
+    cluster.configure(config -> config.partitions(List.of(main, spare)));
+    cluster.accepted(job("aside").partitions(List.of(spare.name())));
+    assertEquals(List.of(), names(page(BOB, "")));
+    assertEquals(List.of("aside"), names(page(BOB, "partition=spare")));
+
+    cluster.configure(config -> config.privateData(PrivateDataFlag.JOBS.bit()));
+    assertEquals(List.of(), names(page(BOB, "partition=spare")));
+    assertEquals(List.of("aside"), names(page(ALICE, "partition=spare")));
   }
 
   @Test
