@@ -32,15 +32,21 @@ record ControllerFacts(
     return !mpiParams.contains("disable_slurm_hydra_bootstrap");
   }
 
-  /** Until then, the controller shows every job that ends from now on. It counts whole seconds. */
+  /** Until then, the controller shows every job that ends from now on. */
   Deadline firstForgotten() {
-    return minJobAge.isZero() ? Deadline.never() : Deadline.after(minJobAge.minusSeconds(1));
+    return minJobAge.isZero() ? Deadline.never() : Deadline.after(surelyShownFor());
   }
 
   /** Between questions about a job, so that it cannot end and be forgotten meanwhile. */
   Duration longestPause() {
-    Duration half = minJobAge.dividedBy(2);
-    return half.isZero() || half.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : half;
+    Duration half = surelyShownFor().dividedBy(2);
+    boolean hasNoBound = half.isNegative() || half.isZero();
+    return hasNoBound || half.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : half;
+  }
+
+  /** The controller counts whole seconds. Its least MinJobAge is two. */
+  private Duration surelyShownFor() {
+    return minJobAge.minusSeconds(1);
   }
 
   private long when(int parameter, long flag) {

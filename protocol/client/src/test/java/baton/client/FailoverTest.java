@@ -244,7 +244,8 @@ class FailoverTest {
     assertEquals(Duration.ofSeconds(10), slurm.facts().longestPause());
     first.minJobAge = 2;
     try (Slurm client = ScriptedController.connect(first)) {
-      assertEquals(Duration.ofSeconds(1), client.facts().longestPause());
+      // Of two seconds one is certain. A pause that long would void each end seen during a cleanup.
+      assertEquals(Duration.ofMillis(500), client.facts().longestPause());
     }
   }
 
