@@ -16,6 +16,7 @@ enum Advice {
   EXPLAIN_OTHER_JOB("See why that job waits: baton explain %s"),
   EXCEEDS_LIMIT_ALONE(
       "It exceeds the limit by itself. Ask for less, or use another account or QOS."),
+  SET_TIME_LIMIT("Give it a time limit: scontrol update JobId=" + JOB + " TimeLimit=TIME"),
   LIMIT_OF_ZERO(
       "The limit is 0, so no such job can start. Use another account or QOS, or ask an administrator."),
   COMPONENTS_EXCEED_LIMIT("Use fewer or smaller components, or another account or QOS."),

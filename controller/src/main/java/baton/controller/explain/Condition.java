@@ -74,6 +74,11 @@ public record Condition(
     return withRemedy(advice.text().formatted(arguments));
   }
 
+  /** The same for a limit of the partition's QOS, which follows a job to other accounts and QOS. */
+  Condition ofPartitionQos() {
+    return withRemedy(remedy.replaceAll("another (account or )?QOS", "another partition"));
+  }
+
   /** The same with the remedy's placeholders filled in. */
   Condition addressedTo(Job job) {
     return withRemedy(Remedies.addressed(remedy, job));

@@ -7,6 +7,7 @@ import baton.controller.model.Association;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.model.Qos;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.ExceededLimit;
@@ -15,6 +16,7 @@ import baton.controller.rules.limit.ExceededLimit.Relief;
 import baton.controller.rules.limit.ExceededLimit.Rule;
 import baton.controller.rules.limit.ExceededLimit.Scope;
 import baton.controller.rules.limit.ExceededLimits;
+import baton.controller.rules.limit.QosOrder;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.TresId;
@@ -48,17 +50,24 @@ final class LimitConditions {
     if (scheduler.lacksQos(job)) {
       found.add(condition(JobReason.INVALID_QOS));
     }
-    limits.of(job, partition, free).forEach(limit -> found.add(explain(job, limit)));
+    limits.of(job, partition, free).forEach(limit -> found.add(explain(job, partition, limit)));
     return found;
   }
 
-  private Condition explain(Job job, ExceededLimit limit) {
-    Condition told = isTold(job) ? withFigures(job, limit) : condition(limit.reason());
+  private Condition explain(Job job, Partition partition, ExceededLimit limit) {
+    boolean isEndless = countsTime(limit.rule()) && scheduler.isEndless(job, partition);
+    Condition told = isTold(job) ? withFigures(job, limit, isEndless) : condition(limit.reason());
     boolean isAlone = limit.relief() == Relief.NONE || limit.relief() == Relief.OTHER_NODES;
     if (limit.limit() == 0 && isTold(job)) {
       told = told.with(Advice.LIMIT_OF_ZERO);
+    } else if (isAlone && isEndless) {
+      told = told.with(Advice.SET_TIME_LIMIT);
     } else if (isAlone && limit.rule().scope() != Scope.JOB) {
       told = told.with(Advice.EXCEEDS_LIMIT_ALONE);
+    }
+    Qos qos = limit.rule().qos();
+    if (qos != null && QosOrder.isOf(inquiry.state, partition, qos)) {
+      told = told.ofPartitionQos();
     }
     return told.with(
         switch (limit.relief()) {
@@ -92,13 +101,13 @@ final class LimitConditions {
         || (level != null && leads(level.account()));
   }
 
-  private Condition withFigures(Job job, ExceededLimit limit) {
+  private Condition withFigures(Job job, ExceededLimit limit, boolean isEndless) {
     Rule rule = limit.rule();
     boolean isShared = rule.scope() != Scope.JOB;
     Long used = isShared && showsUse(job, rule) ? limit.used() : null;
     String use = used == null ? "" : "; %s: %s".formatted(useLabel(rule), amount(limit, used));
-    String need =
-        rule.measure() == Measure.JOBS ? "" : "; this job needs " + amount(limit, limit.needed());
+    String asks = isEndless ? "has no time limit" : "needs " + amount(limit, limit.needed());
+    String need = rule.measure() == Measure.JOBS ? "" : "; this job " + asks;
     String text =
         "%s %s %s%s (%s)%s%s."
             .formatted(
@@ -147,6 +156,12 @@ final class LimitConditions {
   private boolean countsBookings(Rule rule) {
     return rule.measure() == Measure.SPENT_MINUTES
         && AccountingSettings.enforcesSafely(inquiry.state.config());
+  }
+
+  private static boolean countsTime(Rule rule) {
+    return isSpent(rule)
+        || rule.measure() == Measure.WALL
+        || rule.measure() == Measure.PROMISED_MINUTES;
   }
 
   private static boolean isSpent(Rule rule) {

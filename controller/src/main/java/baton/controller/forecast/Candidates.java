@@ -10,6 +10,7 @@ import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.limit.QosOrder;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.protocol.type.NoVal;
@@ -96,6 +97,10 @@ final class Candidates {
                 ? USUAL_LIMITS
                 : List.of(minutes * 3 / 4, minutes / 2, minutes / 4, minutes / 8));
     own.stream().filter(visible).forEach(partition -> limits.add(partition.maxTimeMinutes()));
+    own.stream()
+        .filter(visible)
+        .flatMap(partition -> QosOrder.of(state, partition.name(), job.qosId()).stream())
+        .forEach(qos -> limits.add(qos.maxWallMinutesPerJob()));
     state
         .accounting()
         .qos()

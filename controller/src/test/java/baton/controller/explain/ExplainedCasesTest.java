@@ -377,6 +377,38 @@ class ExplainedCasesTest {
   }
 
   @Test
+  void aJobWithoutATimeLimitNeverFitsALimitOnMinutes() {
+    cluster.configure(config -> config.accountingStorageEnforce(0x13));
+    TresAmounts minutes = TresAmounts.of("1=100");
+    limited.account(one -> one.groupTresMinutes(minutes).groupTresRunMinutes(minutes));
+    limited.qos(one -> one.maxTresMinutesPerJob(minutes));
+    JobId id = cluster.accepted(job().timeLimitMinutes(NoVal.NO_VAL));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertEquals(3, explain(id).conditions().size());
+    for (Condition one : explain(id).conditions()) {
+      assertEquals(Outlook.NEVER, one.waitingHelps(), one.text());
+      assertShows("this job has no time limit", one.text());
+      assertShows("TimeLimit=TIME", one.remedy());
+    }
+
+    JobId shrinking = cluster.accepted(job().timeLimitMinutes(NoVal.NO_VAL).timeMinMinutes(5));
+    assertEquals(Outlook.YES, explain(shrinking).waitingHelps());
+  }
+
+  @Test
+  void anotherQosDoesNotEscapeThatOfThePartition() {
+    JobId id = cluster.accepted(job().timeLimitMinutes(600));
+    limited.partitionQos(one -> one.maxWallMinutesPerJob(20));
+    assertShows("Use another partition, or shorten it", explain(id).conditions().get(0).remedy());
+    assertShows("TimeLimit=00:20:00", text(explain(id)));
+
+    limited.partitionQos(one -> one.maxTresPerUser(TresAmounts.of("1=1")).groupJobs(0));
+    assertEquals(3, explain(id).conditions().size());
+    explain(id).conditions().forEach(one -> assertShows("another partition", one.remedy()));
+  }
+
+  @Test
   void whatRunningJobsMayStillUseIsNotCalledUsed() {
     cluster.configure(config -> config.accountingStorageEnforce(0x13));
     limited.account(one -> one.groupTresMinutes(TresAmounts.of("1=35")));

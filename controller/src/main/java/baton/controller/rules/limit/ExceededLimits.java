@@ -52,7 +52,10 @@ public final class ExceededLimits {
     boolean mayShrink = StartLimits.mayShrink(job, partition);
     LimitedJob asked = mayShrink ? started : whole;
     long least = Math.max(1, job.request().timeMinMinutes());
-    LimitedJob shortest = mayShrink ? LimitedJob.of(present, job, partition.name(), least) : whole;
+    // a job without a time limit is shortened only by its --time-min or its deadline
+    boolean shrinks =
+        mayShrink && (job.request().timeMinMinutes() != 0 || job.request().deadline() != null);
+    LimitedJob shortest = shrinks ? LimitedJob.of(present, job, partition.name(), least) : whole;
 
     List<ExceededLimit> found = selected(present, started, partition, given, free != null);
     for (ExceededLimit one : unselected(present, whole, asked, partition, likely)) {

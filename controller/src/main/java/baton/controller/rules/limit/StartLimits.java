@@ -278,6 +278,11 @@ public final class StartLimits {
             books.use().nodes(allocation));
   }
 
+  /** True if the job would start without a time limit. */
+  public boolean isEndless(Job job, Partition partition) {
+    return minutes(job, partition.name()) == NoVal.INFINITE;
+  }
+
   /** The job with the time limit that it would start with. */
   LimitedJob asStarted(Job job, PartitionName partition) {
     return LimitedJob.of(books, job, partition, minutes(job, partition));

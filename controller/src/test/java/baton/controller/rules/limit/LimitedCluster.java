@@ -78,7 +78,7 @@ public final class LimitedCluster {
     return apply();
   }
 
-  LimitedCluster partitionQos(UnaryOperator<Qos.Builder> limits) {
+  public LimitedCluster partitionQos(UnaryOperator<Qos.Builder> limits) {
     partitionQos = limits.apply(partitionQos);
     return partition(partition -> partition.qos("ofmain")).apply();
   }
