@@ -47,6 +47,7 @@ public final class LocalSlurm implements BeforeAllCallback, AfterAllCallback {
       """;
 
   private final List<Process> daemons = new ArrayList<>();
+  private ExtensionContext owner;
   private Path directory;
   private Slurm slurm;
 
@@ -61,6 +62,11 @@ public final class LocalSlurm implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
+    // JUnit calls this again for each @Nested class, which shares the cluster of its outer class.
+    if (owner != null) {
+      return;
+    }
+    owner = context;
     directory = Files.createTempDirectory("slurm");
     byte[] key = new byte[128];
     new SecureRandom().nextBytes(key);
@@ -110,6 +116,9 @@ public final class LocalSlurm implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void afterAll(ExtensionContext context) throws Exception {
+    if (!context.equals(owner)) {
+      return;
+    }
     try (Slurm cluster = slurm) {
       // A job's processes would outlive slurmd.
       for (Job job : cluster == null ? List.<Job>of() : cluster.jobs()) {
@@ -121,6 +130,9 @@ public final class LocalSlurm implements BeforeAllCallback, AfterAllCallback {
         daemon.descendants().forEach(ProcessHandle::destroyForcibly);
         daemon.destroyForcibly().waitFor();
       }
+      daemons.clear();
+      slurm = null;
+      owner = null;
       try (Stream<Path> files = Files.walk(directory)) {
         files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
       }

@@ -8,6 +8,7 @@ import baton.client.JobState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -27,5 +28,13 @@ class LocalSlurmTest {
 
     assertEquals(JobState.COMPLETED, CLUSTER.slurm().await(id, Duration.ofMinutes(2)).state());
     assertEquals("2\n", Files.readString(output));
+  }
+
+  @Nested
+  class Afterwards {
+    @Test
+    void theClusterStillAnswers() throws Exception {
+      assertEquals("node", CLUSTER.slurm().nodes().get(0).name());
+    }
   }
 }
