@@ -2,10 +2,12 @@ package baton.controller.dispatch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.names.LookUps;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -77,6 +79,21 @@ final class LookUpsTest {
     time.pass(Duration.ofHours(1));
     hangsFor = ALICE;
     assertEquals(Optional.of(answer), names.last(ALICE));
+  }
+
+  /** Each scrape of the metrics asks for up to 200 users, however long the outage lasts. */
+  @Test
+  void aLookUpThatHangsForgetsThoseWhoGaveUp() throws InterruptedException {
+    hangsFor = ALICE;
+    patience = Duration.ofMillis(20);
+    WeakReference<Throwable> timeout =
+        new WeakReference<>(
+            assertThrows(CompletionException.class, () -> ask(ALICE)).getCause().getCause());
+    for (int round = 0; round < 50 && timeout.get() != null; round++) {
+      Thread.sleep(10);
+      System.gc();
+    }
+    assertNull(timeout.get());
   }
 
   @Test

@@ -2,6 +2,7 @@ package baton.controller.dispatch.names;
 
 import baton.controller.clock.Background;
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.Waits;
 import baton.controller.conf.NameServiceFailure;
 import java.time.Duration;
 import java.util.Map;
@@ -79,9 +80,7 @@ public final class LookUps<K, V> {
     if (known != null && now - known.nanos() < KEPT_NANOS) {
       return CompletableFuture.completedFuture(known.answer());
     }
-    LookUp<V> lookUp = underWay.computeIfAbsent(key, asked -> new LookUp<>(begin(asked, now), now));
-    CompletableFuture<V> unused =
-        lookUp.end().whenComplete((found, fault) -> underWay.remove(key, lookUp));
+    LookUp<V> lookUp = shared(key, now);
     CompletableFuture<V> answer = within(lookUp.end(), now - lookUp.began());
     return known == null ? answer : answer.exceptionally(silent -> known.answer());
   }
@@ -94,6 +93,17 @@ public final class LookUps<K, V> {
   /** Asks something else, whose answer is not kept. */
   public <T> CompletableFuture<T> ask(Supplier<T> other) {
     return within(start(other), 0);
+  }
+
+  private LookUp<V> shared(K key, long now) {
+    LookUp<V> mine = new LookUp<>(new CompletableFuture<>(), now);
+    LookUp<V> others = underWay.putIfAbsent(key, mine);
+    if (others != null) {
+      return others;
+    }
+    Waits.relay(
+        begin(key, now).whenComplete((found, fault) -> underWay.remove(key, mine)), mine.end());
+    return mine;
   }
 
   private CompletableFuture<V> begin(K key, long now) {
@@ -121,8 +131,7 @@ public final class LookUps<K, V> {
   /** The same, which fails when the caller has waited long enough; the look-up goes on. */
   private <T> CompletableFuture<T> within(CompletableFuture<T> lookUp, long waitedNanos) {
     Duration most = patience.get();
-    return lookUp
-        .copy()
+    return Waits.on(lookUp)
         .orTimeout(Math.max(0, most.toNanos() - waitedNanos), TimeUnit.NANOSECONDS)
         .exceptionallyComposeAsync(
             fault ->

@@ -1,6 +1,7 @@
 package baton.controller.dispatch.names;
 
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -150,8 +151,7 @@ public final class LookupCache<K, V> {
   }
 
   private CompletableFuture<Optional<V>> after(CompletableFuture<Void> lookUp, long millis, K key) {
-    return lookUp
-        .copy()
+    return Waits.on(lookUp)
         .completeOnTimeout(null, millis, TimeUnit.MILLISECONDS)
         // what follows must not keep the thread that all time-outs share
         .thenApplyAsync(ended -> last(key));

@@ -1,6 +1,7 @@
 package baton.controller.replication.peer;
 
 import baton.controller.clock.Background;
+import baton.controller.clock.Waits;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,7 @@ final class PeerNames implements AutoCloseable {
     InetSocketAddress before = known.get(address);
     return before == null
         ? answer
-        : answer.copy().completeOnTimeout(before, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        : Waits.on(answer).completeOnTimeout(before, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private CompletableFuture<InetSocketAddress> ask(String address) {
