@@ -35,7 +35,7 @@ final class QueuePlaces {
   /**
    * A job's standing in one partition.
    *
-   * @param place null if the viewer may not see others' jobs
+   * @param place null if the viewer may not see others' jobs, or none of those ahead
    * @param behind null if it is the first
    */
   record Standing(Explanation.Place place, Condition behind) {}
@@ -71,7 +71,7 @@ final class QueuePlaces {
               name -> name.equals(partition) || inquiry.state.overlap(name, partition))
           && meets.computeIfAbsent(
               NodeList.of(entry.job().request()), list -> mayMeet(entry.job(), partition))) {
-        if (!inquiry.visibility.shows(entry.job())) {
+        if (!shows(entry, partition)) {
           behindHidden |= own == null;
         } else if (seen.add(entry.job().id()) && own == null) {
           ahead.add(entry);
@@ -80,7 +80,7 @@ final class QueuePlaces {
     }
     boolean isPrivate = inquiry.hides(PrivateDataFlag.JOBS);
     Explanation.Place place =
-        own == null || isPrivate
+        own == null || isPrivate || (behindHidden && ahead.isEmpty())
             ? null
             : new Explanation.Place(
                 partition.value(),
@@ -98,6 +98,13 @@ final class QueuePlaces {
             + (ahead.size() == 1 ? " is" : " are")
             + " ahead of it for the same nodes.";
     return new Standing(place, Inquiry.condition(JobReason.PRIORITY, text));
+  }
+
+  /** As with {@code squeue -p}, the job's own partition may be hidden. */
+  private boolean shows(JobQueue.Entry other, PartitionName own) {
+    return other.name().equals(own)
+        ? inquiry.visibility.showsOwner(other.job())
+        : inquiry.visibility.shows(other.job());
   }
 
   /**

@@ -6,11 +6,16 @@ import baton.controller.apply.Fixture;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.query.Requester;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -45,15 +50,54 @@ class QueuePlacesTest {
     assertEquals(1, position);
   }
 
+  @Test
+  void jobsOfItsOwnHiddenPartitionAreAheadUnlessJobsArePrivate() {
+    List<PartitionName> hidden = List.of(addHiddenPartition());
+    cluster.accepted(on("n[1-2]", 2).partitions(hidden));
+    JobId id = cluster.accepted(on("n[1-2]", 2).partitions(hidden));
+    cluster.schedule();
+    assertEquals(2, explain(id, Fixture.ALICE.uid()).queue().get(0).position());
+
+    cluster.configure(config -> config.privateData(PrivateDataFlag.JOBS.bit()));
+    assertEquals(List.of(), explain(id, Fixture.ALICE.uid()).queue());
+  }
+
+  @Test
+  void aJobBehindAnotherHiddenPartitionIsNotCalledTheFirst() {
+    cluster.accepted(on("n[1-2]", 2).partitions(List.of(addHiddenPartition())));
+    JobId id = cluster.accepted(on("n[1-2]", 2));
+    cluster.schedule();
+    assertEquals(2, position(id));
+    assertEquals(List.of(), explain(id, Fixture.ALICE.uid()).queue());
+  }
+
+  /** It has the nodes of main. */
+  private PartitionName addHiddenPartition() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition spare =
+        main.toBuilder().name(PartitionName.of("spare")).flags(PartitionFlag.HIDDEN.bit()).build();
+    cluster.configure(config -> config.partitions(List.of(main, spare)));
+    return spare.name();
+  }
+
   private static JobRequest.Builder on(String nodes, int count) {
     return Fixture.batch().requiredNodes(nodes).minNodes(count).maxNodes(count).minCpus(count);
   }
 
   private int position(JobId id) {
+    return explain(id, Uid.ROOT).queue().get(0).position();
+  }
+
+  private Explanation explain(JobId id, Uid viewer) {
     ClusterState state = cluster.state();
-    Requester root =
+    Requester requester =
         new Requester(
-            Uid.ROOT, Gid.of(0), true, EmulatedRelease.of(state.config()), 0, cluster.now());
-    return Explainer.of(state, root, null, cluster.job(id)).queue().get(0).position();
+            viewer,
+            Gid.of(viewer.value()),
+            viewer.equals(Uid.ROOT),
+            EmulatedRelease.of(state.config()),
+            0,
+            cluster.now());
+    return Explainer.of(state, requester, null, cluster.job(id));
   }
 }
