@@ -76,9 +76,11 @@ final class QueueSnapshot {
             ? new Audience(
                 requester.operator(), requester.uid(), requester.gid(), requester.groups())
             : new Audience(requester.operator(), null, null, Set.of());
-    // As with squeue -p, a partition that is named may be hidden.
+    // As with squeue -p and -j, who names a partition or an array reaches hidden partitions.
     Predicate<Job> visible =
-        filter.partitions().isEmpty() ? visibility::shows : visibility::showsOwner;
+        filter.partitions().isEmpty() && filter.array().isEmpty()
+            ? visibility::shows
+            : visibility::showsOwner;
     long now = requester.now().getEpochSecond();
     Selection selection =
         selections.computeIfAbsent(

@@ -126,17 +126,31 @@ class JobsApiTest {
 
   @Test
   void namingAHiddenPartitionListsItsJobs() throws IOException {
-    Partition main = cluster.state().config().partitions().get(0);
-    Partition spare =
-        main.toBuilder().name(PartitionName.of("spare")).flags(PartitionFlag.HIDDEN.bit()).build();
-    cluster.configure(config -> config.partitions(List.of(main, spare)));
-    cluster.accepted(job("aside").partitions(List.of(spare.name())));
+    cluster.accepted(job("aside").partitions(List.of(addHiddenPartition())));
     assertEquals(List.of(), names(page(BOB, "")));
     assertEquals(List.of("aside"), names(page(BOB, "partition=spare")));
 
     cluster.configure(config -> config.privateData(PrivateDataFlag.JOBS.bit()));
     assertEquals(List.of(), names(page(BOB, "partition=spare")));
     assertEquals(List.of("aside"), names(page(ALICE, "partition=spare")));
+  }
+
+  @Test
+  void namingAnArrayListsItsTasksInAHiddenPartition() throws IOException {
+    PartitionName spare = addHiddenPartition();
+    cluster.accepted(job("aside").arrayIndexes("1-2").partitions(List.of(spare)));
+    assertEquals(List.of("aside"), names(page(BOB, "array=1")));
+
+    cluster.configure(config -> config.privateData(PrivateDataFlag.JOBS.bit()));
+    assertEquals(List.of(), names(page(BOB, "array=1")));
+  }
+
+  private PartitionName addHiddenPartition() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition spare =
+        main.toBuilder().name(PartitionName.of("spare")).flags(PartitionFlag.HIDDEN.bit()).build();
+    cluster.configure(config -> config.partitions(List.of(main, spare)));
+    return spare.name();
   }
 
   @Test
