@@ -101,6 +101,13 @@ final class IdealCluster {
     apply(TimePassed.builder().time(now).listeningSince(origin).build());
   }
 
+  /** The state at a later time if no job ends. This cluster stays as it is. */
+  ClusterState stateAt(Instant time) {
+    IdealCluster later = new IdealCluster(state, origin, zone, work, timing);
+    later.advance(time, List.of());
+    return later.state;
+  }
+
   /** A second passes, too short for a timer to notice. */
   void tick() {
     now = now.plusSeconds(1);

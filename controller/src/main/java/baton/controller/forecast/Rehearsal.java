@@ -12,6 +12,7 @@ import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
@@ -31,6 +32,9 @@ final class Rehearsal {
    */
   static final int MOST_WAITING_IN_ONE_GO = 20_000;
 
+  /** How far decay is followed when nothing else happens. */
+  private static final Duration LONGEST_DECAY = Duration.ofDays(365);
+
   private enum Cycle {
     STARTED_TARGET,
     CHANGED,
@@ -43,6 +47,8 @@ final class Rehearsal {
   private final Instant origin;
   private final Work work;
   private final Timing timing;
+  private final boolean limitsRunMinutes;
+  private final boolean awaitsDecay;
 
   /** Jobs that end at this moment, with a cycle after each. */
   private final Deque<JobId> leaving = new ArrayDeque<>();
@@ -71,6 +77,9 @@ final class Rehearsal {
     this.origin = now;
     this.lastProgress = now;
     this.work = work;
+    this.limitsRunMinutes = GradualLimits.countRunningJobs(state);
+    this.awaitsDecay =
+        target.waiting(state).filter(job -> GradualLimits.awaitsDecay(state, job, now)).isPresent();
   }
 
   static boolean hasLongQueue(ClusterState state) {
@@ -114,10 +123,7 @@ final class Rehearsal {
       return Cycle.OUT_OF_WORK;
     }
     boolean changed = false;
-    Plan part =
-        PreemptionPolicy.of(before).isEnabled() || hasLongQueue(before)
-            ? Scheduler.plan(before, cluster.now(), Budget.ofJobs(TURNS_PER_PART))
-            : Scheduler.planOfStarts(before, cluster.now());
+    Plan part = firstPart(before, cluster.now());
     while (true) {
       work.planned(part, before);
       if (!work.affords(part)) {
@@ -141,6 +147,52 @@ final class Rehearsal {
       }
       part = part.sequel().goOn(Budget.ofJobs(TURNS_PER_PART));
     }
+  }
+
+  private static Plan firstPart(ClusterState state, Instant time) {
+    return PreemptionPolicy.of(state).isEnabled() || hasLongQueue(state)
+        ? Scheduler.plan(state, time, Budget.ofJobs(TURNS_PER_PART))
+        : Scheduler.planOfStarts(state, time);
+  }
+
+  /** What a cycle at a later time would do if nothing happened until then. It is not applied. */
+  private Cycle cycleAt(Instant time) {
+    ClusterState state =
+        ReservationTimes.untilRepeated(awaitsDecay ? cluster.stateAt(time) : cluster.state(), time);
+    if (!work.beginCycle(state)) {
+      return Cycle.OUT_OF_WORK;
+    }
+    Plan part = firstPart(state, time);
+    while (true) {
+      work.planned(part, state);
+      if (!part.starts().isEmpty() || !part.preemptions().isEmpty()) {
+        return Cycle.CHANGED;
+      }
+      if (part.complete()) {
+        return Cycle.QUIET;
+      }
+      work.backfilled(TURNS_PER_PART - part.examined());
+      if (work.isSpent()) {
+        return Cycle.OUT_OF_WORK;
+      }
+      part = part.sequel().goOn(Budget.ofJobs(TURNS_PER_PART));
+    }
+  }
+
+  /**
+   * The agenda's next moment, or an earlier one at which one of the {@link GradualLimits} lifts.
+   */
+  private Instant nextMoment(Agenda agenda, Instant latest) {
+    Instant next = agenda.next(lastProgress, nextPreemption);
+    if (!awaitsDecay && (!limitsRunMinutes || next.equals(Instant.MAX))) {
+      return next;
+    }
+    Instant horizon = next.equals(Instant.MAX) ? origin.plus(LONGEST_DECAY) : next;
+    Instant end = horizon.isAfter(latest) ? latest : horizon;
+    // without work left, the search ends near the present: no start is skipped unseen
+    Instant lifted =
+        GradualLimits.firstStart(cluster.now(), end, time -> cycleAt(time) != Cycle.QUIET);
+    return lifted.isBefore(next) ? lifted : next;
   }
 
   /** True if a node has returned. It really does at its next ping, whose time is not known. */
@@ -171,7 +223,7 @@ final class Rehearsal {
   /** False if nothing more happens in time. */
   private boolean advance(Instant latest) {
     Agenda agenda = new Agenda(cluster.state(), origin, cluster.now());
-    Instant next = agenda.next(lastProgress, nextPreemption);
+    Instant next = nextMoment(agenda, latest);
     if (next.equals(Instant.MAX) || next.isAfter(latest)) {
       return false;
     }

@@ -1,0 +1,79 @@
+package baton.controller.forecast;
+
+import baton.controller.model.Accounting;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.accounting.TresAmounts;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.limit.ExceededLimit.Measure;
+import baton.controller.rules.limit.ExceededLimits;
+import baton.controller.scheduler.queue.JobQueue;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Limits that lift bit by bit while no job ends: GrpTRESRunMins as running jobs use up their time,
+ * GrpTRESMins and GrpWall as usage decays. That happens at moments that no {@link Agenda} has.
+ */
+final class GradualLimits {
+  /** Well within the minute that a forecast promises. Shorter intervals are not searched. */
+  private static final Duration PRECISION = Duration.ofSeconds(15);
+
+  private GradualLimits() {}
+
+  static boolean countRunningJobs(ClusterState state) {
+    Accounting accounting = state.accounting();
+    return AccountingSettings.enforcesLimits(state.config())
+        && (accounting.qos().values().stream()
+                .anyMatch(
+                    one ->
+                        isSet(one.groupTresRunMinutes())
+                            || isSet(one.maxTresRunMinutesPerAccount())
+                            || isSet(one.maxTresRunMinutesPerUser()))
+            || accounting.associations().values().stream()
+                .anyMatch(one -> isSet(one.groupTresRunMinutes())));
+  }
+
+  /** Decay is followed only for a job that it concerns, as each step recomputes all priorities. */
+  static boolean awaitsDecay(ClusterState state, Job job, Instant now) {
+    if (state.config().priority().halfLifeSeconds() == 0) {
+      return false;
+    }
+    ExceededLimits limits = new ExceededLimits(state, now, (one, partition) -> Optional.empty());
+    return JobQueue.byTier(state, job).stream()
+        .flatMap(partition -> limits.of(job, partition, null).stream())
+        .map(limit -> limit.rule().measure())
+        .anyMatch(one -> one == Measure.SPENT_MINUTES || one == Measure.SPENT_WALL);
+  }
+
+  private static boolean isSet(TresAmounts limits) {
+    return limits != null && !limits.isEmpty();
+  }
+
+  /**
+   * The first moment before {@code end} at which a job starts; {@link Instant#MAX} for none. That
+   * takes one question if there is none, and else one for each halving of the interval.
+   */
+  static Instant firstStart(Instant now, Instant end, Predicate<Instant> startsAt) {
+    Instant early = now;
+    Instant late = end.minusSeconds(1);
+    if (isPrecise(early, late) || !startsAt.test(late)) {
+      return Instant.MAX;
+    }
+    while (!isPrecise(early, late)) {
+      Instant middle = early.plusSeconds(Duration.between(early, late).toSeconds() / 2);
+      if (startsAt.test(middle)) {
+        late = middle;
+      } else {
+        early = middle;
+      }
+    }
+    return late;
+  }
+
+  private static boolean isPrecise(Instant early, Instant late) {
+    return !late.isAfter(early.plus(PRECISION));
+  }
+}
