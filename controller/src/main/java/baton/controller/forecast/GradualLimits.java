@@ -1,17 +1,25 @@
 package baton.controller.forecast;
 
 import baton.controller.model.Accounting;
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.ExceededLimit.Measure;
 import baton.controller.rules.limit.ExceededLimits;
+import baton.controller.rules.limit.StartLimits;
 import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Limits that lift bit by bit while no job ends: GrpTRESRunMins as running jobs use up their time,
@@ -41,11 +49,28 @@ final class GradualLimits {
     if (state.config().priority().halfLifeSeconds() == 0) {
       return false;
     }
-    ExceededLimits limits = new ExceededLimits(state, now, (one, partition) -> Optional.empty());
+    return exceeded(state, job, now, (one, partition) -> Optional.empty())
+        .anyMatch(one -> one == Measure.SPENT_MINUTES || one == Measure.SPENT_WALL);
+  }
+
+  /** What each limit measures that holds the job in one of its partitions. */
+  static Stream<Measure> exceeded(
+      ClusterState state, Job job, Instant now, StartLimits.Prospect prospect) {
+    ExceededLimits limits = new ExceededLimits(state, now, prospect);
     return JobQueue.byTier(state, job).stream()
         .flatMap(partition -> limits.of(job, partition, null).stream())
-        .map(limit -> limit.rule().measure())
-        .anyMatch(one -> one == Measure.SPENT_MINUTES || one == Measure.SPENT_WALL);
+        .map(limit -> limit.rule().measure());
+  }
+
+  /** What one job would get of each idle partition. It is searched for once, and on demand. */
+  static StartLimits.Prospect onIdleNodes(ClusterState state, Instant now) {
+    Map<PartitionName, Optional<Allocation>> known = new HashMap<>();
+    return (job, partition) ->
+        known.computeIfAbsent(
+            partition.name(),
+            any ->
+                Optional.ofNullable(
+                    NodeSelector.find(new NodePool(state, now).idle(), job, partition)));
   }
 
   private static boolean isSet(TresAmounts limits) {

@@ -7,6 +7,8 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.limit.ExceededLimit.Measure;
+import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -49,6 +51,7 @@ final class Rehearsal {
   private final Timing timing;
   private final boolean limitsRunMinutes;
   private final boolean awaitsDecay;
+  private final StartLimits.Prospect prospect;
 
   /** Jobs that end at this moment, with a cycle after each. */
   private final Deque<JobId> leaving = new ArrayDeque<>();
@@ -77,6 +80,7 @@ final class Rehearsal {
     this.origin = now;
     this.lastProgress = now;
     this.work = work;
+    this.prospect = GradualLimits.onIdleNodes(state, now);
     this.limitsRunMinutes = GradualLimits.countRunningJobs(state);
     this.awaitsDecay =
         target.waiting(state).filter(job -> GradualLimits.awaitsDecay(state, job, now)).isPresent();
@@ -155,12 +159,35 @@ final class Rehearsal {
         : Scheduler.planOfStarts(state, time);
   }
 
-  /** What a cycle at a later time would do if nothing happened until then. It is not applied. */
-  private Cycle cycleAt(Instant time) {
+  /** How many of the {@link GradualLimits} that this future follows hold the target. */
+  private long gradualLimits(ClusterState state, Instant time) {
+    return target.waiting(state).stream()
+        .flatMap(job -> GradualLimits.exceeded(state, job, time, prospect))
+        .filter(
+            one ->
+                one == Measure.PROMISED_MINUTES
+                    || (awaitsDecay && (one == Measure.SPENT_MINUTES || one == Measure.SPENT_WALL)))
+        .count();
+  }
+
+  /**
+   * What a cycle at a later time would do if nothing happened until then. It is not applied. A
+   * limit of the target that has lifted is a change too: the job may have fitted into a gap that
+   * has closed by then.
+   *
+   * @param limitsNow see {@link #gradualLimits}
+   */
+  private Cycle cycleAt(Instant time, long limitsNow) {
+    if (work.isSpent()) {
+      return Cycle.OUT_OF_WORK;
+    }
     ClusterState state =
         ReservationTimes.untilRepeated(awaitsDecay ? cluster.stateAt(time) : cluster.state(), time);
     if (!work.beginCycle(state)) {
       return Cycle.OUT_OF_WORK;
+    }
+    if (limitsNow > 0 && gradualLimits(state, time) < limitsNow) {
+      return Cycle.CHANGED;
     }
     Plan part = firstPart(state, time);
     while (true) {
@@ -189,9 +216,11 @@ final class Rehearsal {
     }
     Instant horizon = next.equals(Instant.MAX) ? origin.plus(LONGEST_DECAY) : next;
     Instant end = horizon.isAfter(latest) ? latest : horizon;
+    long limitsNow = gradualLimits(cluster.state(), cluster.now());
     // without work left, the search ends near the present: no start is skipped unseen
     Instant lifted =
-        GradualLimits.firstStart(cluster.now(), end, time -> cycleAt(time) != Cycle.QUIET);
+        GradualLimits.firstStart(
+            cluster.now(), end, time -> cycleAt(time, limitsNow) != Cycle.QUIET);
     return lifted.isBefore(next) ? lifted : next;
   }
 

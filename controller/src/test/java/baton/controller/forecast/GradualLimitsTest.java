@@ -1,6 +1,7 @@
 package baton.controller.forecast;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
@@ -18,6 +19,7 @@ import baton.controller.rules.share.UsageSums;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,48 @@ class GradualLimitsTest {
     limited.qos(one -> one.usageFactor(1e-9)); // so that it adds nothing
     queued(job(1, NoVal.INFINITE));
     assertStartsAsForeseen(aboveItsBudget(), 60);
+  }
+
+  /** Shortly before the long job ends, the limit has lifted but the gap has closed. */
+  @Test
+  void aJobIsBackfilledWhenItsLimitLifts() {
+    limited.account(one -> one.groupTresRunMinutes(THOUSAND));
+    queued(job(4, 245));
+    queued(job(8, 2).minNodes(2));
+    assertStartsAsForeseen(queued(job(1, 100)), 20);
+  }
+
+  /** It asks for one CPU, and books the four of its node. */
+  @Test
+  void anExclusiveJobIsBackfilledWhenItsLimitLifts() {
+    limited.account(one -> one.groupTresRunMinutes(THOUSAND));
+    queued(job(4, 245));
+    queued(job(8, 2).minNodes(2));
+    assertStartsAsForeseen(queued(job(1, 100).shareMode(0)), 95);
+  }
+
+  @Test
+  void followingDecayLeavesWorkForSuggestions() {
+    JobId id = aboveItsBudget();
+    cluster.configure(
+        config ->
+            config.priority(
+                cluster.state().config().priority().toBuilder()
+                    .weightAge(1_000_000_000)
+                    .maxAgeSeconds(Duration.ofDays(7).toSeconds())
+                    .build()));
+    for (int i = 0; i < 50; i++) {
+      cluster.accepted(job(1, 10));
+    }
+    pass(1);
+    Work whole = new Work(15_000, () -> true);
+    Target target = new Target(cluster.job(id), OptionalLong.empty());
+    Work share = whole.share(cluster.state());
+    Forecast forecast =
+        new Rehearsal(cluster.state(), target, cluster.now(), ZoneOffset.UTC, share, Timing.EXACT)
+            .until(Instant.MAX);
+    assertTrue(forecast.hitBound());
+    assertFalse(whole.isSpent());
   }
 
   /** Twice the budget is used, and usage halves in an hour. */
