@@ -35,6 +35,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A private copy of the state, with a world around it in which nothing fails or takes time: nodes
@@ -83,6 +84,9 @@ final class IdealCluster {
 
   void apply(Command command) {
     Outcome outcome = StateMachine.apply(state, command);
+    if (!Objects.equals(state.facts().prioritiesAt(), outcome.next().facts().prioritiesAt())) {
+      work.ranked(state);
+    }
     state = outcome.next();
     work.changed(outcome.delta().jobs().size() + outcome.delta().touchedNodes().size());
   }

@@ -18,6 +18,8 @@ final class Work {
   private static final long PER_SEARCH = 20;
   private static final long NODES_PER_SEARCH_UNIT = 20;
   private static final long PER_RECORD = 30;
+  private static final long PER_SUMMED_ASSOCIATION = 1;
+  private static final long PER_RANKED_ASSOCIATION = 5;
 
   /** The first tenth of the work is done however long it takes. */
   private static final long UNTIMED_PART = 10;
@@ -26,11 +28,18 @@ final class Work {
   private final BooleanSupplier inTime;
   private long left;
 
+  /**
+   * Work on associations. It ends the untimed part, but is not taken from {@link #left}: a site
+   * with many of them sees as far as its time allows.
+   */
+  private long onAssociations;
+
   Work(long units, BooleanSupplier inTime) {
     this.whole = null;
     this.left = units;
     // small answers stay the same on a controller that has just started, or stalls
-    this.inTime = () -> units - left < units / UNTIMED_PART || inTime.getAsBoolean();
+    this.inTime =
+        () -> units - left + onAssociations < units / UNTIMED_PART || inTime.getAsBoolean();
   }
 
   private Work(Work whole, long units) {
@@ -57,6 +66,7 @@ final class Work {
     boolean affordable = units <= left && inTime.getAsBoolean();
     if (affordable) {
       spend(units);
+      walked(PER_SUMMED_ASSOCIATION, state);
     }
     return affordable;
   }
@@ -83,6 +93,19 @@ final class Work {
   /** Pays for records that a command has changed. */
   void changed(int records) {
     spend(PER_RECORD * (1L + records));
+  }
+
+  /** Notes that all usage has decayed, and all fair shares were computed anew. */
+  void ranked(ClusterState state) {
+    walked(PER_RANKED_ASSOCIATION, state);
+  }
+
+  private void walked(long unitsEach, ClusterState state) {
+    if (whole != null) {
+      whole.walked(unitsEach, state);
+    } else {
+      onAssociations += unitsEach * state.accounting().associations().size();
+    }
   }
 
   private void spend(long units) {
