@@ -103,6 +103,16 @@ final class IdealCluster {
     keepClientsAlive();
     repeatReservations();
     apply(TimePassed.builder().time(now).listeningSince(origin).build());
+    state = InstantPower.poweredDown(state, work);
+  }
+
+  /** Nodes that power up or down are done with it. False if there are none. */
+  boolean finishPowerChanges() {
+    if (!InstantPower.isAwaited(state)) {
+      return false;
+    }
+    state = InstantPower.booted(InstantPower.poweredDown(state, work), now, work);
+    return true;
   }
 
   /** The state at a later time if no job ends. This cluster stays as it is. */

@@ -3,10 +3,8 @@ package baton.controller.forecast;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
-import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.ExceededLimit.Measure;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
@@ -60,7 +58,10 @@ final class Rehearsal {
   private Instant ticksUntil = Instant.MIN;
 
   private boolean pinged;
+
+  /** Whether a node has come into service, at a time that is not known. */
   private boolean nodeReturned;
+
   private Instant lastProgress;
   private Instant nextPreemption = Instant.MAX;
 
@@ -110,10 +111,9 @@ final class Rehearsal {
       boolean freed = cluster.settle();
       assumes |= freed;
       if (cycle == Cycle.QUIET && !freed && !work.isSpent()) {
-        if (awaitsBoot()) {
-          return unfinished(null);
-        }
-        if (!pingDownNodes() && !endNext() && !advance(latest)) {
+        if (cluster.finishPowerChanges()) {
+          nodeReturned = true;
+        } else if (!pingDownNodes() && !endNext() && !advance(latest)) {
           break;
         }
       }
@@ -230,8 +230,9 @@ final class Rehearsal {
       return false;
     }
     pinged = true;
-    nodeReturned = cluster.pingDownNodes();
-    return nodeReturned;
+    boolean returned = cluster.pingDownNodes();
+    nodeReturned |= returned;
+    return returned;
   }
 
   /** False if no more jobs or epilogs end at this moment. */
@@ -283,13 +284,6 @@ final class Rehearsal {
     return true;
   }
 
-  /** No node boots in this future: ResumeTimeout would set it down, and all after be wrong. */
-  private boolean awaitsBoot() {
-    return cluster.state().index().subsets().timed().values().stream()
-        .anyMatch(
-            job -> JobLifecycle.isRunning(job) && JobFlag.POWER_UP_NODE.isIn(job.stateFlags()));
-  }
-
   private Forecast started() {
     if (!unlimited.isEmpty()) {
       return new Forecast(Certainty.DEPENDS_ON_UNLIMITED_JOB, null, unlimitedInTheWay(), null);
@@ -311,15 +305,13 @@ final class Rehearsal {
   /**
    * What backfill's last plan says.
    *
-   * @param bound where the bound on work was hit; null if it was not
+   * @param bound where the bound on work was hit
    */
   private Forecast unfinished(Instant bound) {
     Instant planned = target.waiting(cluster.state()).map(Job::expectedStart).orElse(null);
     if (planned != null && !planned.isBefore(cluster.now()) && unlimited.isEmpty()) {
       return new Forecast(Certainty.BACKFILL_PLAN, planned, null, bound);
     }
-    return bound == null
-        ? Forecast.UNKNOWN
-        : new Forecast(Certainty.BEYOND_BOUND, null, null, bound);
+    return new Forecast(Certainty.BEYOND_BOUND, null, null, bound);
   }
 }
