@@ -1,5 +1,6 @@
 package baton.controller.explain;
 
+import static baton.controller.explain.Remedies.ACCOUNT_OR_QOS;
 import static baton.controller.explain.Remedies.JOB;
 import static baton.controller.explain.Remedies.WHAT_WAITS;
 
@@ -15,11 +16,13 @@ enum Advice {
           + ". If not: %s"),
   EXPLAIN_OTHER_JOB("See why that job waits: baton explain %s"),
   EXCEEDS_LIMIT_ALONE(
-      "It exceeds the limit by itself. Ask for less, or use another account or QOS."),
+      "It exceeds the limit by itself. Ask for less, or use another " + ACCOUNT_OR_QOS + "."),
   SET_TIME_LIMIT("Give it a time limit: scontrol update JobId=" + JOB + " TimeLimit=TIME"),
   LIMIT_OF_ZERO(
-      "The limit is 0, so no such job can start. Use another account or QOS, or ask an administrator."),
-  COMPONENTS_EXCEED_LIMIT("Use fewer or smaller components, or another account or QOS."),
+      "The limit is 0, so no such job can start. Use another "
+          + ACCOUNT_OR_QOS
+          + ", or ask an administrator."),
+  COMPONENTS_EXCEED_LIMIT("Use fewer or smaller components, or another " + ACCOUNT_OR_QOS + "."),
   COMPONENTS_LACK_NODES("Use fewer or smaller components, or other partitions."),
   AVOID_RESERVED_NODES("Wait for the reservation to end, or ask for other nodes."),
   END_BEFORE_RESERVATION(

@@ -74,9 +74,9 @@ public record Condition(
     return withRemedy(advice.text().formatted(arguments));
   }
 
-  /** The same for a limit of the partition's QOS, which follows a job to other accounts and QOS. */
+  /** The same for a limit of the partition's QOS. */
   Condition ofPartitionQos() {
-    return withRemedy(remedy.replaceAll("another (account or )?QOS", "another partition"));
+    return withRemedy(Remedies.forPartitionQos(remedy));
   }
 
   /** The same with the remedy's placeholders filled in. */

@@ -119,7 +119,7 @@ final class LimitConditions {
                 use,
                 need);
     Holders holders =
-        isShared && !isSpent(rule)
+        isShared && !rule.measure().isSpent()
             ? Holders.of(
                 inquiry,
                 other -> rule.counts(inquiry.state, other, job) ? held(limit, other) : 0,
@@ -150,7 +150,7 @@ final class LimitConditions {
     if (countsBookings(rule)) {
       return "used, or booked by running jobs";
     }
-    return isSpent(rule) ? "used so far" : "in use";
+    return rule.measure().isSpent() ? "used so far" : "in use";
   }
 
   private boolean countsBookings(Rule rule) {
@@ -159,13 +159,9 @@ final class LimitConditions {
   }
 
   private static boolean countsTime(Rule rule) {
-    return isSpent(rule)
+    return rule.measure().isSpent()
         || rule.measure() == Measure.WALL
         || rule.measure() == Measure.PROMISED_MINUTES;
-  }
-
-  private static boolean isSpent(Rule rule) {
-    return rule.measure() == Measure.SPENT_MINUTES || rule.measure() == Measure.SPENT_WALL;
   }
 
   private long held(ExceededLimit limit, Job running) {

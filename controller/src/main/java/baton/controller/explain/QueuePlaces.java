@@ -102,9 +102,7 @@ final class QueuePlaces {
 
   /** As with {@code squeue -p}, the job's own partition may be hidden. */
   private boolean shows(JobQueue.Entry other, PartitionName own) {
-    return other.name().equals(own)
-        ? inquiry.visibility.showsOwner(other.job())
-        : inquiry.visibility.shows(other.job());
+    return inquiry.visibility.shows(other.job(), other.name().equals(own));
   }
 
   /**

@@ -4,9 +4,11 @@ import static baton.controller.explain.Outlook.AS_USAGE_DECAYS;
 import static baton.controller.explain.Outlook.NEVER;
 import static baton.controller.explain.Outlook.WHEN_OTHERS_ACT;
 import static baton.controller.explain.Outlook.YES;
+import static baton.controller.explain.Remedies.ACCOUNT_OR_QOS;
 import static baton.controller.explain.Remedies.ARRAY;
 import static baton.controller.explain.Remedies.JOB;
 import static baton.controller.explain.Remedies.LICENSES;
+import static baton.controller.explain.Remedies.QOS;
 import static baton.controller.explain.Remedies.THE_SAME;
 import static baton.controller.explain.Remedies.WHAT_WAITS;
 
@@ -33,7 +35,7 @@ final class ReasonSentences {
       "Submit " + THE_SAME + " again. If it happens again, tell an administrator.";
   private static final String WAIT = "Nothing needs to be done.";
   private static final String SHARED =
-      "Wait for running jobs to end, or use another account or QOS.";
+      "Wait for running jobs to end, or use another " + ACCOUNT_OR_QOS + ".";
   private static final Pattern RESOURCE =
       Pattern.compile("_(CPU|MEM|ENERGY|NODE|BILLING|GRES|LIC|BB|UNK)(_|$)");
 
@@ -229,14 +231,14 @@ final class ReasonSentences {
           reason,
           NEVER,
           "The job's time limit is longer than its account or QOS allows.",
-          "Use another QOS, or shorten it: " + UPDATE + " TimeLimit=TIME");
+          "Use another " + QOS + ", or shorten it: " + UPDATE + " TimeLimit=TIME");
     }
     for (JobReason reason : List.of(JobReason.ASSOC_GRP_WALL, JobReason.QOS_GRP_WALL)) {
       put(
           reason,
           AS_USAGE_DECAYS,
           "The account or QOS has used up its run time.",
-          "Use another account or QOS, or ask an administrator for more.");
+          "Use another " + ACCOUNT_OR_QOS + ", or ask an administrator for more.");
     }
     for (JobReason reason :
         List.of(
@@ -350,7 +352,7 @@ final class ReasonSentences {
     String what = resource(matcher.group(1));
     String whose = name.startsWith("QOS") ? "QOS" : "account";
     String kind = matcher.replaceFirst("$2").substring(name.indexOf('_') + 1);
-    String smaller = "Ask for less, or use another account or QOS.";
+    String smaller = "Ask for less, or use another " + ACCOUNT_OR_QOS + ".";
     return switch (kind) {
       case "GRP", "MAX_PER_USER", "MAX_PER_ACCT" ->
           new Sentence(
@@ -367,7 +369,7 @@ final class ReasonSentences {
       case "GRP_MIN" ->
           new Sentence(
               "Too little is left of the %s's budget for %s.".formatted(whose, what),
-              "Use another account or QOS, or ask an administrator for more.",
+              "Use another " + ACCOUNT_OR_QOS + ", or ask an administrator for more.",
               AS_USAGE_DECAYS);
       case "MAX_PER_JOB", "MAX_PER_NODE" ->
           new Sentence(
@@ -382,7 +384,7 @@ final class ReasonSentences {
       case "MIN" ->
           new Sentence(
               "The job is below the QOS's minimum for %s.".formatted(what),
-              "Ask for more, or use another QOS.",
+              "Ask for more, or use another " + QOS + ".",
               NEVER);
       default -> null;
     };

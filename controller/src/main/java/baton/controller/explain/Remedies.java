@@ -26,9 +26,20 @@ final class Remedies {
   /** All of the job's licenses, because an update replaces the whole list. */
   static final String LICENSES = "{licenses}";
 
+  /** What to choose in order to escape a limit that an account or a QOS may have. */
+  static final String ACCOUNT_OR_QOS = "{account or QOS}";
+
+  /** The same for a limit that only a QOS has. */
+  static final String QOS = "{QOS}";
+
   private static final int LONGEST_TASK_LIST = 1000;
 
   private Remedies() {}
+
+  /** A limit of the partition's QOS follows a job to other accounts and QOS. */
+  static String forPartitionQos(String remedy) {
+    return remedy.replace(ACCOUNT_OR_QOS, "partition").replace(QOS, "partition");
+  }
 
   static String addressed(String remedy, Job job) {
     if (Cron.isOf(job) && remedy.contains(JOB)) {
@@ -39,6 +50,8 @@ final class Remedies {
     return remedy
         .replace(
             WHAT_WAITS, ofArray ? "only what waits (scancel --state=PENDING " + JOB + ")" : "it")
+        .replace(ACCOUNT_OR_QOS, "account or QOS")
+        .replace(QOS, "QOS")
         .replace(THE_SAME, ofArray ? tasks : "it")
         .replace(JOB, commandId(job))
         .replace(ARRAY, (ofArray ? job.arrayJobId() : job.id()).toString())

@@ -89,6 +89,14 @@ public final class Visibility {
     return requester.operator() || (inShownPartition(job) && showsOwner(job));
   }
 
+  /**
+   * Who names a job or its partition reaches hidden partitions, as with {@code squeue -j} and
+   * {@code -p}.
+   */
+  public boolean shows(Job job, boolean named) {
+    return named ? showsOwner(job) : shows(job);
+  }
+
   /** As for a job that is asked for by its id: its partition does not matter. */
   public boolean showsOwner(Job job) {
     if (requester.operator()) {

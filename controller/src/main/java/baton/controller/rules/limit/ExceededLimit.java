@@ -31,7 +31,12 @@ public record ExceededLimit(
     /** Amount times time, of all jobs so far. */
     SPENT_MINUTES,
     WALL,
-    SPENT_WALL
+    SPENT_WALL;
+
+    /** True if past use counts, so that the limit lifts only as usage decays or is reset. */
+    public boolean isSpent() {
+      return this == SPENT_MINUTES || this == SPENT_WALL;
+    }
   }
 
   /** Whose jobs a limit counts together. */

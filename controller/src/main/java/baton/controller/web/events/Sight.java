@@ -103,10 +103,7 @@ final class Sight {
     String partitions = job.askedPartitions() == null ? event.partition() : job.askedPartitions();
     return verdicts.computeIfAbsent(
         new Scope(event.uid(), event.account(), job.mcsLabel(), partitions, event.isFinal()),
-        scope ->
-            anyPartition
-                ? visibility().showsOwner(scope.asJob())
-                : visibility().shows(scope.asJob()));
+        scope -> visibility().shows(scope.asJob(), anyPartition));
   }
 
   /**

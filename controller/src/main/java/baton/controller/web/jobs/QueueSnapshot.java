@@ -76,11 +76,8 @@ final class QueueSnapshot {
             ? new Audience(
                 requester.operator(), requester.uid(), requester.gid(), requester.groups())
             : new Audience(requester.operator(), null, null, Set.of());
-    // As with squeue -p and -j, who names a partition or an array reaches hidden partitions.
-    Predicate<Job> visible =
-        filter.partitions().isEmpty() && filter.array().isEmpty()
-            ? visibility::shows
-            : visibility::showsOwner;
+    boolean named = !filter.partitions().isEmpty() || !filter.array().isEmpty();
+    Predicate<Job> visible = job -> visibility.shows(job, named);
     long now = requester.now().getEpochSecond();
     Selection selection =
         selections.computeIfAbsent(
