@@ -50,7 +50,7 @@ final class GradualLimits {
       return false;
     }
     return exceeded(state, job, now, (one, partition) -> Optional.empty())
-        .anyMatch(one -> one == Measure.SPENT_MINUTES || one == Measure.SPENT_WALL);
+        .anyMatch(Measure::isSpent);
   }
 
   /** What each limit measures that holds the job in one of its partitions. */

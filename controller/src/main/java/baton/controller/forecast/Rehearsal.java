@@ -127,8 +127,7 @@ final class Rehearsal {
       return Cycle.OUT_OF_WORK;
     }
     boolean changed = false;
-    Plan part = firstPart(before, cluster.now());
-    while (true) {
+    for (Plan part = firstPart(before, cluster.now()); part != null; part = nextPart(part)) {
       work.planned(part, before);
       if (!work.affords(part)) {
         return Cycle.OUT_OF_WORK;
@@ -145,12 +144,8 @@ final class Rehearsal {
         lastProgress = changed ? cluster.now() : lastProgress;
         return changed ? Cycle.CHANGED : Cycle.QUIET;
       }
-      work.backfilled(TURNS_PER_PART - part.examined());
-      if (work.isSpent()) {
-        return Cycle.OUT_OF_WORK;
-      }
-      part = part.sequel().goOn(Budget.ofJobs(TURNS_PER_PART));
     }
+    return Cycle.OUT_OF_WORK;
   }
 
   private static Plan firstPart(ClusterState state, Instant time) {
@@ -159,14 +154,17 @@ final class Rehearsal {
         : Scheduler.planOfStarts(state, time);
   }
 
+  /** Null if the bound on work is hit. */
+  private Plan nextPart(Plan part) {
+    work.backfilled(TURNS_PER_PART - part.examined());
+    return work.isSpent() ? null : part.sequel().goOn(Budget.ofJobs(TURNS_PER_PART));
+  }
+
   /** How many of the {@link GradualLimits} that this future follows hold the target. */
   private long gradualLimits(ClusterState state, Instant time) {
     return target.waiting(state).stream()
         .flatMap(job -> GradualLimits.exceeded(state, job, time, prospect))
-        .filter(
-            one ->
-                one == Measure.PROMISED_MINUTES
-                    || (awaitsDecay && (one == Measure.SPENT_MINUTES || one == Measure.SPENT_WALL)))
+        .filter(one -> one == Measure.PROMISED_MINUTES || (awaitsDecay && one.isSpent()))
         .count();
   }
 
@@ -189,8 +187,7 @@ final class Rehearsal {
     if (limitsNow > 0 && gradualLimits(state, time) < limitsNow) {
       return Cycle.CHANGED;
     }
-    Plan part = firstPart(state, time);
-    while (true) {
+    for (Plan part = firstPart(state, time); part != null; part = nextPart(part)) {
       work.planned(part, state);
       if (!part.starts().isEmpty() || !part.preemptions().isEmpty()) {
         return Cycle.CHANGED;
@@ -198,12 +195,8 @@ final class Rehearsal {
       if (part.complete()) {
         return Cycle.QUIET;
       }
-      work.backfilled(TURNS_PER_PART - part.examined());
-      if (work.isSpent()) {
-        return Cycle.OUT_OF_WORK;
-      }
-      part = part.sequel().goOn(Budget.ofJobs(TURNS_PER_PART));
     }
+    return Cycle.OUT_OF_WORK;
   }
 
   /**
