@@ -41,12 +41,14 @@ def is_current(directory):
 def follow(directory, lines):
     interrupted = Path(directory, INTERRUPTED)
     for line in lines:
+        # The JVM writes its own warnings to standard output.
         if not line.startswith("{"):
             sys.stderr.write(line)
-            if line.endswith("Reconnecting.\n"):
-                interrupted.touch()
             continue
         event = json.loads(line)
+        if event["event"] == "interrupted":
+            interrupted.touch()
+            continue
         if event["event"] == "synced":
             Path(directory, SYNCED).touch()
         elif event["event"] == "job":
@@ -62,10 +64,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="job-states-") as directory:
         print(directory, flush=True)
         command = ["baton", "watch", "--me", "--json"]
-        # One pipe keeps the order of events and interruptions.
-        with subprocess.Popen(
-            command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8"
-        ) as watch:
+        with subprocess.Popen(command, stdout=subprocess.PIPE, encoding="utf-8") as watch:
             try:
                 follow(directory, watch.stdout)
             finally:

@@ -79,6 +79,14 @@ final class EventLines {
     }
   }
 
+  /** People read of it on standard error. A program must not depend on that wording. */
+  void interrupted() {
+    if (json) {
+      out.print("{\"event\":\"interrupted\"}\n");
+      out.flush();
+    }
+  }
+
   /** The data as it was sent, so that the keys of a newer controller pass through. */
   private void json(ServerEvent event) {
     out.print("{\"event\":\"" + event.name() + "\"," + event.data().substring(1) + "\n");

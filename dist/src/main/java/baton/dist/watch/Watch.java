@@ -98,6 +98,7 @@ final class Watch implements ApiClient.Listener {
   public void onInterruption(String why) {
     unconfirmed.clear();
     if (!interrupted) {
+      lines.interrupted();
       err.println(why + " Reconnecting.");
       err.flush();
     }

@@ -92,6 +92,19 @@ class WatchTest {
     assertEquals(ExitCode.DIFFERENT, watch.exitCode());
   }
 
+  @Test
+  void aProgramLearnsOfEachInterruptionOnce() throws IOException {
+    EventLines json = new EventLines(new PrintWriter(out), true, Ansi.OFF, () -> Instant.EPOCH);
+    Watch watch =
+        new Watch(List.of(), Watch.Until.INTERRUPTED, json, new PrintWriter(err), Instant.EPOCH);
+    watch.onInterruption("Lost.");
+    watch.onInterruption("Refused.");
+    send(watch, BOOKMARK);
+    watch.onInterruption("Lost.");
+
+    assertEquals("{\"event\":\"interrupted\"}\n".repeat(2), out.toString());
+  }
+
   /** As after Ctrl-Z, or behind a slow pipe: it reads its last bookmark long after it was sent. */
   @Test
   void aReaderThatFellBehindGetsTheEndsThatItMissed() throws IOException {
