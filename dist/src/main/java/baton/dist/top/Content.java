@@ -65,6 +65,10 @@ sealed interface Content {
     /** The list in {@code 7_[4-9]} changes as tasks start and end. */
     @Override
     public String key(JobRow row) {
+      return withoutTaskList(row);
+    }
+
+    static String withoutTaskList(JobRow row) {
       return row.id().replaceFirst("_\\[.*", "");
     }
   }

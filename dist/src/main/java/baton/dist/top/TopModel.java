@@ -88,7 +88,7 @@ record TopModel(
   /** Waiting tasks such as {@code 7_[4-9]} are alike, so the first stands for them. */
   private static Optional<View> inside(JobRow row) {
     if (row.tasks() != null) {
-      return Optional.of(new View.Tasks(row.id().replaceFirst("_\\[.*", "")));
+      return Optional.of(new View.Tasks(Content.Jobs.withoutTaskList(row)));
     }
     return row.id().endsWith("[]")
         ? Optional.empty()
