@@ -21,6 +21,7 @@ import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobWords;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PlannedOutage;
 import baton.controller.rules.node.PoweredNodes;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.tres.JobTres;
@@ -152,10 +153,11 @@ final class NodeConditions {
 
   /** False for a node that is up, or returns by itself from a reboot or from powering down. */
   private static boolean needsRepair(Node node) {
-    return !NodeLifecycle.hasAny(node, NodeFlag.REBOOT_REQUESTED, NodeFlag.REBOOT_ISSUED)
+    return !PlannedOutage.endsByItself(node)
         && (node.baseState() != NodeState.IDLE
             || NodeLifecycle.hasAny(
                 node, NodeFlag.DRAIN, NodeFlag.FAIL, NodeFlag.INVALID_REGISTRATION)
+            || NodeLifecycle.hasAny(node, NodeFlag.REBOOT_REQUESTED, NodeFlag.REBOOT_ISSUED)
             || (NodeLifecycle.has(node, NodeFlag.NO_RESPOND)
                 && !NodeLifecycle.hasAny(node, NodeFlag.POWERING_UP, NodeFlag.POWERING_DOWN)));
   }
@@ -180,7 +182,7 @@ final class NodeConditions {
 
   private static String trouble(Node node) {
     if (NodeLifecycle.hasAny(node, NodeFlag.REBOOT_REQUESTED, NodeFlag.REBOOT_ISSUED)) {
-      return "rebooting";
+      return PlannedOutage.endsByItself(node) ? "rebooting" : "rebooting, and then out of service";
     }
     if (NodeLifecycle.isDown(node)) {
       return "down";

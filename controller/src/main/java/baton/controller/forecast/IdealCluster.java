@@ -21,6 +21,7 @@ import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
@@ -106,13 +107,18 @@ final class IdealCluster {
     state = InstantPower.poweredDown(state, work);
   }
 
-  /** Nodes that power up or down are done with it. False if there are none. */
+  /** Nodes that power up, power down or reboot are done with it. False if there are none. */
   boolean finishPowerChanges() {
-    if (!InstantPower.isAwaited(state)) {
-      return false;
+    if (InstantPower.isAwaited(state)) {
+      state = InstantPower.booted(InstantPower.poweredDown(state, work), now, work);
+      return true;
     }
-    state = InstantPower.booted(InstantPower.poweredDown(state, work), now, work);
-    return true;
+    List<Node> due = InstantReturns.due(state);
+    for (Node node : due) {
+      state = state.with(InstantReturns.returned(node, now));
+      work.changed(0);
+    }
+    return !due.isEmpty();
   }
 
   /** The state at a later time if no job ends. This cluster stays as it is. */

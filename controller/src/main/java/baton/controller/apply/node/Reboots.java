@@ -16,6 +16,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PlannedOutage;
 import baton.controller.rules.node.PowerActions;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.node.TemporaryDrain;
@@ -207,19 +208,13 @@ public final class Reboots {
     return next.reasonTime(change.now()).reasonUid(change.config().slurmUserUid());
   }
 
-  /** True if a node was to be down after its reboot. */
-  static boolean staysDown(Node node) {
-    return node.nextState() != NoVal.NO_VAL
-        && (node.nextState() & NodeFlag.BASE_STATE) == NodeState.DOWN.value();
-  }
-
   /** A node that was told to reboot is back: what it comes to was said with the reboot. */
   static void cameBack(Change change, Node node) {
     forget(change, node.name());
     boolean said = node.nextState() != NoVal.NO_VAL;
     long gone = NodeFlag.REBOOT_ISSUED.bit() | (said ? NodeFlag.DRAIN.bit() : 0);
     Node.Builder next = node.toBuilder().flags(node.flags() & ~gone).nextState(NoVal.NO_VAL);
-    if (staysDown(node)) {
+    if (PlannedOutage.staysDown(node)) {
       change.put(because(change, next, "reboot complete").build());
     } else {
       change.put(next.build());

@@ -24,6 +24,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PlannedOutage;
 import baton.controller.rules.node.UnknownWork;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.Setting;
@@ -191,7 +192,7 @@ public final class Registration {
     if (node.baseState() == NodeState.UNKNOWN || node.baseState() == NodeState.FUTURE) {
       NodeTransitions.bring(change, node.toBuilder(), NodeState.IDLE);
     } else if (NodeLifecycle.isDown(node) && returnsToService(change.config(), before, node)) {
-      boolean staysDown = Reboots.staysDown(node);
+      boolean staysDown = PlannedOutage.staysDown(node);
       Reboots.cameBack(change, node);
       if (staysDown) {
         return;
