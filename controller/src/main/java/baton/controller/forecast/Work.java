@@ -20,6 +20,7 @@ final class Work {
   private static final long PER_RECORD = 30;
   private static final long PER_SUMMED_ASSOCIATION = 1;
   private static final long PER_RANKED_ASSOCIATION = 5;
+  private static final long PER_RESERVATION = 5;
 
   /** The first tenth of the work is done however long it takes. */
   private static final long UNTIMED_PART = 10;
@@ -29,17 +30,16 @@ final class Work {
   private long left;
 
   /**
-   * Work on associations. It ends the untimed part, but is not taken from {@link #left}: a site
-   * with many of them sees as far as its time allows.
+   * Work on associations and reservations. It ends the untimed part, but is not taken from {@link
+   * #left}: a site with many of them sees as far as its time allows.
    */
-  private long onAssociations;
+  private long unbilled;
 
   Work(long units, BooleanSupplier inTime) {
     this.whole = null;
     this.left = units;
     // small answers stay the same on a controller that has just started, or stalls
-    this.inTime =
-        () -> units - left + onAssociations < units / UNTIMED_PART || inTime.getAsBoolean();
+    this.inTime = () -> units - left + unbilled < units / UNTIMED_PART || inTime.getAsBoolean();
   }
 
   private Work(Work whole, long units) {
@@ -66,7 +66,8 @@ final class Work {
     boolean affordable = units <= left && inTime.getAsBoolean();
     if (affordable) {
       spend(units);
-      walked(PER_SUMMED_ASSOCIATION, state);
+      walked(PER_SUMMED_ASSOCIATION * state.accounting().associations().size());
+      walked(PER_RESERVATION * state.reservations().size());
     }
     return affordable;
   }
@@ -97,14 +98,14 @@ final class Work {
 
   /** Notes that all usage has decayed, and all fair shares were computed anew. */
   void ranked(ClusterState state) {
-    walked(PER_RANKED_ASSOCIATION, state);
+    walked(PER_RANKED_ASSOCIATION * state.accounting().associations().size());
   }
 
-  private void walked(long unitsEach, ClusterState state) {
+  private void walked(long units) {
     if (whole != null) {
-      whole.walked(unitsEach, state);
+      whole.walked(units);
     } else {
-      onAssociations += unitsEach * state.accounting().associations().size();
+      unbilled += units;
     }
   }
 

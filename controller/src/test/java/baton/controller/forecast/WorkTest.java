@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.Association;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.accounting.AssociationId;
@@ -36,6 +38,28 @@ class WorkTest {
   void aCycleAmongManyAssociationsIsTimed() {
     assertFalse(afterACycle().isSpent());
     addAccounts(1_000);
+    assertTrue(afterACycle().isSpent());
+  }
+
+  @Test
+  void soIsOneAmongManyReservations() {
+    for (int i = 1; i <= 200; i++) {
+      ReservationChanges changes =
+          ReservationChanges.builder()
+              .name("course" + i)
+              .nodes("n1")
+              .accounts("lab")
+              .start(cluster.now().plusSeconds(i * 7200L))
+              .durationMinutes(60)
+              .build();
+      cluster.apply(
+          UpdateReservation.builder()
+              .time(cluster.now())
+              .caller(Fixture.ROOT)
+              .create(true)
+              .changes(changes)
+              .build());
+    }
     assertTrue(afterACycle().isSpent());
   }
 
