@@ -83,7 +83,7 @@ public final class Submission {
       return Reply.rejected(standing.refusal());
     }
     CountedFor whose = new CountedFor(standing.association(), standing.qos());
-    refusal = SubmissionCheck.admitted(change, caller, asked, whose, choice.names());
+    refusal = SubmissionCheck.admitted(change, caller, asked, whose, choice.names(), false);
     if (refusal != null) {
       return Reply.rejected(refusal);
     }

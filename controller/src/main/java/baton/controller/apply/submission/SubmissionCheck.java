@@ -137,13 +137,18 @@ public final class SubmissionCheck {
         : null;
   }
 
-  /** Checks against the partitions; limits bind only where EnforcePartLimits says so. */
+  /**
+   * Checks against the partitions; limits bind only where EnforcePartLimits says so.
+   *
+   * @param queued true for a job that is moved; only a new one is raised to MinNodes
+   */
   public static SlurmError admitted(
       Change change,
       Access caller,
       JobRequest request,
       CountedFor whose,
-      List<PartitionName> names) {
+      List<PartitionName> names,
+      boolean queued) {
     boolean enforced = change.config().enforcePartLimits() != 0;
     boolean all = change.config().enforcePartLimits() == ALL_LIMITS;
     boolean together = change.follows(JobRule.PARTITIONS_ADMIT_ALIKE);
@@ -160,11 +165,16 @@ public final class SubmissionCheck {
     SlurmError last = null;
     boolean any = false;
     for (PartitionName name : PartitionChoice.asChecked(change, names)) {
-      SlurmError refusal = refusal(change, caller, request, whose, name);
+      SlurmError refusal = refusal(change, caller, request, whose, name, queued);
       for (int i = 0; refusal == null && i < choices.size(); i++) {
         refusal =
             refusal(
-                change, caller, request, new CountedFor(whose.association(), choices.get(i)), name);
+                change,
+                caller,
+                request,
+                new CountedFor(whose.association(), choices.get(i)),
+                name,
+                queued);
       }
       if (!together && PartitionAdmission.isForOthers(refusal)) {
         refusal = null;
@@ -185,14 +195,19 @@ public final class SubmissionCheck {
   }
 
   private static SlurmError refusal(
-      Change change, Access caller, JobRequest request, CountedFor whose, PartitionName name) {
+      Change change,
+      Access caller,
+      JobRequest request,
+      CountedFor whose,
+      PartitionName name,
+      boolean queued) {
     PartitionAdmission.Candidate job =
         new PartitionAdmission.Candidate(
             request,
             request.timeLimitMinutes(),
             whose,
             caller.may(Permission.USE_ROOT_ONLY_PARTITIONS),
-            false);
+            queued);
     Partition partition =
         JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
     return new PartitionAdmission(change.state())

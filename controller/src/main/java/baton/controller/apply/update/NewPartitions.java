@@ -66,7 +66,7 @@ final class NewPartitions {
     if (!change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       SlurmError refusal =
           SubmissionCheck.admitted(
-              change, caller, job.request(), CountedFor.of(job), choice.names());
+              change, caller, job.request(), CountedFor.of(job), choice.names(), true);
       if (refusal != null) {
         return refusal;
       }
@@ -130,7 +130,8 @@ final class NewPartitions {
         sized.partitions().stream().filter(name -> change.partition(name) != null).toList();
     return names.isEmpty()
         ? null
-        : SubmissionCheck.admitted(change, caller, request.build(), CountedFor.of(next), names);
+        : SubmissionCheck.admitted(
+            change, caller, request.build(), CountedFor.of(next), names, true);
   }
 
   /**

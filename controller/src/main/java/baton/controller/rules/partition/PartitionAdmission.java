@@ -268,16 +268,20 @@ public final class PartitionAdmission {
       long cpus = Math.max(1, request.minCpus() - request.addedCpus());
       request = request.toBuilder().minCpus(cpus).build();
     }
-    if (!job.queued() && takesMinNodes(request, partition) && !enforcesMinNodes()) {
+    if (!job.queued() && takesMinNodes(request, partition) && !enforcesMinNodes(request)) {
       request = request.toBuilder().minNodes(partition.minNodes()).build();
     }
     return request;
   }
 
-  /** True if a job without --nodes is refused, instead of being raised to MinNodes. */
-  private boolean enforcesMinNodes() {
+  /**
+   * True if a job without --nodes is refused, instead of being raised to MinNodes. Clients send the
+   * length of a --nodelist as the job's least nodes, which every release enforces.
+   */
+  private boolean enforcesMinNodes(JobRequest request) {
     return state.config().enforcePartLimits() != 0
-        && Behaviour.MIN_NODES_MUST_BE_ASKED_FOR.in(EmulatedRelease.of(state.config()));
+        && (request.requiredNodes() != null
+            || Behaviour.MIN_NODES_MUST_BE_ASKED_FOR.in(EmulatedRelease.of(state.config())));
   }
 
   /** True if it names fewer nodes than MinNodes, or none, and may have so many. */

@@ -192,6 +192,18 @@ final class EnforcedLimitsTest {
   }
 
   @Test
+  void aNodeListCountsAsARequestForSoManyNodes() {
+    Partition wide = cluster.state().config().partitions().get(0).toBuilder().minNodes(2).build();
+    cluster.configure(
+        config -> config.release("22.05").partitions(List.of(wide)).enforcePartLimits(ALL));
+    JobRequest.Builder one = Fixture.batch().requiredNodes("n2");
+    assertEquals(SlurmError.ESLURM_INVALID_NODE_COUNT, refusal(one, "main"));
+    assertNull(refusal(Fixture.batch().requiredNodes("n[1-2]"), "main"));
+    cluster.configure(config -> config.enforcePartLimits(0));
+    assertEquals(2, cluster.job(cluster.accepted(one)).request().minNodes());
+  }
+
+  @Test
   void aPartitionThatIsDownStillEnforcesItsLeastNodes() {
     Partition main = cluster.state().config().partitions().get(0);
     Partition down = main.toBuilder().stateUp(1).minNodes(2).build();

@@ -33,6 +33,21 @@ final class StandingUpdateTest {
   }
 
   @Test
+  void aJobThatMovesIsNotRaisedToMinNodes() {
+    cluster.configure(config -> config.release("22.05"));
+    JobId job = cluster.accepted(Fixture.batch().wckey("w"));
+    cluster.configure(
+        config ->
+            config.partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().minNodes(2).build())
+                    .toList()));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_NODE_COUNT),
+        cluster.update(job, JobChanges.builder().partitions("other")));
+  }
+
+  @Test
   void anUnknownQosIsIgnoredUnlessEnforced() {
     cluster.configure(config -> config.accountingStorageEnforce(0));
     JobId running = cluster.accepted(Fixture.batch().qos("high"));
