@@ -35,6 +35,7 @@ import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,7 @@ public final class JobHandlers {
   private final UpdateScreening updates;
   private final RefusedKills refusedKills = new RefusedKills();
   private final IncomingJob incoming;
+  private final FreedNodes freedNodes;
 
   public JobHandlers(
       RpcContext context,
@@ -61,6 +63,7 @@ public final class JobHandlers {
     this.screening = screening;
     this.updates = updates;
     this.incoming = new IncomingJob(context, hosts);
+    this.freedNodes = new FreedNodes(context.snapshots());
   }
 
   public void register(HandlerTable.Builder table) {
@@ -208,7 +211,13 @@ public final class JobHandlers {
           asked.mcsLabel(),
           labelled -> updates.submit(request, asked, labelled));
     }
-    return updates.submit(request, asked, command);
+    CompletionStage<Answer> answered = updates.submit(request, asked, command);
+    if (asked.minNodes() == NoVal.NO_VAL && asked.requiredNodes() == null) {
+      return answered;
+    }
+    return answered.thenCompose(
+        answer ->
+            freedNodes.confirmed(state, target.get().records(state)).thenApply(free -> answer));
   }
 
   /** The label is checked before the log, because mcs/group needs the name service. */
