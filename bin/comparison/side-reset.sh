@@ -27,7 +27,8 @@ reset_cluster() {
   [[ $played != *' Instance'* ]] || quietly 'scontrol update NodeName=n1,n2,n3 InstanceId= InstanceType='
   [[ $played != *AdminLevel* ]] || quietly 'sacctmgr -i modify user operator set AdminLevel=Operator'
   [[ $played != *sacctmgr* ]] || reset_accounting
-  if [[ $played =~ PartitionName|SuspendExc|event\ (set|user) ]]; then
+  # slurmctld counts an exclusive job on the nodes that it has given up or lost, until it reconfigures.
+  if [[ $played =~ PartitionName|SuspendExc|event\ (set|user)|NumNodes=|NodeList=|--no-kill ]]; then
     cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"
     event_reconfigure
   fi
