@@ -78,6 +78,8 @@ job_ends() {
   client root scontrol -o show jobs | sed -nE 's/.* JobName=([^ ]*) .* JobState=([A-Z]+) .* ExitCode=([0-9:]+) .*/\1 \2 \3/p' | grep -vE '^(stream|wrap) ' | sort
 }
 
+short_has_ended() { [ "$(client alice squeue -h -t all -n short -o %T)" = COMPLETED ]; }
+
 # Eleven tasks that run until the file `go` is there, three jobs that wait, and one that has ended.
 start_jobs() {
   local one
@@ -95,6 +97,7 @@ start_jobs() {
     >"$home/open.out" 2>"$home/open.err" &
   open=$!
   tasks 11
+  within 120 short_has_ended || die "the job 'short' does not end" # the queue must not change during a move
   running=$(find "$home/ran" -type f | wc -l)
   line "tasks running with slurmctld $release: $running" "$([ "$running" = 11 ] && echo ok || echo WRONG)"
 }
