@@ -181,7 +181,7 @@ public final class Explainer {
         job.request().name(),
         JobWords.user(job),
         JobWords.state(job),
-        ReasonText.of(job.reason()),
+        ReasonText.shownFor(job),
         summary,
         outlook,
         List.copyOf(conditions),

@@ -223,8 +223,14 @@ final class NodeConditions {
         "free on these nodes: "
             + amounts(
                 kind -> left(open, one -> Misfits.count(one.gres(), kind)),
-                left(open, Resources::cpus),
+                open.stream().mapToLong(this::freeCpus).sum(),
                 need.tres().memoryMiB() == 0 ? -1 : left(open, Resources::memoryMiB)));
+    if (inquiry.showsSettings(partition)
+        && open.stream().anyMatch(node -> partition.maxCpusPerNode() < node.definition().cpus())) {
+      lines.add(
+          "partition %s may use %s of each node (MaxCPUsPerNode)"
+              .formatted(partition.name().value(), Words.count(partition.maxCpusPerNode(), "CPU")));
+    }
     firstToEnd(open).ifPresent(lines::add);
     if (namesOutages) {
       lines.addAll(outOfService());
@@ -264,6 +270,17 @@ final class NodeConditions {
     return String.join(", ", parts);
   }
 
+  /** Without those that the node keeps for its system, or that the partition may not use. */
+  private long freeCpus(Node node) {
+    long free = NodeResources.effectiveCpus(node.definition());
+    long allowed = inquiry.showsSettings(partition) ? partition.maxCpusPerNode() : NoVal.INFINITE;
+    for (Holding holding : state.holdingsOn(node.name())) {
+      free -= holding.taken().cpus();
+      allowed -= holding.partition().equals(partition.name()) ? holding.held().cpus() : 0;
+    }
+    return Math.max(0, Math.min(free, allowed));
+  }
+
   private long left(List<Node> nodes, ToLongFunction<Resources> amount) {
     long left = 0;
     for (Node node : nodes) {
@@ -278,16 +295,13 @@ final class NodeConditions {
     return nodes.stream()
         .flatMap(node -> state.holdingsOn(node.name()).stream())
         .flatMap(holding -> state.jobs().get(holding.jobId()).stream())
-        .filter(
-            other -> JobLifecycle.isRunning(other) && other.timeLimitMinutes() != NoVal.INFINITE)
-        .filter(other -> other.endTime() != null && inquiry.visibility.shows(other))
+        .filter(other -> JobLifecycle.isRunning(other) && Outcome.hasEnd(inquiry, other))
+        .filter(inquiry.visibility::shows)
         .min(Comparator.comparing(Job::endTime))
         .map(
             other ->
-                "job %s of %s reaches its time limit %s"
+                "job %s of %s %s"
                     .formatted(
-                        Words.id(other),
-                        JobWords.user(other),
-                        Words.when(other.endTime(), inquiry.now)));
+                        Words.id(other), JobWords.user(other), Outcome.comingEnd(inquiry, other)));
   }
 }

@@ -4,6 +4,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.RunTime;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,9 +13,7 @@ import java.time.Instant;
 final class Outcome {
   private static final int SIGNAL_MASK = 0x7f;
   private static final int STATUS_MASK = 0xff;
-  private static final int CORE_DUMPED = 0x80;
   private static final int SIGHUP = 1;
-  private static final int LAST_SIGNAL = 64;
 
   private Outcome() {}
 
@@ -38,12 +37,26 @@ final class Outcome {
         job.startTime() == null ? "" : " has been running for " + Words.span(ran) + " and";
     return subject
         + since
-        + (job.timeLimitMinutes() == NoVal.INFINITE || job.endTime() == null
-            ? " has no time limit."
-            : (job.endTime().isAfter(now) ? " reaches" : " reached")
-                + " its time limit "
-                + Words.when(job.endTime(), now)
-                + ".");
+        + " "
+        + (hasEnd(inquiry, job) ? comingEnd(inquiry, job) : "has no time limit")
+        + ".";
+  }
+
+  /** Whether a running job must end at a known time. */
+  static boolean hasEnd(Inquiry inquiry, Job job) {
+    return job.endTime() != null
+        && (job.timeLimitMinutes() != NoVal.INFINITE
+            || PreemptionPolicy.isInGraceTime(inquiry.state, job));
+  }
+
+  /** What ends such a job, and when. Preemption moves the end time, but not the time limit. */
+  static String comingEnd(Inquiry inquiry, Job job) {
+    boolean isAhead = job.endTime().isAfter(inquiry.now);
+    String what =
+        PreemptionPolicy.isInGraceTime(inquiry.state, job)
+            ? "was preempted: its grace time " + (isAhead ? "ends" : "ended")
+            : (isAhead ? "reaches" : "reached") + " its time limit";
+    return what + " " + Words.when(job.endTime(), inquiry.now);
   }
 
   private static String end(Job job, Duration ran) {
@@ -80,11 +93,11 @@ final class Outcome {
   }
 
   private static String failure(Job job) {
-    if (wasSignalled(job) && job.exitCode() == SIGHUP && !job.request().batch()) {
+    if (JobLifecycle.wasSignalled(job) && job.exitCode() == SIGHUP && !job.request().batch()) {
       // srun reports 1 when it gives up
       return "Signal 1 ended it, or srun could not launch its command. See what srun printed.";
     }
-    return switch (wasSignalled(job) ? JobReason.RAISED_SIGNAL : job.reason()) {
+    return switch (JobLifecycle.wasSignalled(job) ? JobReason.RAISED_SIGNAL : job.reason()) {
       case NONE, NON_ZERO_EXIT_CODE, RAISED_SIGNAL -> {
         long signal = job.exitCode() & SIGNAL_MASK;
         yield signal != 0
@@ -95,15 +108,6 @@ final class Outcome {
       case LAUNCH_FAILURE, SYSTEM_FAILURE, SCHEDULING_DEFERRED -> told(job, job.reason());
       default -> "It failed. " + ReasonSentences.of(job.reason()).text();
     };
-  }
-
-  /**
-   * The state records every signal as a failed launch, as 22.05 does. When a launch does fail, the
-   * node reports one of Slurm's error numbers in place of a wait status.
-   */
-  private static boolean wasSignalled(Job job) {
-    long signal = job.exitCode() & ~CORE_DUMPED;
-    return job.reason() == JobReason.LAUNCH_FAILURE && signal > 0 && signal <= LAST_SIGNAL;
   }
 
   private static String told(Job job, JobReason reason) {

@@ -42,6 +42,7 @@ import baton.controller.query.Visibility;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.limit.LimitedCluster;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.rules.share.UsageSums;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
@@ -115,6 +116,47 @@ class ExplainedCasesTest {
     cluster.schedule();
     assertShows("idle: 0 of 1 suitable node", text(explain(id)));
     assertShows("free on these nodes: 0 CPUs", text(explain(id)));
+  }
+
+  @Test
+  void coresOfTheSystemAreNotFree() {
+    cluster.configure(
+        config ->
+            config.nodes(
+                config.build().nodes().stream()
+                    .map(one -> one.toBuilder().coreSpecCount(1).build())
+                    .toList()));
+    assertStarts(cluster.accepted(job().minCpus(6)));
+    assertShows("free on these nodes: 0 CPUs", text(explain(cluster.accepted(job()))));
+  }
+
+  @Test
+  void cpusBeyondThePartitionsShareOfANodeAreNotFree() {
+    limited.partition(one -> one.maxCpusPerNode(3));
+    assertStarts(cluster.accepted(job().excludedNodes("n2")));
+    JobId id = cluster.accepted(job().excludedNodes("n2"));
+    assertShows("free on these nodes: 1 CPU", text(explain(id)));
+    assertShows("partition main may use 3 CPUs of each node", text(explain(id)));
+    hide(PrivateDataFlag.PARTITIONS);
+    assertFalse(text(explain(id)).contains("may use"));
+  }
+
+  @Test
+  void theEndOfAGraceTimeIsNoTimeLimit() {
+    JobId victim = cluster.accepted(job().minCpus(8));
+    assertStarts(victim);
+    JobId id = inBoth(job());
+    partitions(main -> main.graceTimeSeconds(120), other -> other.priorityTier(9));
+    Parameter type =
+        Parameter.builder().name("PreemptType").value("preempt/partition_prio").build();
+    cluster.configure(
+        config ->
+            config
+                .preemptMode(PreemptMode.CANCEL.bit())
+                .parameters(List.of(Fixture.SLURMDBD, type)));
+    cluster.schedule();
+    assertShows("and was preempted: its grace time ends in 2 min.", explain(victim).summary());
+    assertShows("was preempted: its grace time ends in 2 min", text(explain(id)));
   }
 
   @Test
@@ -195,6 +237,7 @@ class ExplainedCasesTest {
   @Test
   void aScriptThatASignalEndedWasLaunched() {
     assertShows("Signal 9 ended it.", endedWith(9));
+    assertEquals("RaisedSignal", explain(JobId.of(1)).reason());
     assertShows("Signal 11 ended it.", endedWith(0x80 | 11));
     assertShows("Signal 1 ended it.", endedWith(1));
     assertShows("could not be launched", endedWith(4021));

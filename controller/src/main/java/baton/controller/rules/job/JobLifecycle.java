@@ -2,6 +2,7 @@ package baton.controller.rules.job;
 
 import baton.controller.model.GangRole;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
 import java.util.Collections;
@@ -18,6 +19,9 @@ import java.util.Set;
  * a job that gives its nodes to another is COMPLETE at once.
  */
 public final class JobLifecycle {
+  private static final int CORE_DUMPED = 0x80;
+  private static final int LAST_SIGNAL = 64;
+
   private static final Set<JobConsequence> NOTHING = Set.of();
   private static final Set<JobConsequence> COUNTED = all(JobConsequence.COUNTS);
   private static final Set<JobConsequence> STARTED =
@@ -106,6 +110,19 @@ public final class JobLifecycle {
   /** True once the job has ended, whether its nodes have cleaned up or not. */
   public static boolean isFinished(Job job) {
     return job.state().value() > JobState.SUSPENDED.value();
+  }
+
+  /**
+   * True if a signal made the job fail. The state records that as a failed launch, as 22.05 does.
+   * When a launch does fail, the node reports one of Slurm's error numbers instead of a wait
+   * status.
+   */
+  public static boolean wasSignalled(Job job) {
+    long signal = job.exitCode() & ~CORE_DUMPED;
+    return job.state() == JobState.FAILED
+        && job.reason() == JobReason.LAUNCH_FAILURE
+        && signal > 0
+        && signal <= LAST_SIGNAL;
   }
 
   /** True while nodes clean up after it. */

@@ -1,6 +1,8 @@
 package baton.controller.rules.jobcomp;
 
+import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.rules.job.JobLifecycle;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -8,6 +10,11 @@ import java.util.stream.Collectors;
 /** Slurm's word for why a job waits. Elsewhere clients make it from the number. */
 public final class ReasonText {
   private ReasonText() {}
+
+  /** The word for a job in Baton's own views, which never call a signal a failed launch. */
+  public static String shownFor(Job job) {
+    return of(JobLifecycle.wasSignalled(job) ? JobReason.RAISED_SIGNAL : job.reason());
+  }
 
   public static String of(JobReason reason) {
     return switch (reason) {

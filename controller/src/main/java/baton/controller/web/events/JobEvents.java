@@ -83,7 +83,7 @@ final class JobEvents {
         JobWords.state(job.state()),
         flags(job),
         JobLifecycle.isCompleted(job),
-        job.reason() == JobReason.NONE ? null : ReasonText.of(job.reason()),
+        job.reason() == JobReason.NONE ? null : ReasonText.shownFor(job),
         exited ? (int) (job.exitCode() >> Byte.SIZE & 0xff) : null,
         exited ? (int) (job.exitCode() & SIGNAL_BITS) : null,
         job.arrayHighestExit() == 0 ? null : true,

@@ -56,7 +56,7 @@ final class JobRows {
         text(info.partition()),
         text(info.qos()),
         JobWords.state(job),
-        job.reason() == JobReason.NONE ? null : ReasonText.of(job.reason()),
+        job.reason() == JobReason.NONE ? null : ReasonText.shownFor(job),
         info.priority(),
         info.numNodes(),
         info.numCpus(),

@@ -122,7 +122,7 @@ final class SoperatorFamily {
     JobGroup group = JobGroup.of(job);
     boolean isTask = JobArrays.isTask(job);
     return id.and("job_state", group.shownState())
-        .and("job_state_reason", ReasonText.of(job.reason()))
+        .and("job_state_reason", ReasonText.shownFor(job))
         .and("slurm_partition", group.partition())
         .and("job_name", BoundedNames.shortened(job.request().name()))
         .and("user_name", group.user())

@@ -94,6 +94,15 @@ class EventHubTest {
   }
 
   @Test
+  void aJobThatASignalEndedDidNotFailToLaunch() {
+    JobId id = submit();
+    cluster.schedule();
+    cluster.end(id, 9);
+    first.tick();
+    assertEquals("RaisedSignal", first.watch(ALICE, "").all("job", JobEvent.class).get(0).reason());
+  }
+
+  @Test
   void changesFollowTheSnapshot() {
     JobId id = submit();
     Client client = first.watch(ALICE, "");

@@ -86,6 +86,17 @@ class JobsApiTest {
   }
 
   @Test
+  void aJobThatASignalEndedDidNotFailToLaunch() throws IOException {
+    JobId killed = cluster.accepted(job("killed"));
+    JobId refused = cluster.accepted(job("refused"));
+    cluster.schedule();
+    cluster.end(killed, 9);
+    cluster.end(refused, 4021);
+    assertEquals("RaisedSignal", detail(ALICE, killed.toString()).reason());
+    assertEquals("JobLaunchFailure", detail(ALICE, refused.toString()).reason());
+  }
+
+  @Test
   void ownJobsComeFirstAcrossPagesUnlessAnOrderIsGiven() throws IOException {
     cluster.accepted(job("a1"));
     ofBob(job("b1"));
