@@ -38,11 +38,13 @@ import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Heterogeneous jobs: components that come, start, and go together. */
@@ -243,6 +245,49 @@ class HetJobTest {
     Job second = cluster.job(JobId.of(leader.value() + 1));
     assertEquals(0, second.priority());
     assertEquals(JobReason.HELD_BY_USER, second.reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, HELD_BY_USER", "true, HELD_BY_USER", "false, HELD_BY_ADMIN"})
+  void aRequeueWithSpecialExitMarksAllComponents(boolean hasEnded, JobReason hold) {
+    JobId leader = submitted(1, 1);
+    JobId second = JobId.of(leader.value() + 1);
+    cluster.schedule();
+    if (hasEnded) {
+      cluster.end(leader, 0);
+      cleanUp();
+    } else {
+      held(second, hold);
+    }
+    cluster.apply(
+        RequeueJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(leader)
+            .flags(JobFlag.REQUEUE_HOLD.bit() | JobFlag.SPECIAL_EXIT.bit())
+            .build());
+    cleanUp();
+    assertSpecialExit(second, hold);
+  }
+
+  @Test
+  void requeueExitHoldHoldsAComponentThatCleansUpAfterItsLeader() {
+    cluster.configure(config -> config.requeueExitHold(Longs.of(4)));
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.end(leader, 4 << 8);
+    cleanUp();
+    assertSpecialExit(leader, JobReason.HELD_BY_USER);
+    assertSpecialExit(JobId.of(leader.value() + 1), JobReason.HELD_BY_USER);
+  }
+
+  private void assertSpecialExit(JobId id, JobReason hold) {
+    Job job = cluster.job(id);
+    assertEquals(JobState.PENDING, job.state());
+    assertTrue(JobFlag.SPECIAL_EXIT.isIn(job.stateFlags()));
+    assertEquals(0, job.priority());
+    assertEquals(hold, job.reason());
+    assertEquals(1, job.restartCount());
   }
 
   @Test

@@ -16,6 +16,7 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
@@ -150,18 +151,20 @@ public final class HetJobs {
 
   /** A component that was held before keeps its own hold. A suspension is none. */
   private static Job withHold(Change change, Job leader, Job component) {
-    boolean takesHold =
-        change.follows(JobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
-            && JobLifecycle.isPending(leader)
-            && Requeueing.isHeldAsAsked(leader)
-            && component.reason() != JobReason.HELD_BY_ADMIN;
-    return takesHold
-        ? component.toBuilder()
-            .priority(0)
-            .reason(leader.reason())
-            .stateDescription(leader.stateDescription())
-            .build()
-        : component;
+    long specialExit = leader.stateFlags() & JobFlag.SPECIAL_EXIT.bit();
+    // RequeueExitHold leaves no description
+    boolean isHeld =
+        Requeueing.isHeldAsAsked(leader) || (specialExit != 0 && leader.priority() == 0);
+    if (!change.follows(JobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
+        || !JobLifecycle.isPending(leader)
+        || !isHeld) {
+      return component;
+    }
+    Job.Builder next = component.toBuilder().stateFlags(component.stateFlags() | specialExit);
+    if (component.reason() != JobReason.HELD_BY_ADMIN) {
+      next.priority(0).reason(leader.reason()).stateDescription(leader.stateDescription());
+    }
+    return next.build();
   }
 
   private static void follow(Change change, Job leader, Job component) {
