@@ -36,6 +36,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.job.LaunchState;
+import baton.controller.model.job.Nice;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -46,6 +47,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What slurmctld had saved comes in parts, and the cluster is owned with the last one. */
 class ImportingTest {
@@ -98,6 +101,17 @@ class ImportingTest {
     take(0, jobs(waiting(7).priority(5000), waiting(8).priority(4000), waiting(9).priority(0)));
     take(1, last());
     assertEquals(3999, cluster.job(cluster.accepted(Fixture.batch())).priority());
+  }
+
+  /** The last case is a job that a nice value has released: its priority began at 0. */
+  @ParameterizedTest
+  @CsvSource({"4000, 5000, 8999", "9100, -100, 8999", "100, -100, 9000"})
+  void anImportedNiceValueDoesNotMoveNewJobs(long priority, long nice, long expected) {
+    Job.Builder moved = waiting(8).priority(priority);
+    moved.request(moved.request().toBuilder().nice(Nice.OFFSET + nice).build());
+    take(0, jobs(waiting(7).priority(9001), moved));
+    take(1, last());
+    assertEquals(expected, cluster.job(cluster.accepted(Fixture.batch())).priority());
   }
 
   /** slurmctld gives only ten such tasks records of their own, ahead of their turn. */

@@ -84,7 +84,10 @@ public final class Priorities {
         && !Multifactor.isConfigured(change.config())) {
       change.jobs().values().stream()
           .filter(job -> job.priority() > 1 && !job.prioritySetByAdmin())
-          .mapToLong(Job::priority)
+          // slurmctld counts down from the priority that a job had before its nice value
+          .mapToLong(
+              job -> Math.min(TOP_PRIORITY, job.priority() + job.request().nice() - Nice.OFFSET))
+          .filter(plain -> plain > 1)
           .min()
           .ifPresent(lowest -> change.put(change.facts().toBuilder().lowestPriority(lowest)));
     }
