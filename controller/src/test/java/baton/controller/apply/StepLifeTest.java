@@ -45,6 +45,7 @@ import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +110,21 @@ class StepLifeTest {
   }
 
   private static void refused(SlurmError error, Reply reply) {
+    assertEquals(error, assertInstanceOf(Reply.Rejected.class, reply).error());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "24.05, nowhere, ESLURM_NODES_BUSY",
+    "24.11, nowhere, ESLURM_INVALID_FEATURE",
+    "24.11, fast|slow, ESLURM_INVALID_FEATURE",
+    "24.11, slow, ESLURM_NODES_BUSY"
+  })
+  void aStepWaitsOnlyForAFeatureThatSomeNodeHas(String release, String feature, SlurmError error) {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.add(nodes.get(0).toBuilder().name(NodeName.of("n3")).features("slow").build());
+    cluster.configure(config -> config.release(release).nodes(nodes));
+    Reply reply = create(asks(1, 1).features(feature).port(0));
     assertEquals(error, assertInstanceOf(Reply.Rejected.class, reply).error());
   }
 

@@ -56,7 +56,10 @@ public enum StepRule implements FormatRule {
   STEPS_MAY_USE_ALL_GRES_OF_WHOLE_NODES(Format.V5),
 
   /** MpiParams without ports= reserves none by default; before, such steps were refused. */
-  DEFAULT_PORTS_NEED_A_RANGE(Format.V5);
+  DEFAULT_PORTS_NEED_A_RANGE(Format.V5),
+
+  /** From 24.11 a step is refused for a feature that no node has; it waited for ever. */
+  UNKNOWN_FEATURES_REFUSE_STEPS(Format.V5);
 
   private final Format since;
 

@@ -32,6 +32,7 @@ import baton.controller.rules.step.StepCpuRules;
 import baton.controller.rules.step.StepPlacement;
 import baton.controller.rules.step.StepResources;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
@@ -90,7 +91,7 @@ public final class StepCreation {
             ? StepCpuRules.of(change.config(), command.request())
             : StepCpuRules.OLDEST;
     StepPlacement.OnNode place =
-        StepPlacement.of(room, request, checked.gres(), cpus, name -> isNode(change, name));
+        StepPlacement.of(room, request, checked.gres(), cpus, names(change));
     SlurmError late = lateRefusal(change, place);
     if (late != null) {
       StepNumbers.take(change, job, request, place.nextNode());
@@ -130,11 +131,7 @@ public final class StepCreation {
     if (refusal == null && !checked.gres().isNone()) {
       refusal =
           StepPlacement.of(
-                  room,
-                  checked.request(),
-                  checked.gres(),
-                  StepCpuRules.OLDEST,
-                  name -> isNode(change, name))
+                  room, checked.request(), checked.gres(), StepCpuRules.OLDEST, names(change))
               .refusal();
     }
     return refusal == SlurmError.ESLURM_INVALID_GRES;
@@ -183,6 +180,15 @@ public final class StepCreation {
 
   private static boolean has(StepRequest request, StepFlag flag) {
     return flag.isIn(request.flags());
+  }
+
+  private static StepPlacement.Names names(Change change) {
+    boolean checksFeatures =
+        change.follows(StepRule.UNKNOWN_FEATURES_REFUSE_STEPS)
+            && Behaviour.UNKNOWN_FEATURES_REFUSE_STEPS.in(EmulatedRelease.of(change.config()));
+    return new StepPlacement.Names(
+        name -> isNode(change, name),
+        name -> !checksFeatures || change.state().groups().knownFeatures().contains(name));
   }
 
   private static boolean isNode(Change change, String name) {

@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -31,7 +30,7 @@ final class StepNodeChoice {
   private final StepRequest request;
   private final StepCpuRules rules;
   private final int cpusPerTask;
-  private final Predicate<String> isNode;
+  private final StepPlacement.Names known;
   private final StepGresAvailability gres;
   private final BitSet picked = new BitSet();
   private long minNodes;
@@ -46,12 +45,12 @@ final class StepNodeChoice {
       GresRequest gres,
       StepCpuRules rules,
       int cpusPerTask,
-      Predicate<String> isNode) {
+      StepPlacement.Names known) {
     this.room = room;
     this.rules = rules;
     this.request = request;
     this.cpusPerTask = cpusPerTask;
-    this.isNode = isNode;
+    this.known = known;
     this.gres = new StepGresAvailability(room, request, gres);
     this.minNodes = request.minNodes();
     this.nextNode = (int) room.job().nextStepNode();
@@ -63,7 +62,6 @@ final class StepNodeChoice {
    *
    * @param gres what the step asks for of generic resources
    * @param cpusPerTask CPUs of each task; 0 if not known
-   * @param isNode tells names of the cluster's nodes
    */
   static PickedNodes of(
       StepResources room,
@@ -71,8 +69,8 @@ final class StepNodeChoice {
       GresRequest gres,
       StepCpuRules rules,
       int cpusPerTask,
-      Predicate<String> isNode) {
-    StepNodeChoice choice = new StepNodeChoice(room, request, gres, rules, cpusPerTask, isNode);
+      StepPlacement.Names known) {
+    StepNodeChoice choice = new StepNodeChoice(room, request, gres, rules, cpusPerTask, known);
     SlurmError refusal = choice.choose();
     if (refusal != null) {
       return PickedNodes.refused((int) room.job().nextStepNode(), choice.orBusy(refusal));
@@ -115,7 +113,9 @@ final class StepNodeChoice {
     BitSet candidates = room.up();
     SlurmError refusal = exclude(candidates);
     if (refusal == null) {
-      withFeature(candidates);
+      refusal = withFeature(candidates);
+    }
+    if (refusal == null) {
       refusal = beforeTheFirst();
     }
     if (refusal != null) {
@@ -156,7 +156,9 @@ final class StepNodeChoice {
 
   /** The nodes of a list; empty if one of them is unknown to the cluster. */
   private Optional<List<String>> named(String list) {
-    return parse(list).map(HostList::hosts).filter(hosts -> hosts.stream().allMatch(isNode));
+    return parse(list)
+        .map(HostList::hosts)
+        .filter(hosts -> hosts.stream().allMatch(known.isNode()));
   }
 
   private SlurmError exclude(BitSet candidates) {
@@ -183,10 +185,13 @@ final class StepNodeChoice {
   }
 
   /** One feature by name, as far as Slurm reads it for steps. */
-  private void withFeature(BitSet candidates) {
+  private SlurmError withFeature(BitSet candidates) {
     String feature = request.features();
     if (feature == null || feature.equals(room.job().request().features())) {
-      return;
+      return null;
+    }
+    if (!known.isFeature().test(feature)) {
+      return SlurmError.ESLURM_INVALID_FEATURE;
     }
     for (int n = 0; n < room.size(); n++) {
       String active = room.node(n).featuresActive();
@@ -195,6 +200,7 @@ final class StepNodeChoice {
         candidates.clear(n);
       }
     }
+    return null;
   }
 
   private SlurmError beforeTheFirst() {

@@ -70,6 +70,14 @@ public final class StepPlacement {
     }
   }
 
+  /**
+   * The names that a step may use, in the whole cluster.
+   *
+   * @param isNode tells names of nodes
+   * @param isFeature tells features that a step may wait for
+   */
+  public record Names(Predicate<String> isNode, Predicate<String> isFeature) {}
+
   private final StepResources room;
   private final StepRequest request;
   private final GresRequest gres;
@@ -100,15 +108,10 @@ public final class StepPlacement {
    * @param room what the job has left
    * @param request what is asked, with its distribution decided
    * @param gres what of that are generic resources
-   * @param isNode tells names of the cluster's nodes
    */
   public static OnNode of(
-      StepResources room,
-      StepRequest request,
-      GresRequest gres,
-      StepCpuRules rules,
-      Predicate<String> isNode) {
-    return new StepPlacement(room, request, gres, rules).place(isNode);
+      StepResources room, StepRequest request, GresRequest gres, StepCpuRules rules, Names known) {
+    return new StepPlacement(room, request, gres, rules).place(known);
   }
 
   /** CPUs of each task, when they divide evenly and the job's nodes have room for all tasks so. */
@@ -135,8 +138,8 @@ public final class StepPlacement {
         && Behaviour.GPUS_OF_STEPS_BRING_CPUS.in(EmulatedRelease.of(room.config()));
   }
 
-  private OnNode place(Predicate<String> isNode) {
-    PickedNodes picked = StepNodeChoice.of(room, request, gres, rules, cpusPerTask, isNode);
+  private OnNode place(Names known) {
+    PickedNodes picked = StepNodeChoice.of(room, request, gres, rules, cpusPerTask, known);
     if (picked.refusal() != null) {
       return OnNode.refused(picked.nextNode(), picked.refusal());
     }

@@ -610,6 +610,8 @@ public enum Behaviour {
   STEPS_TAKE_SINGLE_THREADS(V23_11),
   /** A step's own --ntasks-per-core spreads its tasks over cores (step_mgr.c). */
   STEPS_HAVE_TASKS_PER_CORE(V23_02),
+  /** A step is refused if no node of the cluster has its feature; before, it waits (stepmgr.c). */
+  UNKNOWN_FEATURES_REFUSE_STEPS(V24_11),
   /** Steps go round a job's nodes (step_mgr.c). */
   STEPS_GO_ROUND_NODES(V24_11),
   /**
