@@ -14,6 +14,10 @@ import java.util.Optional;
 
 /** The requests that {@code baton top} makes. Calls block. */
 final class TopApi {
+  /** The states of a job that holds nodes. An ended job still names those that it had. */
+  private static final String ON_NODES =
+      "RUNNING,CONFIGURING,COMPLETING,RESIZING,SIGNALING,SUSPENDED,STOPPED";
+
   private final ApiClient client;
 
   /** For the thread that calls {@link #content}. */
@@ -51,12 +55,12 @@ final class TopApi {
     return new Content.Jobs(client.get("/api/v1/jobs" + page + filter(view), JobPage.class));
   }
 
-  private static String filter(View view) {
+  static String filter(View view) {
     if (view instanceof View.Tasks tasks) {
       return "&array=" + ApiClient.encode(tasks.array());
     }
     if (view instanceof View.NodeJobs jobs) {
-      return "&state=RUNNING,SUSPENDED,COMPLETING&node=" + ApiClient.encode(jobs.node());
+      return "&state=" + ON_NODES + "&node=" + ApiClient.encode(jobs.node());
     }
     return view.equals(new View.Queue(true)) ? "&mine=true" : "";
   }
