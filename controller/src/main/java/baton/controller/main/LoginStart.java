@@ -86,7 +86,7 @@ final class LoginStart {
     toClose.accept(threads::shutdownNow);
     NameService names = new NameService(context.time());
     new OidcEndpoints(
-            oidc, web.url().orElseThrow(), entrances, tokens, names::named, context.time())
+            oidc, web.url().orElseThrow(), entrances, tokens, names::withLogin, context.time())
         .register(api.on(threads));
   }
 

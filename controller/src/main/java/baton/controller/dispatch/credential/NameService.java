@@ -153,8 +153,16 @@ public final class NameService implements IdentitySource {
 
   /** The user with this name, or else with this number, in the login group. Not cached. */
   public Optional<Caller> named(String name) {
-    return answer(() -> database.userOrUid(name))
-        .map(user -> new Caller(user.uid(), user.loginGroup(), Optional.empty()));
+    return answer(() -> database.userOrUid(name)).map(NameService::inLoginGroup);
+  }
+
+  /** The same by name alone: a student's number must not pass for somebody else's uid. */
+  public Optional<Caller> withLogin(String name) {
+    return answer(() -> database.user(name)).map(NameService::inLoginGroup);
+  }
+
+  private static Caller inLoginGroup(UserDatabase.User user) {
+    return new Caller(user.uid(), user.loginGroup(), Optional.empty());
   }
 
   /** A group's name; empty for a group that the name service does not know. */

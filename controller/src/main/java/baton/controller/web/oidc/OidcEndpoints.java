@@ -35,9 +35,7 @@ public final class OidcEndpoints {
   private static final String CALLBACK = BEGIN + "/callback";
   private static final Duration TIME_TO_LOG_IN = Duration.ofMinutes(10);
   private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(10);
-
-  /** Not a number, which the name service would take for a uid. */
-  private static final Pattern LOGIN_NAME = Pattern.compile("(?![0-9]+$)[\\p{Graph}]{1,256}");
+  private static final Pattern LOGIN_NAME = Pattern.compile("[\\p{Graph}]{1,256}");
 
   private final WebOptions.Oidc options;
   private final URI page;
@@ -50,7 +48,7 @@ public final class OidcEndpoints {
 
   /**
    * @param page where browsers reach the page
-   * @param users finds a user by name; may block
+   * @param users finds a user by name, and never takes a number for a uid; may block
    */
   public OidcEndpoints(
       WebOptions.Oidc options,

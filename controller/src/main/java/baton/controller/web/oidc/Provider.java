@@ -18,6 +18,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -116,17 +117,24 @@ public final class Provider {
 
   private Grant redeem(URI endpoint, Attempt attempt, String code) throws IOException {
     HttpURLConnection connection = open(endpoint);
+    Map<String, String> fields =
+        new HashMap<>(
+            Map.of(
+                "grant_type",
+                "authorization_code",
+                "code",
+                code,
+                "redirect_uri",
+                callback.toString(),
+                "code_verifier",
+                attempt.verifier()));
+    // Never both: Okta takes the id in the form for a second credential, and refuses.
     if (options.secretFile().isPresent()) {
       connection.setRequestProperty("Authorization", clientCredential());
+    } else {
+      fields.put("client_id", options.clientId());
     }
-    byte[] body =
-        form(Map.of(
-                "grant_type", "authorization_code",
-                "code", code,
-                "client_id", options.clientId(),
-                "redirect_uri", callback.toString(),
-                "code_verifier", attempt.verifier()))
-            .getBytes(StandardCharsets.US_ASCII);
+    byte[] body = form(fields).getBytes(StandardCharsets.US_ASCII);
     connection.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
     connection.setDoOutput(true);
     try (OutputStream out = connection.getOutputStream()) {

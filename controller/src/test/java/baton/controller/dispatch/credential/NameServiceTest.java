@@ -23,6 +23,13 @@ final class NameServiceTest {
   }
 
   @Test
+  void aLoginIsNeverTakenForAUid() {
+    NameService names = new NameService(new HandTime());
+    assertEquals(Uid.ROOT, names.withLogin("root").orElseThrow().uid());
+    assertEquals(Optional.empty(), names.withLogin("0"));
+  }
+
+  @Test
   void groupsAreNamedOnlyForNssSlurm() {
     Identity plain = new NameService(new HandTime()).identity(Uid.ROOT, Gid.of(0));
     assertEquals(List.of(), plain.groupNames());

@@ -27,19 +27,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 class OidcTest {
   private static final String BEGIN = "GET /api/v1/session/oidc";
-  private static final Map<String, Long> USERS = Map.of("root", 0L, "alice", 2001L, "2001", 2001L);
+  private static final Map<String, Long> USERS = Map.of("root", 0L, "alice", 2001L, "4711", 2002L);
 
   @TempDir Path directory;
   private final LoginSite site = new LoginSite();
   private SmallProvider provider;
 
   private void start(boolean allowsRoot) throws Exception {
-    provider = new SmallProvider(site.time);
     Path secret = Files.writeString(directory.resolve("secret"), SmallProvider.SECRET + "\n");
     Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+    start("baton", Optional.of(secret), allowsRoot);
+  }
+
+  private void start(String client, Optional<Path> secret, boolean allowsRoot) throws Exception {
+    provider = new SmallProvider(site.time);
     new OidcEndpoints(
-            new WebOptions.Oidc(
-                provider.issuer(), "baton", Optional.of(secret), "login", allowsRoot),
+            new WebOptions.Oidc(provider.issuer(), client, secret, "login", allowsRoot),
             URI.create("https://baton.example"),
             site.entrances,
             site.tokens,
@@ -63,6 +66,18 @@ class OidcTest {
     for (String name : List.of("root", "stranger", "2001", "", "alice\n")) {
       assertEquals("status 403", logIn(name, JWTCreator.Builder::sign), name);
     }
+  }
+
+  @Test
+  void aPublicClientNamesItselfInTheForm() throws Exception {
+    start(SmallProvider.PUBLIC_CLIENT, Optional.empty(), false);
+    assertEquals("uid 2001", logIn("alice", JWTCreator.Builder::sign));
+  }
+
+  @Test
+  void aLoginNameMayBeANumber() throws Exception {
+    start(SmallProvider.PUBLIC_CLIENT, Optional.empty(), false);
+    assertEquals("uid 2002", logIn("4711", JWTCreator.Builder::sign));
   }
 
   @Test

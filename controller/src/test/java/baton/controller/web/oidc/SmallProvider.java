@@ -27,9 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
-/** An OpenID Connect provider on loopback, for the client {@code baton} with a secret. */
+/** An OpenID Connect provider on loopback, for the client {@code baton} and a public client. */
 final class SmallProvider implements AutoCloseable {
   static final String SECRET = "secret";
+  static final String PUBLIC_CLIENT = "public";
 
   private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
@@ -95,18 +96,24 @@ final class SmallProvider implements AutoCloseable {
     String body = new String(request.body().toByteArray(), StandardCharsets.UTF_8);
     Map<String, List<String>> form = new QueryStringDecoder(body, false).parameters();
     Code code = codes.remove(form.get("code").get(0));
-    byte[] client = ("baton:" + SECRET).getBytes(StandardCharsets.UTF_8);
     boolean valid =
         code != null
             && code.challenge().equals(sha256(form.get("code_verifier").get(0)))
             && code.redirect().equals(form.get("redirect_uri").get(0))
-            && request
-                .header("Authorization")
-                .orElse("")
-                .equals("Basic " + Base64.getEncoder().encodeToString(client));
+            && knowsClient(request, form);
     return valid
         ? ApiJson.answer(Map.of("id_token", code.idToken()))
         : ApiJson.answer(HttpAnswer.BAD_REQUEST, Map.of("error", "invalid_grant"));
+  }
+
+  /** Like Okta, it refuses a client that is named both in the header and in the form. */
+  private static boolean knowsClient(HttpRequest request, Map<String, List<String>> form) {
+    byte[] client = ("baton:" + SECRET).getBytes(StandardCharsets.UTF_8);
+    String basic = "Basic " + Base64.getEncoder().encodeToString(client);
+    return request
+        .header("Authorization")
+        .map(given -> given.equals(basic) && !form.containsKey("client_id"))
+        .orElse(List.of(PUBLIC_CLIENT).equals(form.get("client_id")));
   }
 
   private static String sha256(String text) {

@@ -86,7 +86,7 @@ public final class UserDatabase {
             library.getpwuid_r((int) uid.value(), entry, text, bytes, found));
   }
 
-  private Optional<User> user(String name) throws IOException {
+  public Optional<User> user(String name) throws IOException {
     if (name.indexOf(0) >= 0) {
       return Optional.empty(); // C would read only the part before it
     }
