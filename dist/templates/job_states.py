@@ -12,7 +12,8 @@ import sys
 import tempfile
 from pathlib import Path
 
-# Exists once the directory has all jobs.
+# Exists once the directory has all jobs. It is a FIFO that this program holds open: after kill -9
+# the directory stays, and must not be trusted.
 SYNCED = ".synced"
 # Exists from a break of the stream until its next event. Jobs may be missing meanwhile.
 INTERRUPTED = ".interrupted"
@@ -31,7 +32,13 @@ def read_all(directory):
 
 
 def is_synced(directory):
-    return bool(directory) and Path(directory, SYNCED).exists()
+    if not directory:
+        return False
+    try:
+        os.close(os.open(Path(directory, SYNCED), os.O_WRONLY | os.O_NONBLOCK))
+    except OSError:
+        return False
+    return True
 
 
 def is_current(directory):
@@ -39,9 +46,10 @@ def is_current(directory):
 
 
 def follow(directory, lines):
+    synced = Path(directory, SYNCED)
     interrupted = Path(directory, INTERRUPTED)
     for line in lines:
-        # The JVM writes its own warnings to standard output.
+        # A JVM that crashes says so on standard output.
         if not line.startswith("{"):
             sys.stderr.write(line)
             continue
@@ -49,8 +57,9 @@ def follow(directory, lines):
         if event["event"] == "interrupted":
             interrupted.touch()
             continue
-        if event["event"] == "synced":
-            Path(directory, SYNCED).touch()
+        if event["event"] == "synced" and not synced.exists():
+            os.mkfifo(synced)
+            os.open(synced, os.O_RDONLY | os.O_NONBLOCK)
         elif event["event"] == "job":
             # A reader must never see half of a file.
             Path(directory, ".new").write_text(json.dumps(event))

@@ -38,7 +38,9 @@ def status(job_id):
             sys.stderr.write(asked.stderr)
             # While no controller answers, the job may well run on.
             return "failed" if f"Job {job_id} is unknown" in asked.stderr else "running"
-        job = json.loads(asked.stdout.split("\n")[0])
+        # An interruption may be reported first.
+        events = map(json.loads, asked.stdout.split("\n"))
+        job = next(event for event in events if event["event"] == "job")
     if not job["final"]:
         return "running"
     return "success" if job["state"] == "COMPLETED" else "failed"
