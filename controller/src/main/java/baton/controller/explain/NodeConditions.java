@@ -13,6 +13,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresKind;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.fit.Feasibility;
@@ -129,7 +130,9 @@ final class NodeConditions {
     if (fitsUnreserved || lacksUnreserved) {
       found.add(reservations.others(suitable.stream().map(Node::name).collect(Collectors.toSet())));
     }
-    if (!fitsUnreserved && (found.isEmpty() || suitable.stream().anyMatch(this::isBusy))) {
+    boolean waitsForJobs =
+        suitable.stream().anyMatch(node -> isBusy(node) && NodeLifecycle.isAvailable(state, node));
+    if (!fitsUnreserved && (found.isEmpty() || waitsForJobs)) {
       found.add(busy(reserved, !lacksNodes));
     }
     return found;
@@ -222,7 +225,7 @@ final class NodeConditions {
     lines.add(
         "free on these nodes: "
             + amounts(
-                kind -> left(open, one -> Misfits.count(one.gres(), kind)),
+                kind -> left(open, one -> Misfits.count(one.gres(), kind)) - barred(open, kind),
                 open.stream().mapToLong(this::freeCpus).sum(),
                 need.tres().memoryMiB() == 0 ? -1 : left(open, Resources::memoryMiB)));
     if (inquiry.showsSettings(partition)
@@ -289,6 +292,18 @@ final class NodeConditions {
       left += Math.max(0, amount.applyAsLong(NodeResources.offeredBy(node)) - held);
     }
     return left;
+  }
+
+  private long barred(List<Node> nodes, GresKind kind) {
+    long barred = 0;
+    for (Node node : nodes) {
+      Gres held =
+          state.holdingsOn(node.name()).stream()
+              .map(holding -> holding.taken().gres())
+              .reduce(Gres.NONE, Gres::plus);
+      barred += Misfits.count(NodeResources.offeredBy(node).gres().barredBy(held), kind);
+    }
+    return barred;
   }
 
   private Optional<String> firstToEnd(List<Node> nodes) {

@@ -322,7 +322,7 @@ class GresTest {
   @ParameterizedTest
   @CsvSource({"0x14, 0", "0x414, 1"})
   void partsComeFromTheFirstDeviceOrTheLeastLoaded(String parameters, String second) {
-    useShards(parameters);
+    ShardedNode.use(cluster, parameters);
     assertEquals(List.of("0", second), List.of(shared(), shared()));
   }
 
@@ -335,7 +335,7 @@ class GresTest {
 
   @Test
   void oneTaskPerSharingGivesEachTaskItsOwnGpu() {
-    useShards("0x8014");
+    ShardedNode.use(cluster, "0x8014");
     Job together = started(tasksWithAShard(2, false));
     Job apart = started(tasksWithAShard(2, true));
     assertEquals(
@@ -348,35 +348,10 @@ class GresTest {
 
   @Test
   void oneTaskPerSharingNeedsSeveralGpusPerJob() {
-    useShards("0x14");
+    ShardedNode.use(cluster, "0x14");
     assertEquals(
         Reply.rejected(SlurmError.ESLURM_INVALID_GRES),
         cluster.submit(tasksWithAShard(1, true).build()));
-  }
-
-  private void useShards(String parameters) {
-    NodeDefinition node =
-        NodeDefinition.builder()
-            .name(N1)
-            .cpus(8)
-            .coresPerSocket(8)
-            .realMemoryMiB(4000)
-            .gres("gpu:2,shard:8")
-            .build();
-    Parameter types = Parameter.builder().name("GresTypes").value("gpu,shard").build();
-    cluster.configure(
-        config ->
-            config
-                .nodes(List.of(node))
-                .parameters(List.of(types))
-                .selectTypeParameters(Integer.decode(parameters)));
-    GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
-    GresLine shards =
-        GresLine.builder().name("shard").count(4).flags(GresFlag.HAS_FILE.bit()).build();
-    cluster.register(
-        N1,
-        told ->
-            told.cpus(8).coresPerSocket(8).realMemoryMiB(4000).gres(List.of(gpus, shards, shards)));
   }
 
   private String shared() {

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.ShardedNode;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
@@ -27,6 +29,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ExplainerTest {
   private static final Uid OWNER = Uid.of(2001);
@@ -113,6 +117,31 @@ class ExplainerTest {
 
     cluster.configure(config -> config.privateData(PrivateDataFlag.NODES.bit()));
     assertFalse(text(explain(id, OWNER)).contains("fan"));
+  }
+
+  @Test
+  void aJobOnADrainingNodeIsNoSecondCondition() {
+    JobId first = cluster.accepted(job().requiredNodes("n1"));
+    cluster.schedule();
+    assertNotNull(cluster.job(first).startTime());
+    JobId id = cluster.accepted(job().minNodes(2).maxNodes(2));
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+
+    assertEquals(
+        List.of("ReqNodeNotAvail"),
+        explain(id, OWNER).conditions().stream().map(Condition::reason).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shard:1, gpu:2, 1 gpu", "gpu:2, shard:1, 0 shard"})
+  void aGpuIsFreeWholeOrInShardsButNotBoth(String held, String asked, String free) {
+    ShardedNode.use(cluster, "0x14");
+    cluster.accepted(job().tresPerNode("gres:" + held));
+    cluster.schedule();
+    JobId id = cluster.accepted(job().tresPerNode("gres:" + asked));
+
+    String line = explain(id, OWNER).conditions().get(0).details().get(1);
+    assertTrue(line.startsWith("free on") && line.endsWith(", " + free), line);
   }
 
   @Test

@@ -68,6 +68,27 @@ public record Gres(Map<GresKind, GresAmount> amounts) {
     return new Gres(rest);
   }
 
+  /**
+   * What of this nobody holds or can have: the GPUs of which shares are held, and the shares of
+   * GPUs that are held in another way.
+   */
+  public Gres barredBy(Gres held) {
+    Map<GresKind, GresAmount> barred = new LinkedHashMap<>();
+    amounts.forEach(
+        (kind, amount) -> {
+          BitString used = BitString.EMPTY;
+          for (GresKind other : held.amounts.keySet()) {
+            if (other.devicesOf().equals(kind.devicesOf()) && !other.name().equals(kind.name())) {
+              used = used.or(held.of(other).devices());
+            }
+          }
+          if (amount.devices().intersects(used)) {
+            barred.put(kind, amount.on(used));
+          }
+        });
+    return new Gres(barred);
+  }
+
   public boolean fitsIn(Gres other) {
     return amounts.entrySet().stream()
         .allMatch(one -> one.getValue().fitsIn(other.of(one.getKey())));

@@ -101,6 +101,17 @@ public record GresAmount(long count, BitString devices, Longs perDevice) {
     return true;
   }
 
+  /** The part of it that is on these devices. */
+  GresAmount on(BitString some) {
+    BitString common = devices.and(some);
+    if (perDevice.isEmpty()) {
+      return of(common);
+    }
+    long[] parts = new long[perDevice.size()];
+    common.indices().forEach(i -> parts[i] = perDevice.get(i));
+    return ofParts(parts);
+  }
+
   /** True if a device is in both, and at least one has it whole. */
   boolean overlaps(GresAmount other) {
     boolean parts = !perDevice.isEmpty() && !other.perDevice.isEmpty();

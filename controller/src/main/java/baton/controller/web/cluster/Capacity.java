@@ -1,8 +1,8 @@
 package baton.controller.web.cluster;
 
 /**
- * How much there is of a resource. What is neither allocated nor free is reserved, or on nodes that
- * take no new jobs.
+ * How much there is of a resource. What is neither allocated nor free is reserved, used in shares,
+ * or on nodes that take no new jobs.
  */
 public record Capacity(long total, long allocated, long free) {
   static final Capacity NONE = new Capacity(0, 0, 0);

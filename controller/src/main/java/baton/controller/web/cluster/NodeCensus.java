@@ -70,7 +70,7 @@ final class NodeCensus {
             .reserving(reserved.idleCpus(node, holdings)),
         Capacity.of(offered.memoryMiB(), info.allocatedMemory(), takesJobs),
         Capacity.of(gpus(offered.gres()), gpus(held), takesJobs)
-            .reserving(reserved.idleGpus(node, holdings)),
+            .reserving(reserved.idleGpus(node, holdings) + gpus(offered.gres().barredBy(held))),
         offered.gres().amounts().keySet().stream()
             .filter(kind -> GresKind.isGpu(kind.name()) && kind.type() != null)
             .map(GresKind::type)

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.ShardedNode;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
@@ -75,6 +76,17 @@ final class ClusterEndpointsTest {
 
     cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
     assertEquals(List.of("n1"), names(BOB, "state", "draining"));
+  }
+
+  @Test
+  void aGpuWithAShardInUseIsNotFree() {
+    Fixture sharded = Fixture.withNodes(1);
+    ShardedNode.use(sharded, "0x14");
+    sharded.accepted(Fixture.batch().tresPerNode("gres:shard:1"));
+    sharded.schedule();
+
+    ApiCall call = Calls.by(BOB, sharded.state(), sharded.now(), "name", "n1");
+    assertEquals(new Capacity(2, 0, 1), endpoints.node(call).node().gpus());
   }
 
   @Test
