@@ -25,6 +25,8 @@ enum Advice {
   COMPONENTS_EXCEED_LIMIT("Use fewer or smaller components, or another " + ACCOUNT_OR_QOS + "."),
   COMPONENTS_LACK_NODES("Use fewer or smaller components, or other partitions."),
   AVOID_RESERVED_NODES("Wait for the reservation to end, or ask for other nodes."),
+  FIT_INTO_GAP(
+      "Ask for other nodes, or shorten it: scontrol update JobId=" + JOB + " TimeLimit=TIME"),
   END_BEFORE_RESERVATION(
       "Wait for the reservation to end, or shorten the job so that it ends before.");
 

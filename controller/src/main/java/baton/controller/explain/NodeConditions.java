@@ -40,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -128,7 +129,8 @@ final class NodeConditions {
             && mayBlame
             && NodeSelector.find(inquiry.pool().idle(), job, partition, reserved) == null;
     if (fitsUnreserved || lacksUnreserved) {
-      found.add(reservations.others(suitable.stream().map(Node::name).collect(Collectors.toSet())));
+      Set<NodeName> names = suitable.stream().map(Node::name).collect(Collectors.toSet());
+      found.add(reservations.others(names, this::fitsOn));
     }
     boolean waitsForJobs =
         suitable.stream().anyMatch(node -> isBusy(node) && NodeLifecycle.isAvailable(state, node));

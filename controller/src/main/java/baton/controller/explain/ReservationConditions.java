@@ -119,8 +119,12 @@ final class ReservationConditions {
         .with(Outlook.WHEN_OTHERS_ACT);
   }
 
-  /** For a job that others' reservations keep from some of these nodes. */
-  Condition others(Set<NodeName> suitable) {
+  /**
+   * For a job that others' reservations keep from some of these nodes.
+   *
+   * @param fitsOn whether the job could run on some nodes, if they were idle and in service
+   */
+  Condition others(Set<NodeName> suitable, Predicate<Predicate<Node>> fitsOn) {
     Duration time = RequestShape.time(job, partition);
     List<Reservation> shown =
         state.reservations().values().stream()
@@ -129,6 +133,13 @@ final class ReservationConditions {
             .filter(one -> one.nodes().stream().anyMatch(suitable::contains))
             .sorted(Comparator.comparing(one -> Reservations.span(one, now).start()))
             .toList();
+    long least = job.request().timeMinMinutes();
+    Duration shortest = least > 0 && least < time.toMinutes() ? Duration.ofMinutes(least) : time;
+    ReservedNodes atBest = ReservedNodes.atBest(state, job, partition, now, shortest);
+    if (job.request().reservation() == null
+        && (atBest.hindrance() != null || !fitsOn.test(node -> atBest.isOpen(node.name())))) {
+      return noGap(shown.stream().filter(one -> Reservations.leavesNoGap(one, shortest)).toList());
+    }
     Condition found =
         condition(JobReason.NODE_NOT_AVAILABLE, "Nodes that the job needs are reserved.")
             .with(Advice.AVOID_RESERVED_NODES);
@@ -141,10 +152,21 @@ final class ReservationConditions {
                       .formatted(shown.get(0).name().value(), Words.when(first, now)))
               .with(Advice.END_BEFORE_RESERVATION);
     }
-    boolean floats = ReservedNodes.floatsInTheWay(state, job, partition, now, time);
-    return found
-        .with(floats ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
-        .with(Words.some(shown.stream().map(this::line), shown.size()));
+    return found.with(Outlook.YES).with(Words.some(shown.stream().map(this::line), shown.size()));
+  }
+
+  private static Condition noGap(List<Reservation> shown) {
+    return condition(
+            JobReason.NODE_NOT_AVAILABLE,
+            "Reservations never leave the nodes that the job needs free for its whole time limit.")
+        .with(Outlook.WHEN_OTHERS_ACT)
+        .with(Advice.FIT_INTO_GAP)
+        .with(Words.some(shown.stream().map(ReservationConditions::gapLine), shown.size()));
+  }
+
+  private static String gapLine(Reservation one) {
+    return "%s leaves its nodes free for at most %s"
+        .formatted(one.name().value(), Words.span(Reservations.longestGap(one).orElseThrow()));
   }
 
   private String line(Reservation one) {

@@ -91,6 +91,33 @@ public final class Reservations {
         reservation.end().atZone(zone).plusDays(days).toInstant());
   }
 
+  /** The longest time for which it will ever leave its nodes free; empty if it ends for good. */
+  public static Optional<Duration> longestGap(Reservation reservation) {
+    if (has(reservation, ReservationFlag.FLOATING)) {
+      long minutes = reservation.durationMinutes();
+      return minutes == 0 || minutes == NoVal.NO_VAL
+          ? Optional.empty()
+          : Optional.of(Duration.ofSeconds(reservation.floatsBySeconds()));
+    }
+    if (!hasAny(reservation, ReservationFlag.REPEATING)) {
+      return Optional.empty();
+    }
+    int days =
+        Stream.of(DayOfWeek.values()).mapToInt(day -> daysToNext(reservation, day)).max().orElse(0);
+    Duration period = has(reservation, ReservationFlag.HOURLY) ? HOUR : Duration.ofDays(days);
+    // PURGE_COMP may end it soon after it begins
+    Duration gap =
+        has(reservation, ReservationFlag.PURGE_WHEN_IDLE)
+            ? period
+            : period.minus(Duration.between(reservation.start(), reservation.end()));
+    return Optional.of(gap.isNegative() ? Duration.ZERO : gap);
+  }
+
+  /** True if a job of this length fits neither between its times nor after them. */
+  public static boolean leavesNoGap(Reservation reservation, Duration time) {
+    return longestGap(reservation).filter(gap -> gap.compareTo(time) < 0).isPresent();
+  }
+
   /** For one that does not come hourly. */
   static int daysToNext(Reservation reservation, DayOfWeek today) {
     int days = WEEK_DAYS;

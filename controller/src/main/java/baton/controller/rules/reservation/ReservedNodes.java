@@ -230,6 +230,17 @@ public final class ReservedNodes {
             .anyMatch(one -> Reservations.span(one, now).overlaps(now, now.plus(time)));
   }
 
+  /**
+   * What is left to a job without a reservation however long it waits: reservations that repeat or
+   * float keep their nodes if they leave no gap of this time.
+   */
+  public static ReservedNodes atBest(
+      ClusterState state, Job job, Partition partition, Instant now, Duration time) {
+    List<Reservation> lasting =
+        closedTo(state, job).stream().filter(one -> Reservations.leavesNoGap(one, time)).toList();
+    return outside(lasting, partition, now, now, now.plus(time));
+  }
+
   private void close(Reservation one) {
     if (Reservations.hasWholeNodes(one)) {
       closed.addAll(one.nodes());
