@@ -8,7 +8,14 @@ import java.util.Map;
 
 /** The records of the jobs that {@code --wait} names, as far as the stream has shown them. */
 final class AwaitedJobs {
-  private final Map<JobSelector, Map<String, JobEvent>> records = new HashMap<>();
+  /** All that is kept of a record, because an array may have a million. */
+  private enum Result {
+    UNFINISHED,
+    SUCCEEDED,
+    FAILED
+  }
+
+  private final Map<JobSelector, Map<String, Result>> records = new HashMap<>();
 
   AwaitedJobs(List<JobSelector> named) {
     named.forEach(id -> records.put(id, new HashMap<>()));
@@ -18,7 +25,7 @@ final class AwaitedJobs {
     records.forEach(
         (id, known) -> {
           if (job.matches(id)) {
-            known.put(job.key(), job);
+            known.put(job.key(), result(id, job));
           } else {
             known.remove(job.key()); // the task has left its array's record
           }
@@ -28,7 +35,7 @@ final class AwaitedJobs {
   /** Before a new snapshot. It may lack a job that had not ended, whose result is then unknown. */
   void forgetUnfinished() {
     records.values().stream()
-        .filter(known -> !known.values().stream().allMatch(JobEvent::isFinal))
+        .filter(known -> known.containsValue(Result.UNFINISHED))
         .forEach(Map::clear);
   }
 
@@ -38,17 +45,20 @@ final class AwaitedJobs {
 
   boolean haveEnded() {
     return records.values().stream()
-        .allMatch(known -> !known.isEmpty() && known.values().stream().allMatch(JobEvent::isFinal));
+        .allMatch(known -> !known.isEmpty() && !known.containsValue(Result.UNFINISHED));
   }
 
   boolean haveSucceeded() {
-    return records.entrySet().stream()
-        .allMatch(
-            one -> one.getValue().values().stream().allMatch(job -> succeeded(one.getKey(), job)));
+    return records.values().stream()
+        .flatMap(known -> known.values().stream())
+        .allMatch(Result.SUCCEEDED::equals);
   }
 
-  private static boolean succeeded(JobSelector id, JobEvent job) {
+  private static Result result(JobSelector id, JobEvent job) {
+    if (!job.isFinal()) {
+      return Result.UNFINISHED;
+    }
     boolean otherTaskFailed = id.task() == null && Boolean.TRUE.equals(job.arrayFailed());
-    return job.state().equals("COMPLETED") && !otherTaskFailed;
+    return job.state().equals("COMPLETED") && !otherTaskFailed ? Result.SUCCEEDED : Result.FAILED;
   }
 }

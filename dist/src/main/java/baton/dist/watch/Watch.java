@@ -22,7 +22,7 @@ import java.util.Map;
  * and what a resumed stream repeats is not printed again.
  */
 final class Watch implements ApiClient.Listener {
-  private static final int MOST_REMEMBERED = 100_000;
+  static final int MOST_REMEMBERED = 100_000;
 
   /** Allows for a controller whose clock is behind this host's. */
   private static final Duration CLOCK_SLACK = Duration.ofMinutes(1);
@@ -78,7 +78,13 @@ final class Watch implements ApiClient.Listener {
         inSnapshot = true;
         awaited.forgetUnfinished();
       }
-      case "job", "node" -> unconfirmed.add(event);
+      case "job", "node" -> {
+        unconfirmed.add(event);
+        // A snapshot has no bookmarks, and that of a million jobs does not fit in the heap.
+        if (inSnapshot && unconfirmed.size() >= MOST_REMEMBERED) {
+          confirm();
+        }
+      }
       case "bookmark" -> {
         confirm();
         return goesOn();

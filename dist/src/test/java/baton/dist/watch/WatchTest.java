@@ -2,14 +2,17 @@ package baton.dist.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.rules.job.JobSelector;
+import baton.controller.web.events.JobEvent;
 import baton.dist.client.ServerEvent;
 import baton.dist.console.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.ref.WeakReference;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -124,6 +127,35 @@ class WatchTest {
     send(watch, SNAPSHOT, endedAt(1, STARTED + 300), endedAt(3, STARTED + 590), SYNCED);
 
     assertEquals(List.of("ID", "2", "3"), printedIds());
+  }
+
+  @Test
+  void aHugeSnapshotIsPrintedBeforeItsEnd() throws IOException {
+    Watch watch = watch(List.of(), Watch.Until.SYNCED);
+    ServerEvent job = job(7, "PENDING", "");
+    send(watch, SNAPSHOT);
+    for (int i = 0; i < Watch.MOST_REMEMBERED; i++) {
+      assertTrue(send(watch, job));
+    }
+
+    assertEquals(List.of("ID", "7"), printedIds());
+  }
+
+  @Test
+  void aWaitDoesNotKeepTheEventsOfItsTasks() throws IOException {
+    AwaitedJobs awaited = new AwaitedJobs(List.of(JobSelector.parse("7").orElseThrow()));
+    WeakReference<JobEvent> task = added(awaited, job(8, "COMPLETED", ",\"array_job_id\":7"));
+    System.gc();
+
+    assertNull(task.get());
+    assertTrue(awaited.haveEnded());
+  }
+
+  private static WeakReference<JobEvent> added(AwaitedJobs awaited, ServerEvent event)
+      throws IOException {
+    JobEvent job = event.as(JobEvent.class);
+    awaited.add(job);
+    return new WeakReference<>(job);
   }
 
   private static ServerEvent endedAt(int id, long time) {
