@@ -6,6 +6,7 @@ import baton.controller.model.Allocation;
 import baton.controller.model.Association;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.Node;
 import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.flag.PrivateDataFlag;
@@ -50,8 +51,20 @@ final class LimitConditions {
     if (scheduler.lacksQos(job)) {
       found.add(condition(JobReason.INVALID_QOS));
     }
-    limits.of(job, partition, free).forEach(limit -> found.add(explain(job, partition, limit)));
+    for (ExceededLimit limit : limits.of(job, partition, free)) {
+      boolean isHopeless =
+          limit.relief() == Relief.OTHER_NODES
+              && limits.holdsOnAny(limit, job, partition, suitable(job, partition));
+      found.add(explain(job, partition, isHopeless ? limit.with(Relief.NONE) : limit));
+    }
     return found;
+  }
+
+  private List<Node> suitable(Job job, Partition partition) {
+    return partition.members().stream()
+        .flatMap(name -> inquiry.state.nodes().get(name).stream())
+        .filter(new SuitableNodes(inquiry.state.config(), job.request()))
+        .toList();
   }
 
   private Condition explain(Job job, Partition partition, ExceededLimit limit) {

@@ -23,6 +23,8 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
@@ -80,6 +82,35 @@ class ExplainedCasesTest {
     assertEquals("main", answer.conditions().get(0).partition());
     assertTrue(answer.summary().contains("is ready in partition other"), answer.summary());
     assertStarts(id);
+  }
+
+  @Test
+  void tasksThatNeedMoreNodesThanALimitAllowsNeverStart() {
+    JobId id = cluster.accepted(job().minCpus(6).taskCount(6).maxNodes(0));
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+  }
+
+  @Test
+  void aWholeNodeNeverStartsIfEvenTheSmallestExceedsALimit() {
+    JobId id = cluster.accepted(job().maxNodes(1).shareMode(0));
+    redefine(N2, node -> node.realMemoryMiB(64_000));
+    limited.qos(one -> one.maxTresPerUser(TresAmounts.of("1=3")));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+  }
+
+  @Test
+  void aWholeNodeMayStartIfASmallerOneIsWithinTheLimit() {
+    JobId id = cluster.accepted(job().maxNodes(1).shareMode(0));
+    redefine(N2, node -> node.cpus(2).weight(100));
+    limited.qos(one -> one.maxTresPerUser(TresAmounts.of("1=3")));
+    Explanation answer = explain(id);
+    assertEquals(List.of("QOSMaxCpuPerUserLimit"), reasons(answer));
+    assertEquals(Outlook.YES, answer.waitingHelps());
   }
 
   @Test
@@ -616,6 +647,12 @@ class ExplainedCasesTest {
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertEquals(Outlook.NEVER, explain(id).waitingHelps());
     assertEquals(reason, explain(id).conditions().get(0).reason());
+  }
+
+  private void redefine(NodeName name, UnaryOperator<NodeDefinition.Builder> change) {
+    Node node = cluster.state().nodes().get(name).orElseThrow();
+    NodeDefinition next = change.apply(node.definition().toBuilder()).build();
+    cluster.show(state -> state.with(node.toBuilder().definition(next).build()));
   }
 
   private void assertStarts(JobId id) {

@@ -86,7 +86,7 @@ public record ExceededLimit(
     return others.stream().anyMatch(other -> other.tres == tres && other.rule.equals(rule));
   }
 
-  ExceededLimit with(Relief next) {
+  public ExceededLimit with(Relief next) {
     return new ExceededLimit(reason, rule, tres, limit, used, needed, next);
   }
 }

@@ -4,16 +4,21 @@ import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.limit.ExceededLimit.Measure;
 import baton.controller.rules.limit.ExceededLimit.Relief;
 import baton.controller.rules.tres.JobTres;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * All limits that hold a job, where {@link StartLimits} names the first. What would lift each is
@@ -49,13 +54,8 @@ public final class ExceededLimits {
     Allocation given = free != null ? free : likely;
     LimitedJob whole = LimitedJob.of(present, job, partition.name());
     LimitedJob started = scheduler.asStarted(job, partition.name());
-    boolean mayShrink = StartLimits.mayShrink(job, partition);
-    LimitedJob asked = mayShrink ? started : whole;
-    long least = Math.max(1, job.request().timeMinMinutes());
-    // a job without a time limit is shortened only by its --time-min or its deadline
-    boolean shrinks =
-        mayShrink && (job.request().timeMinMinutes() != 0 || job.request().deadline() != null);
-    LimitedJob shortest = shrinks ? LimitedJob.of(present, job, partition.name(), least) : whole;
+    LimitedJob asked = StartLimits.mayShrink(job, partition) ? started : whole;
+    LimitedJob shortest = shortest(job, partition);
 
     List<ExceededLimit> found = selected(present, started, partition, given, free != null);
     for (ExceededLimit one : unselected(present, whole, asked, partition, likely)) {
@@ -80,6 +80,40 @@ public final class ExceededLimits {
           return one.isAmong(spent) ? one.with(Relief.USAGE_DECAYS) : one;
         });
     return found;
+  }
+
+  /**
+   * True if no other nodes would take the job below a limit that it exceeds alone.
+   *
+   * @param suitable all nodes that could be among the job's
+   */
+  public boolean holdsOnAny(
+      ExceededLimit limit, Job job, Partition partition, List<Node> suitable) {
+    Allocation likely = prospect.of(job, partition).orElse(null);
+    // a lower bound of the sums says nothing about these two
+    Measure measure = limit.rule().measure();
+    if (likely == null || measure == Measure.LEAST_AMOUNT || measure == Measure.AMOUNT_PER_NODE) {
+      return false;
+    }
+    // a job that names some nodes may get others besides them
+    Set<NodeName> names = suitable.stream().map(Node::name).collect(Collectors.toSet());
+    if (!likely.nodes().stream().allMatch(share -> names.contains(share.node()))) {
+      return false;
+    }
+    JobTres least = new LeastTres(state, job, partition, likely, suitable).amounts();
+    BitSet nodes = further((int) least.tres().nodes());
+    return limit.isAmong(check(unused, shortest(job, partition), least, nodes));
+  }
+
+  private LimitedJob shortest(Job job, Partition partition) {
+    JobRequest request = job.request();
+    // a job without a time limit is shortened only by its --time-min or its deadline
+    boolean shrinks =
+        StartLimits.mayShrink(job, partition)
+            && (request.timeMinMinutes() != 0 || request.deadline() != null);
+    return shrinks
+        ? LimitedJob.of(present, job, partition.name(), Math.max(1, request.timeMinMinutes()))
+        : LimitedJob.of(present, job, partition.name());
   }
 
   /** What is checked before nodes are selected. */
@@ -114,13 +148,18 @@ public final class ExceededLimits {
     if (given == null) {
       return new ArrayList<>();
     }
-    BitSet further = new BitSet();
-    further.set(state.order().size(), state.order().size() + given.nodes().size());
     return check(
         books,
         limited,
         JobTres.judged(state, limited.job(), partition, given),
-        known ? books.use().nodes(given) : further);
+        known ? books.use().nodes(given) : further(given.nodes().size()));
+  }
+
+  /** So many nodes that no running job has. */
+  private BitSet further(int count) {
+    BitSet nodes = new BitSet();
+    nodes.set(state.order().size(), state.order().size() + count);
+    return nodes;
   }
 
   private static List<ExceededLimit> check(

@@ -1,0 +1,104 @@
+package baton.controller.rules.limit;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
+import baton.controller.model.TresKind;
+import baton.controller.model.resource.Tres;
+import baton.controller.rules.tres.JobTres;
+import baton.controller.rules.tres.OtherTres;
+import baton.controller.rules.tres.TresId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+
+/**
+ * What a job counts for at least, whichever nodes it gets: as few as the largest allow, each as
+ * small as the smallest. No selection need reach this bound.
+ */
+final class LeastTres {
+  private final ClusterState state;
+  private final Partition partition;
+  private final JobRequest request;
+  private final Allocation likely;
+  private final JobTres asked;
+  private final JobTres given;
+  private final List<Amounts> offers;
+
+  /**
+   * For a job in a partition.
+   *
+   * @param likely one selection for it, which shows how its request is counted
+   * @param suitable all nodes that could be among the job's
+   */
+  LeastTres(
+      ClusterState state, Job job, Partition partition, Allocation likely, List<Node> suitable) {
+    this.state = state;
+    this.partition = partition;
+    this.request = job.request();
+    this.likely = likely;
+    this.asked = JobTres.asked(state, request, partition);
+    this.given = JobTres.judged(state, job, partition, likely);
+    this.offers = suitable.stream().map(this::offer).toList();
+  }
+
+  JobTres amounts() {
+    long nodes = Math.max(request.minNodes(), nodesFor(TresId.CPU));
+    for (TresKind kind : asked.others().amounts().keySet()) {
+      nodes = Math.max(nodes, nodesFor(kind.id()));
+    }
+    nodes = Math.min(nodes, given.tres().nodes());
+    Map<TresKind, Long> others = new LinkedHashMap<>();
+    for (TresKind kind : given.others().amounts().keySet()) {
+      others.put(kind, least(kind.id(), nodes));
+    }
+    long cpus = least(TresId.CPU, nodes);
+    return JobTres.billed(
+        state, partition, new Tres(nodes, cpus, memoryMiB(nodes, cpus)), new OtherTres(others));
+  }
+
+  /** Zero for what nodes do not have, such as a license. */
+  private long nodesFor(long tres) {
+    long most = offered(tres).getMax();
+    return most <= 0 ? 0 : ((long) asked.of(tres) + most - 1) / most;
+  }
+
+  private long least(long tres, long nodes) {
+    long ofNodes = getsAll(tres) ? nodes * offered(tres).getMin() : 0;
+    return Math.min((long) given.of(tres), Math.max((long) asked.of(tres), ofNodes));
+  }
+
+  private boolean getsAll(long tres) {
+    return likely.wholeNode() == 1
+        && (long) given.of(tres)
+            == likely.nodes().stream()
+                .flatMap(share -> state.nodes().get(share.node()).stream())
+                .mapToLong(node -> offer(node).of(tres))
+                .sum();
+  }
+
+  /** Zero unless it is plainly so much for each CPU or node. */
+  private long memoryMiB(long nodes, long cpus) {
+    long each = request.memoryMiB();
+    Tres counted = given.tres();
+    boolean perCpu = request.memoryPerCpu();
+    boolean isPlain = counted.memoryMiB() == each * (perCpu ? counted.cpus() : counted.nodes());
+    return isPlain ? each * (perCpu ? cpus : nodes) : 0;
+  }
+
+  private LongSummaryStatistics offered(long tres) {
+    return offers.stream().mapToLong(offer -> offer.of(tres)).summaryStatistics();
+  }
+
+  private Amounts offer(Node node) {
+    return Amounts.of(
+        new Tres(1, NodeResources.effectiveCpus(node.definition()), 0),
+        OtherTres.ofNodes(state.accounting(), List.of(node.definition())),
+        0);
+  }
+}
