@@ -12,6 +12,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.fit.ReservationFit;
+import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.queue.RequestShape;
@@ -137,7 +138,8 @@ final class ReservationConditions {
     Duration shortest = least > 0 && least < time.toMinutes() ? Duration.ofMinutes(least) : time;
     ReservedNodes atBest = ReservedNodes.atBest(state, job, partition, now, shortest);
     if (job.request().reservation() == null
-        && (atBest.hindrance() != null || !fitsOn.test(node -> atBest.isOpen(node.name())))) {
+        && (atBest.hindrance() != null || !fitsOn.test(node -> atBest.isOpen(node.name())))
+        && !isDrawnInLater(time, fitsOn)) {
       return noGap(shown.stream().filter(one -> Reservations.leavesNoGap(one, shortest)).toList());
     }
     Condition found =
@@ -153,6 +155,13 @@ final class ReservationConditions {
               .with(Advice.END_BEFORE_RESERVATION);
     }
     return found.with(Outlook.YES).with(Words.some(shown.stream().map(this::line), shown.size()));
+  }
+
+  /** A job that is too long for the rest of a magnetic reservation may fit into its next time. */
+  private boolean isDrawnInLater(Duration time, Predicate<Predicate<Node>> fitsOn) {
+    return MagneticReservations.of(state).drawingNextTime(job.request(), time).stream()
+        .map(one -> ReservedNodes.within(state, one))
+        .anyMatch(its -> fitsOn.test(node -> its.isOpen(node.name())));
   }
 
   private static Condition noGap(List<Reservation> shown) {

@@ -8,6 +8,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.forecast.Forecaster;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.Requester;
@@ -71,22 +72,43 @@ class ReservationGapsTest {
     assertEquals(List.of(), explain(id).conditions().get(0).details());
   }
 
+  /** It holds for 16 hours a day, of which 6 are left. */
+  @ParameterizedTest
+  @CsvSource({"alice, 10, YES", "alice, 17, WHEN_OTHERS_ACT", "root, 10, WHEN_OTHERS_ACT"})
+  void aJobNeedsNoGapIfTheNextTimeDrawsItIn(String users, long hours, Outlook expected) {
+    cluster.configure(config -> config.release("25.11"));
+    long flags = ReservationFlag.DAILY.bit() | ReservationFlag.MAGNETIC.bit();
+    reserve(
+        course("n[1-2]").flags(flags).users(users).start(cluster.now()).durationMinutes(16 * 60));
+    cluster.pass(10 * 3600);
+    JobId id = cluster.accepted(job(hours).userName("alice"));
+    cluster.schedule();
+
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertEquals(expected, explain(id).waitingHelps());
+    assertEquals(expected == Outlook.YES, startsInTheForecast(id));
+  }
+
   private void reserve(ReservationFlag flag, String nodes) {
-    ReservationChanges changes =
-        ReservationChanges.builder()
-            .name("course")
-            .nodes(nodes)
-            .users("root")
-            .flags(flag.bit())
-            .start(cluster.now().plusSeconds(3600))
-            .durationMinutes(240)
-            .build();
+    reserve(course(nodes).flags(flag.bit()));
+  }
+
+  private ReservationChanges.Builder course(String nodes) {
+    return ReservationChanges.builder()
+        .name("course")
+        .nodes(nodes)
+        .users("root")
+        .start(cluster.now().plusSeconds(3600))
+        .durationMinutes(240);
+  }
+
+  private void reserve(ReservationChanges.Builder changes) {
     cluster.apply(
         UpdateReservation.builder()
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .create(true)
-            .changes(changes)
+            .changes(changes.build())
             .build());
     assertEquals(1, cluster.state().reservations().size());
   }

@@ -9,6 +9,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Behaviour;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -73,6 +74,15 @@ public final class MagneticReservations {
       }
     }
     return drawn;
+  }
+
+  /** Those that repeat, and would draw in a job of this length when they next begin. */
+  public List<Reservation> drawingNextTime(JobRequest request, Duration time) {
+    return all.stream()
+        .filter(one -> Reservations.hasAny(one, ReservationFlag.REPEATING))
+        .filter(one -> ReservationAccess.isOpenTo(state, one, request))
+        .filter(one -> lastsUntil(one, one.start().plus(time)))
+        .toList();
   }
 
   private boolean lastsUntil(Reservation reservation, Instant end) {
