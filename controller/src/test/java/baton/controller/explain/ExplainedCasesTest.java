@@ -104,6 +104,27 @@ class ExplainedCasesTest {
   }
 
   @Test
+  void allMemoryNeverStartsIfEvenTheSmallestSuitableNodeExceedsALimit() {
+    JobId id = wantsAllMemory(job().taskCount(2).cpusPerTask(1).excludedNodes("n2"));
+    assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+  }
+
+  @Test
+  void allMemoryMayStartIfASmallerNodeIsWithinTheLimit() {
+    Explanation answer = explain(wantsAllMemory(job()));
+    assertEquals(List.of("QOSMaxMemoryPerUser"), reasons(answer));
+    assertEquals(Outlook.YES, answer.waitingHelps());
+  }
+
+  @Test
+  void aTaskNeverStartsIfTheCoresOfItsOnlyNodeExceedALimit() {
+    JobId id = cluster.accepted(job().minCpus(3).cpusPerTask(3).maxNodes(0).requiredNodes("n1"));
+    redefine(N1, node -> node.cpus(8).threadsPerCore(2));
+    limited.qos(one -> one.maxTresPerUser(TresAmounts.of("1=3")));
+    assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+  }
+
+  @Test
   void aWholeNodeMayStartIfASmallerOneIsWithinTheLimit() {
     JobId id = cluster.accepted(job().maxNodes(1).shareMode(0));
     redefine(N2, node -> node.cpus(2).weight(100));
@@ -647,6 +668,16 @@ class ExplainedCasesTest {
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertEquals(Outlook.NEVER, explain(id).waitingHelps());
     assertEquals(reason, explain(id).conditions().get(0).reason());
+  }
+
+  /** A job with --mem=0 under a limit that only n2, the scheduler's last choice, is within. */
+  private JobId wantsAllMemory(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request.maxNodes(0).memoryPerCpu(false).memoryMiB(0));
+    // until it has nodes, it counts for the memory of the partition's first
+    limited.partition(one -> one.members(List.of(N2, N1)));
+    redefine(N1, node -> node.realMemoryMiB(64_000));
+    limited.qos(one -> one.maxTresPerUser(TresAmounts.of("2=2000")));
+    return id;
   }
 
   private void redefine(NodeName name, UnaryOperator<NodeDefinition.Builder> change) {

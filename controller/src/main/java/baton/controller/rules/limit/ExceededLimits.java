@@ -100,6 +100,14 @@ public final class ExceededLimits {
     if (!likely.nodes().stream().allMatch(share -> names.contains(share.node()))) {
       return false;
     }
+    JobRequest request = job.request();
+    boolean takesOneNode =
+        request.maxNodes() == 1
+            || request.minCpus() == 1
+            || request.minCpus() == request.cpusPerTask();
+    if (takesOneNode && suitable.size() == 1) {
+      return true;
+    }
     JobTres least = new LeastTres(state, job, partition, likely, suitable).amounts();
     BitSet nodes = further((int) least.tres().nodes());
     return limit.isAmong(check(unused, shortest(job, partition), least, nodes));

@@ -9,6 +9,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.TresKind;
 import baton.controller.model.resource.Tres;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.OtherTres;
 import baton.controller.rules.tres.TresId;
@@ -74,16 +75,23 @@ final class LeastTres {
   }
 
   private boolean getsAll(long tres) {
-    return likely.wholeNode() == 1
-        && (long) given.of(tres)
-            == likely.nodes().stream()
-                .flatMap(share -> state.nodes().get(share.node()).stream())
-                .mapToLong(node -> offer(node).of(tres))
-                .sum();
+    return likely.wholeNode() == 1 && isWhole(tres);
   }
 
-  /** Zero unless it is plainly so much for each CPU or node. */
+  /** True if the likely selection has all that its nodes offer of this. */
+  private boolean isWhole(long tres) {
+    return (long) given.of(tres)
+        == likely.nodes().stream()
+            .flatMap(share -> state.nodes().get(share.node()).stream())
+            .mapToLong(node -> offer(node).of(tres))
+            .sum();
+  }
+
+  /** Zero unless it is plainly all of each node's, or so much for each CPU or node. */
   private long memoryMiB(long nodes, long cpus) {
+    if (NodeCapacity.wantsAllMemory(request) && isWhole(TresId.MEMORY)) {
+      return nodes * offered(TresId.MEMORY).getMin();
+    }
     long each = request.memoryMiB();
     Tres counted = given.tres();
     boolean perCpu = request.memoryPerCpu();
@@ -96,8 +104,9 @@ final class LeastTres {
   }
 
   private Amounts offer(Node node) {
+    long memoryMiB = NodeResources.offeredBy(node.definition()).memoryMiB();
     return Amounts.of(
-        new Tres(1, NodeResources.effectiveCpus(node.definition()), 0),
+        new Tres(1, NodeResources.effectiveCpus(node.definition()), memoryMiB),
         OtherTres.ofNodes(state.accounting(), List.of(node.definition())),
         0);
   }
