@@ -39,6 +39,11 @@ final class AwaitedJobs {
         .forEach(Map::clear);
   }
 
+  /** After a snapshot broke off. The tasks that it showed may all have ended, but not the rest. */
+  void forgetAll() {
+    records.values().forEach(Map::clear);
+  }
+
   boolean hasSeen(String id) {
     return JobSelector.parse(id).map(records::get).filter(known -> !known.isEmpty()).isPresent();
   }

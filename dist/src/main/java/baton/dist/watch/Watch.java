@@ -51,6 +51,7 @@ final class Watch implements ApiClient.Listener {
 
   private long skipsEndsBefore;
   private boolean inSnapshot;
+  private boolean hasPartOfSnapshot;
   private boolean interrupted;
   private int exitCode = ExitCode.DONE;
 
@@ -76,13 +77,18 @@ final class Watch implements ApiClient.Listener {
     switch (event.name()) {
       case "snapshot" -> {
         inSnapshot = true;
-        awaited.forgetUnfinished();
+        if (hasPartOfSnapshot) {
+          awaited.forgetAll();
+        } else {
+          awaited.forgetUnfinished();
+        }
       }
       case "job", "node" -> {
         unconfirmed.add(event);
         // A snapshot has no bookmarks, and that of a million jobs does not fit in the heap.
         if (inSnapshot && unconfirmed.size() >= MOST_REMEMBERED) {
           confirm();
+          hasPartOfSnapshot = true;
         }
       }
       case "bookmark" -> {
@@ -92,6 +98,7 @@ final class Watch implements ApiClient.Listener {
       case "synced" -> {
         confirm();
         inSnapshot = false;
+        hasPartOfSnapshot = false;
         lines.synced(event);
         return allAreKnown(event.as(Synced.class)) && goesOn() && until != Until.SYNCED;
       }

@@ -142,6 +142,20 @@ class WatchTest {
   }
 
   @Test
+  void aPartOfASnapshotDoesNotDecideAWait() throws IOException {
+    Watch watch = waitingFor("7");
+    ServerEvent task = job(8, "COMPLETED", ",\"array_job_id\":7");
+    send(watch, SNAPSHOT);
+    for (int i = 0; i < Watch.MOST_REMEMBERED; i++) {
+      send(watch, task);
+    }
+    watch.onInterruption("Lost.");
+    send(watch, SNAPSHOT, new ServerEvent("0-1", "synced", "{\"unknown\":[\"7\"]}"));
+
+    assertEquals(ExitCode.FAILED, watch.exitCode());
+  }
+
+  @Test
   void aWaitDoesNotKeepTheEventsOfItsTasks() throws IOException {
     AwaitedJobs awaited = new AwaitedJobs(List.of(JobSelector.parse("7").orElseThrow()));
     WeakReference<JobEvent> task = added(awaited, job(8, "COMPLETED", ",\"array_job_id\":7"));
