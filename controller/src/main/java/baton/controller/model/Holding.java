@@ -1,6 +1,7 @@
 package baton.controller.model;
 
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.Resources;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -41,6 +42,11 @@ public record Holding(
    */
   public Resources taken() {
     return suspended ? held.withoutCores() : held;
+  }
+
+  /** The GRES of several holdings on one node. A suspended job keeps its own. */
+  public static Gres gresOf(List<Holding> holdings) {
+    return holdings.stream().map(one -> one.held.gres()).reduce(Gres.NONE, Gres::plus);
   }
 
   /**

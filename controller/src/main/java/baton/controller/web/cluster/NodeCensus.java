@@ -53,11 +53,8 @@ final class NodeCensus {
     boolean available = NodeLifecycle.isAvailable(state, node);
     boolean takesJobs = available && !reserved.wholeNodes().contains(node.name());
     Resources offered = NodeResources.offeredBy(node);
-    Gres held = Gres.NONE;
     List<Holding> holdings = state.holdingsOn(node.name());
-    for (Holding holding : holdings) {
-      held = held.plus(holding.held().gres());
-    }
+    Gres held = Holding.gresOf(holdings);
     return new NodeRow(
         node.name().value(),
         NodeCondition.of(info, available).word(),

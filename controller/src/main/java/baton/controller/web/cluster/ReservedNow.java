@@ -49,7 +49,7 @@ record ReservedNow(Set<NodeName> wholeNodes, Map<NodeName, Resources> parts) {
     return (long) cores.cardinality() * NodeCapacity.cpusOfCore(node.definition());
   }
 
-  /** The same for GPUs. */
+  /** The same for GPUs. One with a shard in use is not idle. */
   long idleGpus(Node node, List<Holding> holdings) {
     Resources part = parts.getOrDefault(node.name(), Resources.NONE);
     long held =
@@ -58,6 +58,7 @@ record ReservedNow(Set<NodeName> wholeNodes, Map<NodeName, Resources> parts) {
             .filter(part::overlaps)
             .mapToLong(inside -> NodeCensus.gpus(inside.gres()))
             .sum();
-    return Math.max(0, NodeCensus.gpus(part.gres()) - held);
+    long shared = NodeCensus.gpus(part.gres().barredBy(Holding.gresOf(holdings)));
+    return Math.max(0, NodeCensus.gpus(part.gres()) - held - shared);
   }
 }

@@ -10,6 +10,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.ShardedNode;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
@@ -21,6 +22,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.Resources;
 import baton.controller.web.ApiCall;
 import baton.controller.web.ApiError;
@@ -86,6 +88,19 @@ final class ClusterEndpointsTest {
     sharded.schedule();
 
     ApiCall call = Calls.by(BOB, sharded.state(), sharded.now(), "name", "n1");
+    assertEquals(new Capacity(2, 0, 1), endpoints.node(call).node().gpus());
+
+    Gres offered = NodeResources.offeredBy(sharded.state().nodes().require(N1)).gres();
+    Gres inUse = offered.barredBy(Holding.gresOf(sharded.state().holdingsOn(N1)));
+    Reservation reserved =
+        Reservation.builder()
+            .name(ReservationName.of("held"))
+            .nodes(List.of(N1))
+            .start(sharded.now())
+            .end(sharded.now().plusSeconds(3600))
+            .cores(List.of(NodeResources.reserved(N1, Resources.NONE.withGres(inUse))))
+            .build();
+    call = Calls.by(BOB, sharded.state().with(reserved), sharded.now(), "name", "n1");
     assertEquals(new Capacity(2, 0, 1), endpoints.node(call).node().gpus());
   }
 
