@@ -4,6 +4,7 @@ import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.Node;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.QosId;
@@ -58,6 +59,15 @@ final class Inquiry {
     return prospects.computeIfAbsent(
         new Key(job.id(), job.qosId(), RequestShape.of(job, partition)),
         key -> Optional.ofNullable(NodeSelector.find(pool().idle(), job, partition)));
+  }
+
+  List<Node> members(Partition partition) {
+    return partition.members().stream().flatMap(name -> state.nodes().get(name).stream()).toList();
+  }
+
+  /** Those of the nodes that could be among a job's, whatever their state. */
+  List<Node> suitable(Job job, List<Node> nodes) {
+    return nodes.stream().filter(new SuitableNodes(state.config(), job.request())).toList();
   }
 
   /** The jobs that hold resources and that the viewer may see. */

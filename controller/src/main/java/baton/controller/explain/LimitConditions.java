@@ -6,7 +6,6 @@ import baton.controller.model.Allocation;
 import baton.controller.model.Association;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.Node;
 import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.flag.PrivateDataFlag;
@@ -51,20 +50,16 @@ final class LimitConditions {
     if (scheduler.lacksQos(job)) {
       found.add(condition(JobReason.INVALID_QOS));
     }
-    for (ExceededLimit limit : limits.of(job, partition, free)) {
-      boolean isHopeless =
-          limit.relief() == Relief.OTHER_NODES
-              && limits.holdsOnAny(limit, job, partition, suitable(job, partition));
+    List<ExceededLimit> exceeded = limits.of(job, partition, free);
+    List<ExceededLimit> onAnyNodes =
+        exceeded.stream().anyMatch(one -> one.relief() == Relief.OTHER_NODES)
+            ? limits.onAnyNodes(job, partition, inquiry.suitable(job, inquiry.members(partition)))
+            : List.of();
+    for (ExceededLimit limit : exceeded) {
+      boolean isHopeless = limit.relief() == Relief.OTHER_NODES && limit.isAmong(onAnyNodes);
       found.add(explain(job, partition, isHopeless ? limit.with(Relief.NONE) : limit));
     }
     return found;
-  }
-
-  private List<Node> suitable(Job job, Partition partition) {
-    return partition.members().stream()
-        .flatMap(name -> inquiry.state.nodes().get(name).stream())
-        .filter(new SuitableNodes(inquiry.state.config(), job.request()))
-        .toList();
   }
 
   private Condition explain(Job job, Partition partition, ExceededLimit limit) {

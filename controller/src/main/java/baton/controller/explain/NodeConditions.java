@@ -68,12 +68,10 @@ final class NodeConditions {
     this.partition = partition;
     this.present =
         inquiry.pool().during(inquiry.now, inquiry.now.plus(RequestShape.time(job, partition)));
-    this.members =
-        partition.members().stream().flatMap(name -> state.nodes().get(name).stream()).toList();
+    this.members = inquiry.members(partition);
     this.reservations = new ReservationConditions(inquiry, job, partition);
     this.attainable = members.stream().filter(reservations.attainable()).toList();
-    this.suitable =
-        attainable.stream().filter(new SuitableNodes(state.config(), job.request())).toList();
+    this.suitable = inquiry.suitable(job, attainable);
     this.free = NodeSelector.choose(present, job, partition).allocation();
   }
 
@@ -299,10 +297,7 @@ final class NodeConditions {
   private long barred(List<Node> nodes, GresKind kind) {
     long barred = 0;
     for (Node node : nodes) {
-      Gres held =
-          state.holdingsOn(node.name()).stream()
-              .map(holding -> holding.taken().gres())
-              .reduce(Gres.NONE, Gres::plus);
+      Gres held = Holding.gresOf(state.holdingsOn(node.name()));
       barred += Misfits.count(NodeResources.offeredBy(node).gres().barredBy(held), kind);
     }
     return barred;

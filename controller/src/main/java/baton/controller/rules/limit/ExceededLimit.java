@@ -82,7 +82,7 @@ public record ExceededLimit(
     }
   }
 
-  boolean isAmong(List<ExceededLimit> others) {
+  public boolean isAmong(List<ExceededLimit> others) {
     return others.stream().anyMatch(other -> other.tres == tres && other.rule.equals(rule));
   }
 

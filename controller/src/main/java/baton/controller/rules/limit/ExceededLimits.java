@@ -83,34 +83,24 @@ public final class ExceededLimits {
   }
 
   /**
-   * True if no other nodes would take the job below a limit that it exceeds alone.
+   * The limits that a job exceeds alone, whichever nodes it gets.
    *
    * @param suitable all nodes that could be among the job's
    */
-  public boolean holdsOnAny(
-      ExceededLimit limit, Job job, Partition partition, List<Node> suitable) {
+  public List<ExceededLimit> onAnyNodes(Job job, Partition partition, List<Node> suitable) {
     Allocation likely = prospect.of(job, partition).orElse(null);
-    // a lower bound of the sums says nothing about these two
-    Measure measure = limit.rule().measure();
-    if (likely == null || measure == Measure.LEAST_AMOUNT || measure == Measure.AMOUNT_PER_NODE) {
-      return false;
-    }
-    // a job that names some nodes may get others besides them
     Set<NodeName> names = suitable.stream().map(Node::name).collect(Collectors.toSet());
-    if (!likely.nodes().stream().allMatch(share -> names.contains(share.node()))) {
-      return false;
-    }
-    JobRequest request = job.request();
-    boolean takesOneNode =
-        request.maxNodes() == 1
-            || request.minCpus() == 1
-            || request.minCpus() == request.cpusPerTask();
-    if (takesOneNode && suitable.size() == 1) {
-      return true;
+    // a job that names some nodes may get others besides them
+    if (likely == null || !likely.nodes().stream().allMatch(one -> names.contains(one.node()))) {
+      return List.of();
     }
     JobTres least = new LeastTres(state, job, partition, likely, suitable).amounts();
     BitSet nodes = further((int) least.tres().nodes());
-    return limit.isAmong(check(unused, shortest(job, partition), least, nodes));
+    // a lower bound of the sums says nothing about these two
+    return check(unused, shortest(job, partition), least, nodes).stream()
+        .filter(one -> one.rule().measure() != Measure.LEAST_AMOUNT)
+        .filter(one -> one.rule().measure() != Measure.AMOUNT_PER_NODE)
+        .toList();
   }
 
   private LimitedJob shortest(Job job, Partition partition) {

@@ -49,6 +49,9 @@ final class LeastTres {
   }
 
   JobTres amounts() {
+    if (offers.size() == 1 && takesOneNode()) {
+      return given;
+    }
     long nodes = Math.max(request.minNodes(), nodesFor(TresId.CPU));
     for (TresKind kind : asked.others().amounts().keySet()) {
       nodes = Math.max(nodes, nodesFor(kind.id()));
@@ -61,6 +64,12 @@ final class LeastTres {
     long cpus = least(TresId.CPU, nodes);
     return JobTres.billed(
         state, partition, new Tres(nodes, cpus, memoryMiB(nodes, cpus)), new OtherTres(others));
+  }
+
+  private boolean takesOneNode() {
+    return request.maxNodes() == 1
+        || request.minCpus() == 1
+        || request.minCpus() == request.cpusPerTask();
   }
 
   /** Zero for what nodes do not have, such as a license. */
