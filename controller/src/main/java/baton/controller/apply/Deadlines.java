@@ -225,7 +225,11 @@ public final class Deadlines {
   private static boolean missesDeadline(ClusterState state, Job job, Instant now) {
     boolean waits =
         JobLifecycle.isCompleting(job) && JobRule.DEADLINES_AWAIT_THE_CLEANUP.holdsIn(state);
-    return !waits && StartDeadline.isMissed(job, now);
+    return !waits
+        && StartDeadline.isMissed(job, now)
+        && (job.eligibleTime() != null
+            || !job.request().deadline().isAfter(now)
+            || JobRule.DEADLINES_HOLD_BEFORE_RESERVATIONS.holdsIn(state));
   }
 
   private static void timeOutOrAsk(Change change, Partition partition, Job job) {

@@ -24,9 +24,22 @@ public final class StartDeadline {
     if (!deadline.isAfter(now)) {
       return true;
     }
-    boolean mayStart =
-        job.priority() != 0 && job.eligibleTime() != null && !job.eligibleTime().isAfter(now);
-    return mayStart && deadline.isBefore(now.plusSeconds(leastMinutes(job) * SECONDS_PER_MINUTE));
+    return mayStart(job, now)
+        && deadline.isBefore(now.plusSeconds(leastMinutes(job) * SECONDS_PER_MINUTE));
+  }
+
+  /** The scheduler may see a reservation begin before its jobs have been made eligible. */
+  private static boolean mayStart(Job job, Instant now) {
+    if (job.priority() == 0) {
+      return false;
+    }
+    if (job.eligibleTime() != null) {
+      return !job.eligibleTime().isAfter(now);
+    }
+    Instant begin = job.request().beginTime();
+    return job.request().reservation() != null
+        && job.dependencySatisfied()
+        && (begin == null || !begin.isAfter(now));
   }
 
   /** The last start with which the job meets its deadline; empty if it has none. */
