@@ -24,6 +24,9 @@ enum Advice {
           + ", or ask an administrator."),
   COMPONENTS_EXCEED_LIMIT("Use fewer or smaller components, or another " + ACCOUNT_OR_QOS + "."),
   COMPONENTS_LACK_NODES("Use fewer or smaller components, or other partitions."),
+  CHECK_DEPENDENCIES("Explain the jobs that it waits for. If they can start, change this one."),
+  CHANGE_REQUEST(
+      "Ask for less, a shorter time or other nodes, or show this answer to an administrator."),
   AVOID_RESERVED_NODES("Wait for the reservation to end, or ask for other nodes."),
   FIT_INTO_GAP(
       "Ask for other nodes, or shorten it: scontrol update JobId=" + JOB + " TimeLimit=TIME"),

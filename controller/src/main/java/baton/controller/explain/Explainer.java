@@ -1,5 +1,8 @@
 package baton.controller.explain;
 
+import baton.controller.forecast.Certainty;
+import baton.controller.forecast.Forecast;
+import baton.controller.forecast.Prospects;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -31,12 +34,19 @@ public final class Explainer {
       EnumSet.of(
           JobReason.PRIORITY, JobReason.RESOURCES, JobReason.LICENSES, JobReason.MAX_POWERED_NODES);
 
+  /** Forecasts in which the job starts although nobody acts and no node returns. */
+  private static final Set<Certainty> STARTS =
+      EnumSet.of(
+          Certainty.NEXT_CYCLE, Certainty.IF_LIMITS_ARE_USED, Certainty.DEPENDS_ON_UNLIMITED_JOB);
+
   private final Inquiry inquiry;
   private final Job job;
+  private final Certainty foreseen;
 
-  private Explainer(Inquiry inquiry, Job job) {
+  private Explainer(Inquiry inquiry, Job job, Certainty foreseen) {
     this.inquiry = inquiry;
     this.job = job;
+    this.foreseen = foreseen;
   }
 
   /**
@@ -45,10 +55,26 @@ public final class Explainer {
    * @param userName the requester's login name, which private reservations go by; null if unknown
    */
   public static Explanation of(ClusterState state, Requester requester, String userName, Job job) {
-    Explainer explainer = new Explainer(new Inquiry(state, requester, userName), job);
+    Explainer explainer =
+        new Explainer(new Inquiry(state, requester, userName), job, Certainty.UNKNOWN);
     return JobLifecycle.isPending(job)
         ? explainer.waiting()
         : explainer.answer(Outcome.of(explainer.inquiry, job), null, List.of(), List.of());
+  }
+
+  /**
+   * The explanation of a pending job with its forecast. The conditions are judged one at a time,
+   * and the forecast has played them together. So it decides where they disagree.
+   */
+  public static Explanation of(
+      ClusterState state, Requester requester, String userName, Job job, Prospects prospects) {
+    Inquiry inquiry = new Inquiry(state, requester, userName);
+    Forecast forecast = prospects.forecast();
+    return new Explainer(inquiry, job, forecast.certainty())
+        .waiting()
+        .with(
+            ForecastWords.of(forecast, state, inquiry.visibility, inquiry.now),
+            prospects.suggestions().stream().map(ForecastWords::of).toList());
   }
 
   /** Whether waiting helps a pending job. It is the same whoever asks. */
@@ -87,6 +113,15 @@ public final class Explainer {
       together.ifPresent(one -> conditions.add(one.addressedTo(job)));
       outlook = together.map(Condition::waitingHelps).orElse(Outlook.YES).and(outlook);
     }
+    if (outlook == Outlook.YES && foreseen == Certainty.NO_START) {
+      outlook = Outlook.WHEN_OTHERS_ACT;
+      conditions.add(noStart(conditions));
+      places.clear();
+      ready = null;
+    } else if (outlook.compareTo(Outlook.WHEN_OTHERS_ACT) >= 0 && STARTS.contains(foreseen)) {
+      outlook = Outlook.YES;
+      conditions.replaceAll(one -> one.partition() == null ? one.with(Outlook.YES) : one);
+    }
     boolean wasHeldUp = FROM_PLANS.contains(job.reason()) || job.reason().limit() != null;
     if (wasHeldUp
         && (conditions.isEmpty() || ready != null)
@@ -112,6 +147,16 @@ public final class Explainer {
             .thenComparing(one -> !hasShownReason(one)));
     return answer(
         summary(outlook, conditions, wasHeldUp ? null : ready), outlook, conditions, places);
+  }
+
+  private Condition noStart(List<Condition> others) {
+    boolean awaitsJobs = others.stream().anyMatch(one -> one.is(JobReason.DEPENDENCY));
+    return Inquiry.condition(
+            job.reason() == JobReason.NONE ? JobReason.RESOURCES : job.reason(),
+            "The scheduler does not start the job even if all running jobs end now.")
+        .with(Outlook.WHEN_OTHERS_ACT)
+        .with(awaitsJobs ? Advice.CHECK_DEPENDENCIES : Advice.CHANGE_REQUEST)
+        .addressedTo(job);
   }
 
   private boolean hasShownReason(Condition condition) {

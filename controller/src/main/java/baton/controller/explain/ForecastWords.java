@@ -60,7 +60,7 @@ public final class ForecastWords {
               forecast,
               "none",
               "It may or may not start: that depends on the very second at which other jobs end.");
-      case UNKNOWN ->
+      case NO_START, UNKNOWN ->
           expected(forecast, "none", "No start can be foreseen from the passing of time alone.");
     };
   }

@@ -22,6 +22,8 @@ public enum Certainty {
   BEYOND_BOUND,
   /** It starts in some futures and not in others that differ by seconds. There is no time. */
   MAY_NOT_START,
+  /** It does not start even if every job ends as soon as it has started. There is no time. */
+  NO_START,
   /** The passing of time alone does not start it, or nothing can be said. There is no time. */
   UNKNOWN
 }

@@ -120,8 +120,8 @@ public final class Forecaster {
       if (JobLifecycle.isPending(job) && state.facts().ownership().runs()) {
         plain = crossChecked(rehearse(state, Timing.EXACT, Instant.MAX), state);
         suggestions = changes.apply(plain);
-        if (plain.certainty() == Certainty.UNKNOWN && startsWithOtherTiming()) {
-          plain = Forecast.at(Certainty.MAY_NOT_START, null);
+        if (plain.certainty() == Certainty.UNKNOWN && verdict.waitingHelps(state, job, now)) {
+          plain = Forecast.at(withOtherTiming(), null);
         }
       }
     } catch (RuntimeException | StackOverflowError cause) {
@@ -158,12 +158,20 @@ public final class Forecaster {
     return suggestions;
   }
 
+  /** For a job that seems to be merely waiting, and yet does not start if jobs use their limits. */
+  private Certainty withOtherTiming() {
+    if (startsSecondsApart()) {
+      return Certainty.MAY_NOT_START;
+    }
+    Rehearsal best = new Rehearsal(state, target, now, zone, work.share(state), Timing.AT_ONCE);
+    return best.leavesWaiting() ? Certainty.NO_START : Certainty.UNKNOWN;
+  }
+
   /** Seconds decide whether a reservation is still there, or an awaited job escapes preemption. */
-  private boolean startsWithOtherTiming() {
-    return verdict.waitingHelps(state, job, now)
-        && Timing.OTHERS.stream()
-            .map(timing -> rehearse(state, timing, Instant.MAX).certainty())
-            .anyMatch(one -> one == Certainty.IF_LIMITS_ARE_USED || one == Certainty.OPEN);
+  private boolean startsSecondsApart() {
+    return Timing.OTHERS.stream()
+        .map(timing -> rehearse(state, timing, Instant.MAX).certainty())
+        .anyMatch(one -> one == Certainty.IF_LIMITS_ARE_USED || one == Certainty.OPEN);
   }
 
   private Forecast rehearse(ClusterState from, Timing timing, Instant latest) {

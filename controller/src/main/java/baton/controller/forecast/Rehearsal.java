@@ -4,7 +4,9 @@ import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.ExceededLimit.Measure;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
@@ -20,6 +22,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Plays one future, cycle by cycle, until a job starts. Used once. */
 final class Rehearsal {
@@ -119,6 +122,33 @@ final class Rehearsal {
       }
     }
     return Forecast.UNKNOWN;
+  }
+
+  /**
+   * True if the job still waits when nothing is left to happen. False if that may come from what
+   * the rehearsal assumes: that jobs succeed, and that it hears of every epilog.
+   */
+  boolean leavesWaiting() {
+    ClusterState before = cluster.state();
+    if (until(Instant.MAX).certainty() != Certainty.UNKNOWN) {
+      return false;
+    }
+    ClusterState after = cluster.state();
+    Job job = target.waiting(after).orElse(null);
+    boolean cleansUp = after.jobs().values().stream().anyMatch(JobLifecycle::isCompleting);
+    if (job == null || isStuck(job) || cleansUp) {
+      return false;
+    }
+    List<Job> parts = HetGroups.isComponent(job) ? HetGroups.withOthers(after, job) : List.of(job);
+    return parts.stream().allMatch(part -> Dependencies.standing(part) == Dependencies.Status.MET)
+        || stuckJobs(before).containsAll(stuckJobs(after));
+  }
+
+  private static Set<JobId> stuckJobs(ClusterState state) {
+    return state.pendingJobs().stream()
+        .filter(Rehearsal::isStuck)
+        .map(Job::id)
+        .collect(Collectors.toSet());
   }
 
   private Cycle cycle() {

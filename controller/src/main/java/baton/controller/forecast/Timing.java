@@ -40,6 +40,11 @@ record Timing(Duration shift, Duration close, Duration spread, Order jobs, Relea
           of(-3, 2, 0, Order.NEWEST_FIRST, Release.FIRST_AHEAD),
           of(-3, 2, 0, Order.OLDEST_FIRST, Release.LAST_AHEAD));
 
+  private static final int TWO_YEARS = 2 * 365 * 86_400;
+
+  /** The best that others can do for a job: each ends as soon as it has started. */
+  static final Timing AT_ONCE = of(-TWO_YEARS, TWO_YEARS, 0, Order.OLDEST_FIRST, Release.TOGETHER);
+
   private static Timing of(int shift, int close, int spread, Order jobs, Release nodes) {
     return new Timing(
         Duration.ofSeconds(shift),

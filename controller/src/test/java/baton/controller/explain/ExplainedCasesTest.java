@@ -13,6 +13,8 @@ import baton.controller.command.SubmitJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
+import baton.controller.forecast.Certainty;
+import baton.controller.forecast.Forecast;
 import baton.controller.forecast.Forecaster;
 import baton.controller.forecast.Prospects;
 import baton.controller.model.Association;
@@ -43,6 +45,7 @@ import baton.controller.query.Requester;
 import baton.controller.query.Visibility;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresFlag;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.rules.share.UsageSums;
@@ -110,10 +113,8 @@ class ExplainedCasesTest {
   }
 
   @Test
-  void allMemoryMayStartIfASmallerNodeIsWithinTheLimit() {
-    Explanation answer = explain(wantsAllMemory(job()));
-    assertEquals(List.of("QOSMaxMemoryPerUser"), reasons(answer));
-    assertEquals(Outlook.YES, answer.waitingHelps());
+  void allMemoryIsNotHopelessIfASmallerNodeIsWithinTheLimit() {
+    assertStartsOnlyIfTheLargeNodeIsTaken(wantsAllMemory(job()), "QOSMaxMemoryPerUser");
   }
 
   @Test
@@ -125,13 +126,80 @@ class ExplainedCasesTest {
   }
 
   @Test
-  void aWholeNodeMayStartIfASmallerOneIsWithinTheLimit() {
+  void aWholeNodeIsNotHopelessIfASmallerOneIsWithinTheLimit() {
     JobId id = cluster.accepted(job().maxNodes(1).shareMode(0));
     redefine(N2, node -> node.cpus(2).weight(100));
     limited.qos(one -> one.maxTresPerUser(TresAmounts.of("1=3")));
+    assertStartsOnlyIfTheLargeNodeIsTaken(id, "QOSMaxCpuPerUserLimit");
+  }
+
+  private void assertStartsOnlyIfTheLargeNodeIsTaken(JobId id, String limit) {
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertEquals(Outlook.YES, Explainer.outlook(cluster.state(), cluster.job(id), cluster.now()));
     Explanation answer = explain(id);
-    assertEquals(List.of("QOSMaxCpuPerUserLimit"), reasons(answer));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, answer.waitingHelps());
+    assertEquals(List.of(limit, limit), reasons(answer));
+    assertShows("does not start the job even if all running jobs end", answer.summary());
+
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
+    assertStarts(id);
+  }
+
+  @Test
+  void waitingDoesNotHelpAJobThatDependsOnAHopelessOne() {
+    JobId hopeless = cluster.accepted(job().timeLimitMinutes(600));
+    JobId second = cluster.accepted(job().dependency("afterok:" + hopeless));
+    JobId third = cluster.accepted(job().dependency("afterany:" + second));
+    limited.partition(one -> one.maxTimeMinutes(60));
+    cluster.schedule();
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(second).waitingHelps());
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(third).waitingHelps());
+    assertShows("Explain the jobs that it waits for", text(explain(third)));
+  }
+
+  @Test
+  void waitingMayHelpThoughEveryJobSucceedsInTheForecast() {
+    JobId first = cluster.accepted(job());
+    JobId rescue = cluster.accepted(job().dependency("afternotok:" + first));
+    JobId afterRescue = cluster.accepted(job().dependency("afterok:" + rescue));
+    cluster.schedule();
+    assertEquals(Outlook.YES, explain(rescue).waitingHelps());
+    assertEquals(Outlook.YES, explain(afterRescue).waitingHelps());
+  }
+
+  @Test
+  void waitingDoesNotHelpWhileASuspendedJobHoldsTheMemory() {
+    cluster.configure(config -> config.selectTypeParameters(0x14));
+    long memoryMiB = cluster.state().nodes().require(N1).definition().realMemoryMiB();
+    JobRequest.Builder large = job().requiredNodes("n1").memoryPerCpu(false).memoryMiB(memoryMiB);
+    JobId holder = cluster.accepted(large);
+    JobId id = cluster.accepted(large);
+    cluster.schedule();
+    assertEquals(Outlook.YES, explain(id).waitingHelps());
+
+    cluster.show(
+        state ->
+            state.with(state.jobs().require(holder).toBuilder().state(JobState.SUSPENDED).build()));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+  }
+
+  @Test
+  void aForeseenStartOverrulesTheConditions() {
+    JobId id = wantsAllMemory(job().taskCount(2).cpusPerTask(1).excludedNodes("n2"));
+    Requester root =
+        new Requester(
+            Uid.ROOT,
+            Gid.of(0),
+            true,
+            EmulatedRelease.of(cluster.state().config()),
+            0,
+            cluster.now());
+    Forecast start = new Forecast(Certainty.IF_LIMITS_ARE_USED, cluster.now(), null, null);
+    Prospects prospects = new Prospects(start, List.of(), List.of());
+    Explanation answer = Explainer.of(cluster.state(), root, null, cluster.job(id), prospects);
     assertEquals(Outlook.YES, answer.waitingHelps());
+    assertEquals(Outlook.YES, answer.conditions().get(0).waitingHelps());
   }
 
   @Test
@@ -395,6 +463,12 @@ class ExplainedCasesTest {
     assertEquals(Outlook.NEVER, explain(late).waitingHelps());
     assertShows("too late for the job's deadline", explain(late).summary());
     assertEquals(Outlook.YES, explain(inTime).waitingHelps());
+
+    cluster.pass(3400);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.DEADLINE, cluster.job(late).state());
+    cluster.pass(200);
+    assertStarts(inTime);
   }
 
   @Test
@@ -824,10 +898,9 @@ class ExplainedCasesTest {
                 () -> true)
             .prospects(partition -> !visibility.partitionsDenied());
     assertEquals(List.of(), prospects.failures());
-    return Explainer.of(state, requester, null, cluster.job(id))
-        .with(
-            ForecastWords.of(prospects.forecast(), state, visibility, cluster.now()),
-            prospects.suggestions().stream().map(ForecastWords::of).toList());
+    return JobLifecycle.isPending(cluster.job(id))
+        ? Explainer.of(state, requester, null, cluster.job(id), prospects)
+        : Explainer.of(state, requester, null, cluster.job(id));
   }
 
   private static List<String> reasons(Explanation answer) {

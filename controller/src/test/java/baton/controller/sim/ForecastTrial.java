@@ -80,6 +80,9 @@ final class ForecastTrial {
       if (prospects.forecast().start() != null) {
         note("forecasts");
         compare(who, prospects.forecast(), start);
+      } else if (prospects.forecast().certainty() == Certainty.NO_START) {
+        note("no start even at best");
+        start.ifPresent(time -> falsehoods.add(who + " is said not to start, and does at " + time));
       } else if (prospects.forecast().certainty() == Certainty.UNKNOWN) {
         note("no start");
         start.ifPresent(time -> misses.add(who + " has no forecast, and starts at " + time));

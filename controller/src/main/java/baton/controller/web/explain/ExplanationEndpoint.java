@@ -4,7 +4,6 @@ import baton.controller.clock.Background;
 import baton.controller.explain.Explainer;
 import baton.controller.explain.Explanation;
 import baton.controller.explain.ExplanationText;
-import baton.controller.explain.ForecastWords;
 import baton.controller.explain.JobFinder;
 import baton.controller.fault.Failure;
 import baton.controller.forecast.Forecaster;
@@ -16,6 +15,7 @@ import baton.controller.query.Requester;
 import baton.controller.query.Visibility;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobSelector;
 import baton.controller.web.Api;
 import baton.controller.web.ApiCall;
@@ -99,9 +99,8 @@ public final class ExplanationEndpoint implements AutoCloseable {
                     new ApiError(
                         HttpAnswer.NOT_FOUND,
                         "There is no such job that you may see. For a job that has ended, try sacct."));
-    Explanation explanation = Explainer.of(state, requester, userName, named);
-    if (!forecast || explanation.waitingHelps() == null) {
-      return explanation;
+    if (!forecast || !JobLifecycle.isPending(named)) {
+      return Explainer.of(state, requester, userName, named);
     }
     Job job = state.jobs().require(named.id());
     OptionalLong task =
@@ -125,9 +124,7 @@ public final class ExplanationEndpoint implements AutoCloseable {
             ? forecaster.prospects(one -> !visibility.partitionsDenied() && visibility.shows(one))
             : forecaster.withoutSuggestions();
     quarantine.accept(prospects.failures());
-    return explanation.with(
-        ForecastWords.of(prospects.forecast(), state, visibility, requester.now()),
-        prospects.suggestions().stream().map(ForecastWords::of).toList());
+    return Explainer.of(state, requester, userName, named, prospects);
   }
 
   @Override

@@ -23,12 +23,19 @@ export function Explanation({ id, reason }) {
   if (!why.data) return html`<${Awaited} title="Why it waits" known=${reason} error=${why.error} />`;
   return html`<${Loaded} answer=${why}>${(explanation) => html`
     <div class="columns explanation">
-      <${Conditions} ...${explanation} />
+      <${Conditions} ...${latest(explanation, when.data)} />
       ${when.data
         ? html`<${Prospects} ...${when.data} />`
         : html`<${Awaited} title="When it starts" error=${when.error} />`}
     </div>`}
   <//>`;
+}
+
+/** The forecast can overrule the conditions. One that was made for another reason is outdated. */
+function latest(plain, foreseen) {
+  const overrules = foreseen?.reason === plain.reason && foreseen?.state === plain.state
+    && foreseen?.waiting_helps !== plain.waiting_helps;
+  return overrules ? foreseen : plain;
 }
 
 /** Stands in for a card until its answer is there, with what is known without it. */
