@@ -41,6 +41,7 @@ import baton.controller.model.StepKey;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
@@ -50,6 +51,8 @@ import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.limit.SpentLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.reservation.Reservations;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -229,7 +232,13 @@ public final class Deadlines {
         && StartDeadline.isMissed(job, now)
         && (job.eligibleTime() != null
             || !job.request().deadline().isAfter(now)
-            || JobRule.DEADLINES_HOLD_BEFORE_RESERVATIONS.holdsIn(state));
+            || isJudgedBeforeEligible(state, job, now));
+  }
+
+  private static boolean isJudgedBeforeEligible(ClusterState state, Job job, Instant now) {
+    return JobRule.DEADLINES_HOLD_BEFORE_RESERVATIONS.holdsIn(state)
+        && (Behaviour.DEADLINES_ARE_CHECKED_PERIODICALLY.in(EmulatedRelease.of(state.config()))
+            || Reservations.haveBegun(state.reservations(), job.request(), now));
   }
 
   private static void timeOutOrAsk(Change change, Partition partition, Job job) {

@@ -465,6 +465,10 @@ class ExplainedCasesTest {
     assertEquals(Outlook.YES, explain(inTime).waitingHelps());
 
     cluster.pass(3400);
+    cluster.configure(config -> config.release("23.02"));
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.PENDING, cluster.job(late).state());
+    cluster.configure(config -> config.release("23.11"));
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(JobState.DEADLINE, cluster.job(late).state());
     cluster.pass(200);

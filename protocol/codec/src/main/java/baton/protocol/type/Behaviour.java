@@ -485,6 +485,8 @@ public enum Behaviour {
   POWER_PROGRAMS_TAKE_ARGUMENTS(V26_05),
   /** max_powered_nodes in SlurmctldParameters. */
   KNOWS_MAX_POWERED_NODES(V24_05),
+  /** A job that no scheduler looks at also fails once it cannot meet its deadline (job_mgr.c). */
+  DEADLINES_ARE_CHECKED_PERIODICALLY(V23_11),
   /** A reservation replaces nodes that have left its partition (slurmctld/reservation.c). */
   RESERVED_NODES_FOLLOW_THEIR_PARTITION(V26_05),
   /** State=IDLE is refused for a node whose reboot was issued. */
