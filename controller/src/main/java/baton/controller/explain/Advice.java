@@ -24,6 +24,7 @@ enum Advice {
           + ", or ask an administrator."),
   COMPONENTS_EXCEED_LIMIT("Use fewer or smaller components, or another " + ACCOUNT_OR_QOS + "."),
   COMPONENTS_LACK_NODES("Use fewer or smaller components, or other partitions."),
+  WAIT("Wait: the scheduler is expected to start the job all the same."),
   CHECK_DEPENDENCIES("Explain the jobs that it waits for. If they can start, change this one."),
   CHANGE_REQUEST(
       "Ask for less, a shorter time or other nodes, or show this answer to an administrator."),

@@ -120,7 +120,7 @@ public final class Explainer {
       ready = null;
     } else if (outlook.compareTo(Outlook.WHEN_OTHERS_ACT) >= 0 && STARTS.contains(foreseen)) {
       outlook = Outlook.YES;
-      conditions.replaceAll(one -> one.partition() == null ? one.with(Outlook.YES) : one);
+      conditions.replaceAll(one -> one.partition() == null ? passing(one) : one);
     }
     boolean wasHeldUp = FROM_PLANS.contains(job.reason()) || job.reason().limit() != null;
     if (wasHeldUp
@@ -147,6 +147,10 @@ public final class Explainer {
             .thenComparing(one -> !hasShownReason(one)));
     return answer(
         summary(outlook, conditions, wasHeldUp ? null : ready), outlook, conditions, places);
+  }
+
+  private static Condition passing(Condition one) {
+    return one.waitingHelps() == Outlook.YES ? one : one.with(Outlook.YES).with(Advice.WAIT);
   }
 
   private Condition noStart(List<Condition> others) {

@@ -22,7 +22,9 @@ import java.util.List;
 
 /** The next moment at which time alone may let a job start. */
 final class Agenda {
-  /** After so long without a start or an end, more turns of a weekly reservation change nothing. */
+  /**
+   * After so long in which nothing else happens, more turns of a weekly reservation change nothing.
+   */
   private static final Duration LONGEST_ROUND = Duration.ofDays(15);
 
   /** The step while jobs take turns under gang scheduling. */
@@ -33,12 +35,18 @@ final class Agenda {
   private final ClusterState state;
   private final Instant origin;
   private final Instant now;
+  private final List<Instant> firstStarts;
   private Instant next = Instant.MAX;
+
+  /** The next moment other than a further turn of a reservation. */
+  private Instant nextNew = Instant.MAX;
 
   /**
    * @param origin the real time, at which the rehearsal began
+   * @param firstStarts when the reservations were to begin at that time
    */
-  Agenda(ClusterState state, Instant origin, Instant now) {
+  Agenda(ClusterState state, Instant origin, Instant now, List<Instant> firstStarts) {
+    this.firstStarts = firstStarts;
     this.state = state;
     this.origin = origin;
     this.now = now;
@@ -47,7 +55,7 @@ final class Agenda {
   /**
    * {@link Instant#MAX} if there is none.
    *
-   * @param lastProgress when a job last started or ended
+   * @param lastProgress when a job last started, or something {@linkplain #isNew new} happened
    * @param nextPreemption what the last plan says
    */
   Instant next(Instant lastProgress, Instant nextPreemption) {
@@ -69,15 +77,28 @@ final class Agenda {
     if (!state.index().subsets().gangSuspended().isEmpty()) {
       note(now.plus(GANG_STEP));
     }
-    boolean mayRepeat = now.isBefore(lastProgress.plus(LONGEST_ROUND));
+    firstStarts.forEach(this::note);
+    noteReservations(false);
+    nextNew = next;
+    if (now.isBefore(lastProgress.plus(LONGEST_ROUND))) {
+      noteReservations(true);
+    }
+    return next;
+  }
+
+  /** True if more happens at the {@link #next} moment than that a reservation repeats. */
+  boolean isNew(Instant moment) {
+    return moment.equals(nextNew);
+  }
+
+  private void noteReservations(boolean repeating) {
     for (Reservation one : state.reservations().values()) {
-      boolean repeats = Reservations.hasAny(one, ReservationFlag.REPEATING);
-      if (!Reservations.has(one, ReservationFlag.FLOATING) && (mayRepeat || !repeats)) {
+      if (!Reservations.has(one, ReservationFlag.FLOATING)
+          && Reservations.hasAny(one, ReservationFlag.REPEATING) == repeating) {
         note(one.start());
         note(one.end());
       }
     }
-    return next;
   }
 
   /** The jobs that have used their time by then. Victims of preemption are left to the timer. */

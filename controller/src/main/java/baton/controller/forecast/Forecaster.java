@@ -160,11 +160,13 @@ public final class Forecaster {
 
   /** For a job that seems to be merely waiting, and yet does not start if jobs use their limits. */
   private Certainty withOtherTiming() {
+    // first, as it can change the verdict and the others may use up the work
+    boolean waitsAtBest =
+        new Rehearsal(state, target, now, zone, work.share(state), Timing.AT_ONCE).leavesWaiting();
     if (startsSecondsApart()) {
       return Certainty.MAY_NOT_START;
     }
-    Rehearsal best = new Rehearsal(state, target, now, zone, work.share(state), Timing.AT_ONCE);
-    return best.leavesWaiting() ? Certainty.NO_START : Certainty.UNKNOWN;
+    return waitsAtBest ? Certainty.NO_START : Certainty.UNKNOWN;
   }
 
   /** Seconds decide whether a reservation is still there, or an awaited job escapes preemption. */

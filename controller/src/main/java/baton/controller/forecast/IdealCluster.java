@@ -287,8 +287,14 @@ final class IdealCluster {
     }
   }
 
+  /** The {@link Agenda} skips turns that change nothing, so several may have passed. */
   private Occurrence nextOccurrence(Reservation one) {
-    Reservations.Span next = Reservations.next(one, now, zone);
-    return Occurrence.builder().reservationId(one.id()).start(next.start()).end(next.end()).build();
+    Reservation last = one;
+    do {
+      Instant ended = last.end().isBefore(now) ? last.end() : now;
+      Reservations.Span next = Reservations.next(last, ended, zone);
+      last = last.toBuilder().start(next.start()).end(next.end()).build();
+    } while (!last.end().isAfter(now));
+    return Occurrence.builder().reservationId(one.id()).start(last.start()).end(last.end()).build();
   }
 }

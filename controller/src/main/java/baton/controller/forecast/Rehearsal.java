@@ -3,13 +3,14 @@ package baton.controller.forecast;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.job.Dependencies;
-import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
-import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.ExceededLimit.Measure;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -22,7 +23,6 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Plays one future, cycle by cycle, until a job starts. Used once. */
 final class Rehearsal {
@@ -65,6 +65,9 @@ final class Rehearsal {
   /** Whether a node has come into service, at a time that is not known. */
   private boolean nodeReturned;
 
+  /** When each reservation begins for the first time. */
+  private final List<Instant> firstStarts;
+
   private Instant lastProgress;
   private Instant nextPreemption = Instant.MAX;
 
@@ -82,6 +85,11 @@ final class Rehearsal {
     this.cluster = new IdealCluster(state, now, zone, work, timing);
     this.target = target;
     this.origin = now;
+    this.firstStarts =
+        state.reservations().values().stream()
+            .filter(one -> !Reservations.has(one, ReservationFlag.FLOATING))
+            .map(Reservation::start)
+            .toList();
     this.lastProgress = now;
     this.work = work;
     this.prospect = GradualLimits.onIdleNodes(state, now);
@@ -124,31 +132,15 @@ final class Rehearsal {
     return Forecast.UNKNOWN;
   }
 
-  /**
-   * True if the job still waits when nothing is left to happen. False if that may come from what
-   * the rehearsal assumes: that jobs succeed, and that it hears of every epilog.
-   */
+  /** True if the job still waits when nothing is left to happen, and would really do so. */
   boolean leavesWaiting() {
     ClusterState before = cluster.state();
-    if (until(Instant.MAX).certainty() != Certainty.UNKNOWN) {
-      return false;
-    }
-    ClusterState after = cluster.state();
-    Job job = target.waiting(after).orElse(null);
-    boolean cleansUp = after.jobs().values().stream().anyMatch(JobLifecycle::isCompleting);
-    if (job == null || isStuck(job) || cleansUp) {
-      return false;
-    }
-    List<Job> parts = HetGroups.isComponent(job) ? HetGroups.withOthers(after, job) : List.of(job);
-    return parts.stream().allMatch(part -> Dependencies.standing(part) == Dependencies.Status.MET)
-        || stuckJobs(before).containsAll(stuckJobs(after));
-  }
-
-  private static Set<JobId> stuckJobs(ClusterState state) {
-    return state.pendingJobs().stream()
-        .filter(Rehearsal::isStuck)
-        .map(Job::id)
-        .collect(Collectors.toSet());
+    return until(Instant.MAX).certainty() == Certainty.UNKNOWN
+        && target
+            .waiting(cluster.state())
+            .filter(job -> !isStuck(job))
+            .filter(new Standstill(before, cluster.state(), cluster.now())::holds)
+            .isPresent();
   }
 
   private Cycle cycle() {
@@ -275,10 +267,13 @@ final class Rehearsal {
 
   /** False if nothing more happens in time. */
   private boolean advance(Instant latest) {
-    Agenda agenda = new Agenda(cluster.state(), origin, cluster.now());
+    Agenda agenda = new Agenda(cluster.state(), origin, cluster.now(), firstStarts);
     Instant next = nextMoment(agenda, latest);
     if (next.equals(Instant.MAX) || next.isAfter(latest)) {
       return false;
+    }
+    if (agenda.isNew(next)) {
+      lastProgress = next;
     }
     List<Job> ending = agenda.endingBy(next.plus(timing.close()));
     endedLast.clear();

@@ -48,6 +48,10 @@ public final class PoweredNodes {
         && Behaviour.KNOWS_MAX_POWERED_NODES.in(EmulatedRelease.of(state.config()));
   }
 
+  public boolean isLimited() {
+    return limit != UNLIMITED;
+  }
+
   /** Whether those of the nodes that are off may all be powered up. */
   public boolean hasRoomFor(List<NodeName> nodes) {
     return fits(nodes.stream());
