@@ -178,11 +178,19 @@ final class PendingReasons {
       JobQueue.Entry entry, PartitionFilter.Exclusion exclusion, boolean backfill) {
     Job job = entry.job();
     boolean stays =
-        job.request().reservation() == null && (isNew(job) || job.reason() == exclusion.reason());
+        job.request().reservation() == null
+            && (job.reason() == exclusion.reason() || isToldAtSubmission(job));
     return stays
         || (backfill
             && exclusion.text() != null
             && schedule.mayHaveRoomNow(entry.asked(), entry.partition()));
+  }
+
+  /** If any partition admits a new job, its submission leaves the reason of that one. */
+  private boolean isToldAtSubmission(Job job) {
+    return isNew(job)
+        && JobQueue.byTier(snapshot, job).stream()
+            .allMatch(partition -> partitionFilter.of(job, partition) != null);
   }
 
   /**

@@ -116,6 +116,27 @@ final class ExcludedJobsTest {
     assertEquals(expected, reason(id));
   }
 
+  @ParameterizedTest
+  @CsvSource({"22.05, 0", "22.05, 9", "24.11, 0", "24.11, 9"})
+  void behindOthersANewJobIgnoresItsAccountIfAnotherPartitionAdmitsIt(String release, int tier) {
+    Partition open =
+        cluster.state().config().partitions().get(0).toBuilder().priorityTier(5).build();
+    Partition closed =
+        open.toBuilder()
+            .name(PartitionName.of("closed"))
+            .flags(0)
+            .priorityTier(tier)
+            .denyAccounts("lab")
+            .build();
+    cluster.configure(
+        config ->
+            config.release(release).accountingStorageEnforce(0).partitions(List.of(open, closed)));
+    List<PartitionName> both = List.of(open.name(), closed.name());
+    scheduled(everything());
+    scheduledForRoot(everything().partitions(both));
+    assertEquals(JobReason.PRIORITY, reason(scheduled(everything().partitions(both))));
+  }
+
   @Test
   void licensesComeBeforeAccountsButNotBeforeQos() {
     scheduled(Fixture.batch().licenses("a:9"));
