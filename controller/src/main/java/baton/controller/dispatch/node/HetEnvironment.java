@@ -10,6 +10,7 @@ import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.jobcomp.JobCompRecords;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.ReportedCpus;
 import baton.controller.rules.placement.ArbitraryLayout;
@@ -58,7 +59,8 @@ final class HetEnvironment {
     set(variables, "SLURM_JOB_NODELIST" + suffix, Credentials.hosts(job));
     int nodes = Credentials.allocation(job).nodes().size();
     set(variables, "SLURM_JOB_NUM_NODES" + suffix, Integer.toString(nodes));
-    set(variables, "SLURM_JOB_PARTITION" + suffix, job.partition().value());
+    // unlike SLURM_JOB_PARTITION itself, this is the whole list in every release
+    set(variables, "SLURM_JOB_PARTITION" + suffix, JobCompRecords.allPartitions(job, true));
     set(variables, "SLURM_JOB_QOS" + suffix, qos(state, job));
     set(variables, "SLURM_JOB_RESERVATION" + suffix, request.reservation());
     if (request.memoryMiB() != 0) {
