@@ -56,6 +56,7 @@ class AcceptedDifferencesTest {
     assertThrows(IOException.class, () -> read("| all | `alice sinfo` | `up` |  |"));
     assertThrows(IOException.class, () -> read("| all | `alice sinfo` | `(` | it is so |"));
     assertThrows(IOException.class, () -> read("| all | `alice sinfo` | `a => b` | it is so |"));
+    assertThrows(IOException.class, () -> read("| all | `<a*\\|b> sinfo` | `up` | it is so |"));
   }
 
   @Test

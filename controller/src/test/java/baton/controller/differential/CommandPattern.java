@@ -6,18 +6,26 @@ import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /** Parses the {@code command} column of differences.md into a test of a session's lines. */
 final class CommandPattern {
   /** A choice of words, such as {@code <hold|release>}. */
-  private static final Pattern CHOICE = Pattern.compile("<[\\w =-]+(\\|[\\w =-]+)+>");
+  private static final Pattern CHOICE = Pattern.compile("<[\\w =,:/-]+(\\|[\\w =,:/-]+)+>");
+
+  private static final Pattern ANY_CHOICE = Pattern.compile("<[^<>]*\\|[^<>]*>");
 
   private static final Pattern TOKEN = Pattern.compile(CHOICE.pattern() + "| \\*$|\\p{Punct}");
 
   private CommandPattern() {}
 
   static Predicate<List<String>> parse(String text) {
+    Matcher unreadable = ANY_CHOICE.matcher(CHOICE.matcher(text).replaceAll(""));
+    if (unreadable.find()) {
+      // Taken literally, it would match no command, and its row would never apply.
+      throw new PatternSyntaxException("a choice must have plain words", unreadable.group(), -1);
+    }
     List<String> choices = CHOICE.matcher(text).results().map(MatchResult::group).toList();
     for (String choice : choices) {
       // A repeated choice stands for the same word each time.

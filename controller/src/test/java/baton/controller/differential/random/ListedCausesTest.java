@@ -482,6 +482,42 @@ final class ListedCausesTest {
         new Results("22.05", running + there, running + "RUNNING|n1|None").passAfter(steps));
   }
 
+  @Test
+  void onlyAnArraysRunningTasksExcuseARefusedUpdateOfGres() throws IOException {
+    Results refusal =
+        new Results(
+            "22.05",
+            "exit code 0",
+            "stderr: {a}_0: Job is no longer pending execution;exit code 1");
+    String steps = "a = bob sbatch %s x;bob scontrol update JobId={a} Gres=gpu:1";
+    assertTrue(refusal.passAfter(steps.formatted("--array=0-3")));
+    assertFalse(refusal.passAfter(steps.formatted("")));
+  }
+
+  @Test
+  void onlyAnUnlimitedJobExcusesAUsersIncrement() throws IOException {
+    Results accepted =
+        new Results(
+            "22.05", "stderr: Access/permission denied for job {a};exit code 1", "exit code 0");
+    String steps = "%s;a = bob sbatch %s x;bob scontrol update JobId={a} TimeLimit+=5";
+    String main = "conf PartitionName=main Nodes=ALL";
+    assertTrue(accepted.passAfter(steps.formatted(main, "")));
+    assertFalse(accepted.passAfter(steps.formatted(main, "--time=20")));
+    assertFalse(accepted.passAfter(steps.formatted(main, "--partition=short")));
+    assertFalse(accepted.passAfter(steps.formatted(main + " DefaultTime=10", "")));
+  }
+
+  @Test
+  void aRevokedLaunchExcusesOnlyAJobThatCannotFailByItself() throws IOException {
+    Results running =
+        new Results("22.05", STATES + "FAILED|n1|NonZeroExitCode", STATES + "RUNNING|n1|None");
+    String steps =
+        "a = bob sbatch programs/%s;bob scontrol requeue {a};root scontrol update JobId={a} %s";
+    assertTrue(running.passAfter(steps.formatted("stay", "StartTime=now")));
+    assertFalse(running.passAfter(steps.formatted("brief 1", "StartTime=now")));
+    assertFalse(running.passAfter(steps.formatted("stay", "Comment=one")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
