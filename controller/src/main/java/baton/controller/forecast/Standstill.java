@@ -2,16 +2,21 @@ package baton.controller.forecast;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.rules.job.Dependencies;
+import baton.controller.model.job.DependencyExpression;
+import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.PoweredNodes;
 import baton.protocol.type.JobId;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The end of a {@link Rehearsal} in which nothing is left to happen. The real cluster may still
@@ -23,31 +28,56 @@ record Standstill(ClusterState before, ClusterState after, Instant time) {
 
   /** True if a job that waits in {@code after} would really wait until somebody acts. */
   boolean holds(Job job) {
-    List<Job> parts = HetGroups.isComponent(job) ? HetGroups.withOthers(after, job) : List.of(job);
-    boolean awaitsJobs =
-        parts.stream().anyMatch(part -> Dependencies.standing(part) != Dependencies.Status.MET);
-    // all jobs have succeeded, so those under afternotok are stuck in this future alone
-    if (awaitsJobs && !stuckJobs(before).containsAll(stuckJobs(after))) {
-      return false;
-    }
-    Collection<Job> concerned = awaitsJobs ? after.pendingJobs() : parts;
     return after.jobs().values().stream().noneMatch(JobLifecycle::isCompleting)
         // idle nodes that power down make room for others
         && !new PoweredNodes(after).isLimited()
-        && concerned.stream().noneMatch(this::mayBeFreed);
+        && withAwaited(job).stream().noneMatch(this::mayBeFreed);
+  }
+
+  /** The job, and the pending jobs that it waits for, directly or through others. */
+  private List<Job> withAwaited(Job job) {
+    Map<JobId, List<Job>> byWhole =
+        after.pendingJobs().stream().collect(Collectors.groupingBy(Standstill::whole));
+    Set<JobId> seen = new HashSet<>(Set.of(whole(job)));
+    List<Job> found = new ArrayList<>(byWhole.get(whole(job)));
+    for (int i = 0; i < found.size(); i++) {
+      awaited(found.get(i))
+          .flatMap(id -> after.jobs().get(id).stream())
+          .map(Standstill::whole)
+          .filter(seen::add)
+          .forEach(id -> found.addAll(byWhole.getOrDefault(id, List.of())));
+    }
+    return found;
+  }
+
+  private Stream<JobId> awaited(Job job) {
+    return DependencyExpression.of(job.request().dependency()).terms().stream()
+        .flatMap(
+            term ->
+                term.kind() == DependencyTerm.Kind.SINGLETON
+                    ? after
+                        .index()
+                        .named()
+                        .of(job.request().userId(), job.request().name())
+                        .stream()
+                    : Stream.of(JobId.of(term.jobId())));
+  }
+
+  /** Tasks and components are taken together. */
+  private static JobId whole(Job job) {
+    if (JobArrays.isPart(job)) {
+      return job.arrayJobId();
+    }
+    return HetGroups.isComponent(job) ? HetGroups.leaderOf(job) : job.id();
   }
 
   private boolean mayBeFreed(Job job) {
     boolean awaitsOutsiders =
         job.request().licenses() != null
             && after.facts().remoteLicenses().stream().anyMatch(one -> one.deficit() > 0);
-    return awaitsOutsiders || GradualLimits.awaitsDecay(after, job, time);
-  }
-
-  private static Set<JobId> stuckJobs(ClusterState state) {
-    return state.pendingJobs().stream()
-        .filter(Rehearsal::isStuck)
-        .map(Job::id)
-        .collect(Collectors.toSet());
+    // all jobs have succeeded, so one under afternotok is stuck in this future alone
+    boolean gotStuck =
+        Rehearsal.isStuck(job) && before.jobs().get(job.id()).filter(Rehearsal::isStuck).isEmpty();
+    return awaitsOutsiders || gotStuck || GradualLimits.awaitsDecay(after, job, time);
   }
 }
