@@ -154,9 +154,10 @@ final class NodeConditions {
         : condition(JobReason.BAD_CONSTRAINTS);
   }
 
-  /** False for a node that is up, or returns by itself from a reboot or from powering down. */
+  /** False for a node that is up, or returns by itself: from a reboot, a power-down or a drain. */
   private static boolean needsRepair(Node node) {
     return !PlannedOutage.endsByItself(node)
+        && !PlannedOutage.isResumedInTime(node)
         && (node.baseState() != NodeState.IDLE
             || NodeLifecycle.hasAny(
                 node, NodeFlag.DRAIN, NodeFlag.FAIL, NodeFlag.INVALID_REGISTRATION)
@@ -174,6 +175,9 @@ final class NodeConditions {
     for (Node node : suitable) {
       if (!NodeLifecycle.isAvailable(state, node) && node.baseState() != NodeState.FUTURE) {
         String cause = trouble(node) + (node.reason() == null ? "" : " (" + node.reason() + ")");
+        if (PlannedOutage.isResumedInTime(node)) {
+          cause += ", resumes " + Words.when(node.resumeAfter(), inquiry.now);
+        }
         byCause.computeIfAbsent(cause, key -> new ArrayList<>()).add(node.name().value());
       }
     }

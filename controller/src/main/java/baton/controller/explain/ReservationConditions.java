@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A job's own reservation that cannot take it, and those of others that are in its way. */
 final class ReservationConditions {
@@ -142,6 +143,13 @@ final class ReservationConditions {
         && !isDrawnInLater(time, fitsOn)) {
       return noGap(shown.stream().filter(one -> Reservations.leavesNoGap(one, shortest)).toList());
     }
+    if (job.request().reservation() == null && !fitsOn.test(besideEndless(shortest))) {
+      return condition(
+              JobReason.NODE_NOT_AVAILABLE, "Nodes that the job needs are reserved without an end.")
+          .with(Outlook.WHEN_OTHERS_ACT)
+          .with(Advice.AVOID_RESERVED_NODES)
+          .with(Words.some(shown.stream().map(this::line), shown.size()));
+    }
     Condition found =
         condition(JobReason.NODE_NOT_AVAILABLE, "Nodes that the job needs are reserved.")
             .with(Advice.AVOID_RESERVED_NODES);
@@ -155,6 +163,18 @@ final class ReservationConditions {
               .with(Advice.END_BEFORE_RESERVATION);
     }
     return found.with(Outlook.YES).with(Words.some(shown.stream().map(this::line), shown.size()));
+  }
+
+  /** False for a node that a reservation without an end takes before such a job could end. */
+  private Predicate<Node> besideEndless(Duration time) {
+    Set<NodeName> taken =
+        state.reservations().values().stream()
+            .filter(one -> Reservations.isEndless(one) && Reservations.hasWholeNodes(one))
+            .filter(one -> !Reservations.has(one, ReservationFlag.MAGNETIC))
+            .filter(one -> one.start().isBefore(now.plus(time)))
+            .flatMap(one -> one.nodes().stream())
+            .collect(Collectors.toSet());
+    return node -> !taken.contains(node.name());
   }
 
   /** A job that is too long for the rest of a magnetic reservation may fit into its next time. */
@@ -180,11 +200,11 @@ final class ReservationConditions {
 
   private String line(Reservation one) {
     Reservations.Span span = Reservations.span(one, now);
-    return "%s%s has %s and ends %s"
+    return "%s%s has %s and %s"
         .formatted(
             one.name().value(),
             Reservations.has(one, ReservationFlag.MAINTENANCE) ? " (maintenance)" : "",
             Words.count(one.nodes().size(), "node"),
-            Words.when(span.end(), now));
+            Reservations.isEndless(one) ? "no end" : "ends " + Words.when(span.end(), now));
   }
 }

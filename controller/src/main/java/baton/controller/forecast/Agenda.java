@@ -96,7 +96,7 @@ final class Agenda {
       if (!Reservations.has(one, ReservationFlag.FLOATING)
           && Reservations.hasAny(one, ReservationFlag.REPEATING) == repeating) {
         note(one.start());
-        note(one.end());
+        note(Reservations.isEndless(one) ? null : one.end());
       }
     }
   }

@@ -27,9 +27,11 @@ import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PlannedOutage;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
@@ -55,6 +57,8 @@ final class IdealCluster {
           NodeFlag.POWERING_DOWN,
           NodeFlag.DRAIN,
           NodeFlag.FAIL);
+
+  private static final Duration YEAR = Duration.ofDays(365);
 
   private record Epilog(JobId job, List<NodeName> nodes) {}
 
@@ -103,7 +107,16 @@ final class IdealCluster {
     }
     keepClientsAlive();
     repeatReservations();
+    prolongReservations();
+    List<NodeResponse> resumed =
+        state.timedNodes().stream()
+            .filter(node -> PlannedOutage.isResumedInTime(node) && !node.resumeAfter().isAfter(now))
+            .map(node -> NodeResponse.builder().node(node.name()).build())
+            .toList();
     apply(TimePassed.builder().time(now).listeningSince(origin).build());
+    if (!resumed.isEmpty()) {
+      apply(NodesResponded.builder().time(now).nodes(resumed).build());
+    }
     state = InstantPower.poweredDown(state, work);
   }
 
@@ -273,6 +286,15 @@ final class IdealCluster {
               .map(Job::id)
               .toList();
       apply(ClientsSeen.builder().time(now).jobs(interactive).build());
+    }
+  }
+
+  /** The state has a reservation without an end last a year. It is meant to last until deleted. */
+  private void prolongReservations() {
+    for (Reservation one : state.reservations().values()) {
+      if (Reservations.isEndless(one) && one.end().isBefore(now.plus(YEAR))) {
+        state = state.with(one.toBuilder().end(now.plus(YEAR)).build());
+      }
     }
   }
 

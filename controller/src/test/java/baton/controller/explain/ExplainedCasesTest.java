@@ -54,6 +54,7 @@ import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.BitSet;
 import java.util.List;
@@ -151,6 +152,7 @@ class ExplainedCasesTest {
     JobId hopeless = cluster.accepted(job().timeLimitMinutes(600));
     JobId second = cluster.accepted(job().dependency("afterok:" + hopeless));
     JobId third = cluster.accepted(job().dependency("afterany:" + second));
+    cluster.accepted(job().dependency("afternotok:" + cluster.accepted(job())));
     limited.partition(one -> one.maxTimeMinutes(60));
     cluster.schedule();
     assertEquals(Outlook.WHEN_OTHERS_ACT, explain(second).waitingHelps());
@@ -182,6 +184,41 @@ class ExplainedCasesTest {
         state ->
             state.with(state.jobs().require(holder).toBuilder().state(JobState.SUSPENDED).build()));
     assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+  }
+
+  @Test
+  void waitingHelpsIfADrainedNodeResumesByItself() {
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
+    JobId id = cluster.accepted(job().requiredNodes("n1"));
+    Instant back = cluster.now().plusSeconds(600);
+    cluster.show(
+        state -> state.with(state.nodes().require(N1).toBuilder().resumeAfter(back).build()));
+    assertEquals(Outlook.YES, Explainer.outlook(cluster.state(), cluster.job(id), cluster.now()));
+    assertEquals(back.getEpochSecond(), explain(id).forecast().start());
+    assertShows("resumes in 10 min", text(explain(id)));
+  }
+
+  @Test
+  void waitingDoesNotHelpAgainstAReservationWithoutAnEnd() {
+    ReservationChanges.Builder repair =
+        ReservationChanges.builder()
+            .name("repair")
+            .nodes("n1")
+            .accounts("lab")
+            .start(cluster.now());
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(repair.durationMinutes(NoVal.INFINITE).build())
+            .build());
+    cluster.accepted(job().requiredNodes("n2").timeLimitMinutes(NoVal.INFINITE));
+    JobId id = cluster.accepted(job().requiredNodes("n1"));
+    cluster.schedule();
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+    assertShows("repair has 1 node and no end", text(explain(id)));
+    assertShows("Expected start:     unknown", text(explain(id)));
   }
 
   @Test

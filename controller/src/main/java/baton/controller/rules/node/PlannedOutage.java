@@ -24,6 +24,12 @@ public final class PlannedOutage {
     return NodeLifecycle.has(node, NodeFlag.POWER_DOWN) && node.baseState() == NodeState.IDLE;
   }
 
+  /** True if the node responds, and ResumeAfter will put it back into service. */
+  public static boolean isResumedInTime(Node node) {
+    return node.resumeAfter() != null
+        && !NodeLifecycle.hasAny(node, NodeFlag.NO_RESPOND, NodeFlag.INVALID_REGISTRATION);
+  }
+
   /** True if a node was to be down after its reboot. */
   public static boolean staysDown(Node node) {
     return node.nextState() != NoVal.NO_VAL

@@ -91,6 +91,13 @@ public final class Reservations {
         reservation.end().atZone(zone).plusDays(days).toInstant());
   }
 
+  /** True for Duration=UNLIMITED, unless the reservation floats, repeats or ends when idle. */
+  public static boolean isEndless(Reservation reservation) {
+    return reservation.durationMinutes() == NoVal.INFINITE
+        && !hasAny(reservation, ReservationFlag.FLOATING, ReservationFlag.PURGE_WHEN_IDLE)
+        && !hasAny(reservation, ReservationFlag.REPEATING);
+  }
+
   /** The longest time for which it will ever leave its nodes free; empty if it ends for good. */
   public static Optional<Duration> longestGap(Reservation reservation) {
     if (has(reservation, ReservationFlag.FLOATING)) {
