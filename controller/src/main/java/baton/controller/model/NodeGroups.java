@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param partitions the nodes of each partition
  * @param features how often nodes have each feature, active or available
  * @param knownFeatures the same with the features that nodes are defined with, but have lost
+ * @param activeFeatures how many nodes have each feature active
  * @param topologies the nodes of each switch and block
  */
 public record NodeGroups(
@@ -25,10 +26,12 @@ public record NodeGroups(
     SortedTable<PartitionName, Members> partitions,
     SortedTable<String, Integer> features,
     SortedTable<String, Integer> knownFeatures,
+    SortedTable<String, Integer> activeFeatures,
     TopologyIndex topologies) {
   public static final NodeGroups NONE =
       new NodeGroups(
           NodeTotals.NONE,
+          SortedTable.empty(),
           SortedTable.empty(),
           SortedTable.empty(),
           SortedTable.empty(),
@@ -72,16 +75,24 @@ public record NodeGroups(
     }
     Map<String, Integer> features = new TreeMap<>();
     Map<String, Integer> known = new TreeMap<>();
+    Map<String, Integer> active = new TreeMap<>();
     for (Node node : nodes.values()) {
       knownFeaturesOf(node).forEach(name -> known.merge(name, 1, Integer::sum));
       featuresOf(node).forEach(name -> features.merge(name, 1, Integer::sum));
+      activeFeaturesOf(node).forEach(name -> active.merge(name, 1, Integer::sum));
     }
     return new NodeGroups(
         NodeTotals.of(config.nodes()),
         SortedTable.copyOf(members),
         SortedTable.copyOf(features),
         SortedTable.copyOf(known),
+        SortedTable.copyOf(active),
         TopologyIndex.of(config, nodes.values()));
+  }
+
+  /** True if some node is defined with the feature, whether or not it still has it. */
+  public boolean definesFeature(String name) {
+    return knownFeatures.get(name).orElse(0) > features.get(name).orElse(0);
   }
 
   static boolean startsWith(List<NodeName> names, List<NodeName> first) {
@@ -106,6 +117,7 @@ public record NodeGroups(
         SortedTable.copyOf(resized),
         features,
         knownFeatures,
+        activeFeatures,
         topologies.with(config));
   }
 
@@ -127,11 +139,17 @@ public record NodeGroups(
                 .plus(order, nodes, names.subList(old.members().size(), names.size()))
             : Members.of(order, nodes, next);
     return new NodeGroups(
-        all, partitions.with(next.name(), members), features, knownFeatures, topologies);
+        all,
+        partitions.with(next.name(), members),
+        features,
+        knownFeatures,
+        activeFeatures,
+        topologies);
   }
 
   NodeGroups without(PartitionName name) {
-    return new NodeGroups(all, partitions.without(name), features, knownFeatures, topologies);
+    return new NodeGroups(
+        all, partitions.without(name), features, knownFeatures, activeFeatures, topologies);
   }
 
   /** The groups once {@code next} has replaced {@code old}; null stands for no such node. */
@@ -158,6 +176,9 @@ public record NodeGroups(
         sameFeatures
             ? knownFeatures
             : recounted(knownFeatures, knownFeaturesOf(old), knownFeaturesOf(next)),
+        sameFeatures
+            ? activeFeatures
+            : recounted(activeFeatures, activeFeaturesOf(old), activeFeaturesOf(next)),
         next == null ? topologies.with(old.name(), null) : topologies.with(next));
   }
 
@@ -198,11 +219,14 @@ public record NodeGroups(
     return names;
   }
 
+  private static List<String> activeFeaturesOf(Node node) {
+    return node == null || node.featuresActive() == null
+        ? List.of()
+        : Arrays.asList(node.featuresActive().split(",", -1));
+  }
+
   private static List<String> featuresOf(Node node) {
-    List<String> names = new ArrayList<>();
-    if (node != null && node.featuresActive() != null) {
-      names.addAll(Arrays.asList(node.featuresActive().split(",", -1)));
-    }
+    List<String> names = new ArrayList<>(activeFeaturesOf(node));
     if (node != null && node.featuresAvailable() != null) {
       names.addAll(Arrays.asList(node.featuresAvailable().split(",", -1)));
     }

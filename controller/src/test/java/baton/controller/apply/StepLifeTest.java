@@ -19,6 +19,7 @@ import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
@@ -126,6 +127,31 @@ class StepLifeTest {
     cluster.configure(config -> config.release(release).nodes(nodes));
     Reply reply = create(asks(1, 1).features(feature).port(0));
     assertEquals(error, assertInstanceOf(Reply.Rejected.class, reply).error());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "24.11, active, ESLURM_NODES_BUSY",
+    "24.11, lost, ESLURM_NODES_BUSY",
+    "24.11, offered, ESLURM_INVALID_FEATURE",
+    "24.11, changeable, ESLURM_INVALID_FEATURE",
+    "24.05, offered, ESLURM_NODES_BUSY"
+  })
+  void aStepDoesNotWaitForAFeatureThatHasNeverBeenActive(
+      String release, String feature, SlurmError error) {
+    NodeName other = NodeName.of("n3");
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.add(nodes.get(0).toBuilder().name(other).features("lost,changeable").build());
+    FeatureHelpers helpers = FeatureHelpers.builder().changeable(List.of("changeable")).build();
+    cluster.configure(config -> config.release(release).nodes(nodes).featureHelpers(helpers));
+    cluster.show(
+        state ->
+            state.with(
+                state.nodes().require(other).toBuilder()
+                    .featuresAvailable("active,offered,changeable")
+                    .featuresActive("active")
+                    .build()));
+    refused(error, create(asks(1, 1).features(feature).port(0)));
   }
 
   /** What {@code srun -c} of 24.11 sends without {@code -n}, also with the job's own {@code -c}. */

@@ -58,7 +58,7 @@ public enum StepRule implements FormatRule {
   /** MpiParams without ports= reserves none by default; before, such steps were refused. */
   DEFAULT_PORTS_NEED_A_RANGE(Format.V5),
 
-  /** From 24.11 a step is refused for a feature that no node has; it waited for ever. */
+  /** From 24.11 a step is refused for a feature that no node has active; it waited for ever. */
   UNKNOWN_FEATURES_REFUSE_STEPS(Format.V5);
 
   private final Format since;

@@ -11,6 +11,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeGroups;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
@@ -26,6 +27,7 @@ import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.StepGresCheck;
 import baton.controller.rules.gres.StepTres;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.step.OpenTaskCount;
 import baton.controller.rules.step.StepCpuRules;
@@ -187,8 +189,18 @@ public final class StepCreation {
         change.follows(StepRule.UNKNOWN_FEATURES_REFUSE_STEPS)
             && Behaviour.UNKNOWN_FEATURES_REFUSE_STEPS.in(EmulatedRelease.of(change.config()));
     return new StepPlacement.Names(
-        name -> isNode(change, name),
-        name -> !checksFeatures || change.state().groups().knownFeatures().contains(name));
+        name -> isNode(change, name), name -> !checksFeatures || hasBeenActive(change, name));
+  }
+
+  /**
+   * slurmctld knows the features that have been active since it read its configuration. The state
+   * has no such history, but a node starts with all its defined features except changeable ones.
+   */
+  private static boolean hasBeenActive(Change change, String feature) {
+    NodeGroups groups = change.state().groups();
+    return groups.activeFeatures().contains(feature)
+        || (groups.definesFeature(feature)
+            && !ChangeableFeatures.isChangeable(change.config(), feature));
   }
 
   private static boolean isNode(Change change, String name) {
