@@ -408,7 +408,8 @@ final class HetBackfill {
         PendingReasons.isNew(component) || component.reason() == JobReason.PRIORITY;
     PendingReasons.Shown plain =
         mayBeBehind ? new PendingReasons.Shown(ofAll, null) : PendingReasons.RESOURCES;
-    PendingReasons.Shown missed = reasons.missedAtSubmission(component, lastPartition(component));
+    PendingReasons.Shown missed =
+        reasons.missedAtSubmission(component, run.triedAtSubmission(component));
     if (missed != null || ofAll == JobReason.PRIORITY) {
       return Objects.requireNonNullElse(missed, plain);
     }
@@ -476,7 +477,7 @@ final class HetBackfill {
       limit = null;
     }
     PendingReasons.Shown missed =
-        limit == null ? reasons.missedAtSubmission(job, lastPartition(job)) : null;
+        limit == null ? reasons.missedAtSubmission(job, run.triedAtSubmission(job)) : null;
     if (missed != null) {
       pendingReport.put(job, missed.reason(), missed.text());
     } else {

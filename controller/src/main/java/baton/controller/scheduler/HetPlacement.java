@@ -156,6 +156,21 @@ final class HetPlacement {
     return usable.isEmpty() ? admitting : usable;
   }
 
+  /**
+   * Where slurmctld's trial of a new component stops: in the first partition that could run it if
+   * all nodes were up and free. Some partition must admit the component.
+   */
+  Partition triedAtSubmission(Job job) {
+    List<Partition> admitting =
+        JobQueue.byTier(snapshot, job).stream()
+            .filter(partition -> partitionFilter.of(job, partition) == null)
+            .toList();
+    return admitting.stream()
+        .filter(partition -> admitting.size() == 1 || !partitionFilter.neverFits(job, partition))
+        .findFirst()
+        .orElse(admitting.get(admitting.size() - 1));
+  }
+
   /** The partition whose MaxTime and priority a pending component shows; null if it has one. */
   PartitionName triedLast(Job job) {
     if (job.request().partitions().size() < 2) {

@@ -114,6 +114,18 @@ class HetBackfillTest {
     assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(het.get(1)).reason());
   }
 
+  @ParameterizedTest
+  @CsvSource({"side, main, NODE_NOT_AVAILABLE", "main, side, RESOURCES"})
+  void aComponentMissesNodesOnlyInItsFirstPartition(String first, String second, JobReason reason) {
+    started(wholeNodes("main", 4, 10));
+    cluster.setNode(NodeName.of("n6"), NodeState.DOWN.value());
+    List<PartitionName> both = List.of(PartitionName.of(first), PartitionName.of(second));
+    List<JobId> het =
+        submitted(wholeNodes(first, 2, 10).partitions(both), wholeNodes("main", 1, 10));
+    cluster.schedule();
+    assertEquals(reason, cluster.job(het.get(0)).reason());
+  }
+
   @Test
   void aComponentDoesNotNoticeNodesThatFailLater() {
     started(wholeNodes("main", 3, 10));
