@@ -105,12 +105,16 @@ public final class JobView {
   /** The partition to which a pending job's request is fitted for showing; null for none. */
   public static Partition lastPartition(ClusterState state, Job job) {
     List<PartitionName> names = TierOrder.tried(job);
-    return JobLifecycle.isPending(job) && !names.isEmpty()
-        ? state
-            .partitions()
-            .get(isTried(job) ? names.get(names.size() - 1) : job.partition())
-            .orElse(null)
-        : null;
+    if (!JobLifecycle.isPending(job) || names.isEmpty()) {
+      return null;
+    }
+    // slurmctld tries no other partition once a start has filled an array's throttle. The record
+    // does not say where that task started, and the first is the most likely.
+    PartitionName last =
+        job.reason() == JobReason.ARRAY_TASK_LIMIT
+            ? names.stream().min(TierOrder.names(state)).orElseThrow()
+            : names.get(names.size() - 1);
+    return state.partitions().get(isTried(job) ? last : job.partition()).orElse(null);
   }
 
   /** False while slurmctld's schedulers skip a pending job before they look at its partitions. */

@@ -10,15 +10,21 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.LiftedLimit;
+import baton.controller.query.JobView;
+import baton.controller.query.Requester;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +144,22 @@ final class DefaultMemoryTest {
     cluster.accepted(job(SMALL).taskCount(4));
     cluster.schedule();
     assertStartsInBigWith(200, cluster.accepted(job(SMALL, BIG)));
+  }
+
+  @Test
+  void aThrottledArrayShowsTheDefaultOfItsFirstPartition() {
+    JobId id = cluster.accepted(job(SMALL, BIG).arrayIndexes("1-3%1"));
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    assertEquals(200, shownMemoryMiB(id, root));
+    cluster.schedule();
+    cluster.schedule();
+    assertEquals(JobReason.ARRAY_TASK_LIMIT, cluster.job(id).reason());
+    assertEquals(50, shownMemoryMiB(id, root));
+  }
+
+  private long shownMemoryMiB(JobId id, Requester requester) {
+    // the highest bit marks memory per CPU
+    return JobView.of(cluster.state(), cluster.job(id), requester).minMemory() & Long.MAX_VALUE;
   }
 
   @ParameterizedTest
