@@ -28,6 +28,15 @@ final class CountedNodesTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"22.05, n1", "24.11, n3", "26.05, n1"})
+  void specializedCoresMakeANodeSmaller(String release, String expected) {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.set(2, nodes.get(2).toBuilder().coreSpecCount(1).build());
+    cluster.configure(config -> config.release(release).nodes(nodes));
+    assertEquals(expected, reserved(1));
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "22.05, 2, n1 n2",
     "24.11, 2, n5 n6",

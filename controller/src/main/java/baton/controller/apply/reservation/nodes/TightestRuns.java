@@ -2,6 +2,7 @@ package baton.controller.apply.reservation.nodes;
 
 import baton.controller.apply.change.Change;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -66,7 +67,8 @@ final class TightestRuns {
     return runs;
   }
 
+  /** Specialized cores do not count, because no job gets them. */
   private static long cpus(Change change, NodeName name) {
-    return change.node(name).definition().cpus();
+    return NodeResources.effectiveCpus(change.node(name).definition());
   }
 }
