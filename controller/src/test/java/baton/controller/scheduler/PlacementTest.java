@@ -348,8 +348,8 @@ final class PlacementTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 11", "10, 12"})
-  void aPendingRangeCountsAvailableNodesIfEnoughAreOpen(int busy, int shown) {
+  @CsvSource({"1, 10", "10, 12"})
+  void aNewRangeCountsOnlyOpenNodesIfTheySuffice(int busy, int shown) {
     cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
     assertNotNull(placed(nodes(busy).shareMode(ShareMode.ALONE)));
     assertEquals(shown, cluster.job(cluster.accepted(nodes(2).maxNodes(12))).trialNodes());

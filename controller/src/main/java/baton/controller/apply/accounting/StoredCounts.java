@@ -35,28 +35,38 @@ public final class StoredCounts {
   /** Notes that slurmctld would have selected nodes for the job by now. */
   public static void tried(Change change, Job.Builder next) {
     if (areKept(change) && next.trialNodes() == 0) {
-      Job job = next.build();
-      Partition partition =
-          JobsPartition.of(change.state(), job, change.partition(job.partition()));
-      JobRequest allowed =
-          partition == null ? job.request() : NodeRanges.within(change.state(), job, partition);
-      next.trialNodes(
-          TrialSize.of(
-              change.state(),
-              allowed,
-              partition,
-              NodeRanges.takesFewest(job),
-              () -> new NodeTrial(change.state(), job, partition, change.now()).availableNodes()));
+      count(change, next, false);
     }
   }
 
   /** A job at the head of the queue, at a TRES limit or without available nodes is tried anew. */
   public static void waits(Change change, Job.Builder next) {
-    if (next.reason() == JobReason.RESOURCES
-        || next.reason() == JobReason.NODE_NOT_AVAILABLE
+    if (next.reason() == JobReason.RESOURCES && areKept(change)) {
+      count(change, next, true);
+    } else if (next.reason() == JobReason.NODE_NOT_AVAILABLE
         || StartLimits.isOnTres(next.reason())) {
       tried(change, next);
     }
+  }
+
+  private static void count(Change change, Job.Builder next, boolean hasFailedToStart) {
+    Job job = next.build();
+    Partition partition = JobsPartition.of(change.state(), job, change.partition(job.partition()));
+    if (job.trialNodes() != 0 && (partition == null || !NodeTrial.isAffordable(partition))) {
+      return; // Baton would count among the same nodes again.
+    }
+    JobRequest allowed =
+        partition == null ? job.request() : NodeRanges.within(change.state(), job, partition);
+    next.trialNodes(
+        TrialSize.of(
+            change.state(),
+            allowed,
+            partition,
+            NodeRanges.takesFewest(job),
+            job.trialNodes(),
+            () ->
+                new NodeTrial(change.state(), job, partition, change.now())
+                    .selectableNodes(hasFailedToStart)));
   }
 
   public static void started(Change change, Job.Builder running) {

@@ -84,18 +84,25 @@ public final class NodeTrial {
   }
 
   /**
-   * The available nodes; empty if too few of them are open to the job now. In a large partition,
-   * all count as available.
+   * The nodes that a trial selects from; empty if too few are open to the job now. In a large
+   * partition, all count as open.
+   *
+   * @param hasFailedToStart true after a failed start, whose trial also takes busy nodes
    */
-  public Optional<Predicate<NodeName>> availableNodes() {
+  public Optional<Predicate<NodeName>> selectableNodes(boolean hasFailedToStart) {
     if (!isAffordable(partition)) {
       return Optional.of(node -> true);
     }
-    return hasOpenNodes() ? Optional.of(this::isAvailable) : Optional.empty();
+    Predicate<NodeName> selectable = hasFailedToStart ? this::isAvailable : this::isOpen;
+    return hasOpenNodes() ? Optional.of(selectable) : Optional.empty();
   }
 
   private boolean hasOpenNodes() {
-    return fits(node -> isAvailable(node) && !isBusy(node));
+    return fits(this::isOpen);
+  }
+
+  private boolean isOpen(NodeName name) {
+    return isAvailable(name) && !isBusy(name);
   }
 
   /** The error for a job that has found no nodes. */

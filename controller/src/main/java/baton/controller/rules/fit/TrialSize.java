@@ -27,6 +27,7 @@ public final class TrialSize {
    * Looks at nodes only if the request leaves their number open.
    *
    * @param fewest whether the job takes the start of its range, although it did not ask for that
+   * @param earlier the size of the last trial; 0 for none
    * @param available the nodes to select from; if too few are open, empty, and all nodes count
    */
   public static long of(
@@ -34,6 +35,7 @@ public final class TrialSize {
       JobRequest asked,
       Partition partition,
       boolean fewest,
+      long earlier,
       Supplier<Optional<Predicate<NodeName>>> available) {
     JobRequest request = RequiredNodes.covered(state, asked);
     if (partition == null || request.maxNodes() == request.minNodes()) {
@@ -41,7 +43,7 @@ public final class TrialSize {
     }
     // a trial that fails at a counted feature selects nothing
     if (countedByFeatures(request) > 0 && available.get().isEmpty()) {
-      return request.minNodes();
+      return Math.max(earlier, request.minNodes());
     }
     long least = Math.max(request.minNodes(), countedByFeatures(request));
     long most = Math.min(partition.maxNodes(), TaskCount.mostNodes(state, request, least));

@@ -52,6 +52,22 @@ final class TrialSizeTest {
   }
 
   @Test
+  void nodesOfExclusiveJobsCountOnlyAtTheHeadOfTheQueue() {
+    cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2).shareMode(0));
+    cluster.accepted(Fixture.batch().taskCount(4).minCpus(4));
+    cluster.schedule();
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId range = cluster.accepted(Fixture.batch().maxNodes(2));
+    cluster.schedule();
+    assertEquals(JobReason.PRIORITY, cluster.job(range).reason());
+    assertEquals(1, cluster.job(range).trialNodes());
+    cluster.update(first, JobChanges.builder().priority(0));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(range).reason());
+    assertEquals(2, cluster.job(range).trialNodes());
+  }
+
+  @Test
   void aReleasedJobIsTriedEvenIfItsNodesAreUnavailable() {
     cluster.configure(config -> config.release("22.05").selectType("select/linear"));
     cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
