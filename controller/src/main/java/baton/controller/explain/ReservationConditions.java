@@ -200,11 +200,17 @@ final class ReservationConditions {
 
   private String line(Reservation one) {
     Reservations.Span span = Reservations.span(one, now);
-    return "%s%s has %s and %s"
+    String purged =
+        Reservations.has(one, ReservationFlag.PURGE_WHEN_IDLE)
+            ? ", or once it is unused for "
+                + Words.span(Duration.ofSeconds(one.purgeAfterSeconds()))
+            : "";
+    return "%s%s has %s and %s%s"
         .formatted(
             one.name().value(),
             Reservations.has(one, ReservationFlag.MAINTENANCE) ? " (maintenance)" : "",
             Words.count(one.nodes().size(), "node"),
-            Reservations.isEndless(one) ? "no end" : "ends " + Words.when(span.end(), now));
+            Reservations.isEndless(one) ? "no end" : "ends " + Words.when(span.end(), now),
+            purged);
   }
 }

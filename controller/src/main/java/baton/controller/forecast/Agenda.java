@@ -93,11 +93,27 @@ final class Agenda {
 
   private void noteReservations(boolean repeating) {
     for (Reservation one : state.reservations().values()) {
-      if (!Reservations.has(one, ReservationFlag.FLOATING)
-          && Reservations.hasAny(one, ReservationFlag.REPEATING) == repeating) {
-        note(one.start());
-        note(Reservations.isEndless(one) ? null : one.end());
+      if (Reservations.hasAny(one, ReservationFlag.REPEATING) == repeating) {
+        noteTimes(one);
       }
+    }
+  }
+
+  private void noteTimes(Reservation one) {
+    if (Reservations.has(one, ReservationFlag.FLOATING)) {
+      // with a duration it stays ahead for ever
+      note(Reservations.longestGap(one).isEmpty() ? one.end() : null);
+      return;
+    }
+    note(one.start());
+    note(Reservations.isEndless(one) ? null : one.end());
+    if (Reservations.has(one, ReservationFlag.PURGE_WHEN_IDLE)
+        && Reservations.isActive(one, now)
+        && !state.index().reserved().isWanted(one.name())) {
+      // the timer first notes that it is idle
+      Instant purged =
+          one.idleSince() == null ? now : one.idleSince().plusSeconds(one.purgeAfterSeconds());
+      note(purged.isAfter(now) ? purged : now.plusSeconds(1));
     }
   }
 

@@ -10,6 +10,7 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.ExceededLimit.Measure;
 import baton.controller.rules.limit.ExceededLimits;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.share.UsagePeriod;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
@@ -46,9 +47,14 @@ final class GradualLimits {
 
   /** Decay is followed only for a job that it concerns, as each step recomputes all priorities. */
   static boolean awaitsDecay(ClusterState state, Job job, Instant now) {
-    if (state.config().priority().halfLifeSeconds() == 0) {
-      return false;
-    }
+    return state.config().priority().halfLifeSeconds() != 0 && isSpent(state, job, now);
+  }
+
+  static boolean awaitsDecayOrReset(ClusterState state, Job job, Instant now) {
+    return UsagePeriod.repeats(state) ? isSpent(state, job, now) : awaitsDecay(state, job, now);
+  }
+
+  private static boolean isSpent(ClusterState state, Job job, Instant now) {
     return exceeded(state, job, now, (one, partition) -> Optional.empty())
         .anyMatch(Measure::isSpent);
   }

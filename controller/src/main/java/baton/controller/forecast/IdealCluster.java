@@ -114,6 +114,8 @@ final class IdealCluster {
             .map(node -> NodeResponse.builder().node(node.name()).build())
             .toList();
     apply(TimePassed.builder().time(now).listeningSince(origin).build());
+    // PURGE_COMP may just have ended a turn
+    repeatReservations();
     if (!resumed.isEmpty()) {
       apply(NodesResponded.builder().time(now).nodes(resumed).build());
     }

@@ -38,6 +38,8 @@ final class Rehearsal {
   /** How far decay is followed when nothing else happens. */
   private static final Duration LONGEST_DECAY = Duration.ofDays(365);
 
+  private static final Duration LONGEST_TIMER = Duration.ofDays(365);
+
   private enum Cycle {
     STARTED_TARGET,
     CHANGED,
@@ -135,6 +137,17 @@ final class Rehearsal {
   /** True if the job still waits when nothing is left to happen, and would really do so. */
   boolean leavesWaiting() {
     ClusterState before = cluster.state();
+    if (!comesToStandstill(before)) {
+      return false;
+    }
+    // The agenda does not know every timer, so let all of them expire.
+    cluster.advance(cluster.now().plus(LONGEST_TIMER), List.of());
+    cluster.settle();
+    lastProgress = cluster.now();
+    return comesToStandstill(before);
+  }
+
+  private boolean comesToStandstill(ClusterState before) {
     return until(Instant.MAX).certainty() == Certainty.UNKNOWN
         && target
             .waiting(cluster.state())

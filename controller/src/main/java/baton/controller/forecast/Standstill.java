@@ -78,6 +78,6 @@ record Standstill(ClusterState before, ClusterState after, Instant time) {
     // all jobs have succeeded, so one under afternotok is stuck in this future alone
     boolean gotStuck =
         Rehearsal.isStuck(job) && before.jobs().get(job.id()).filter(Rehearsal::isStuck).isEmpty();
-    return awaitsOutsiders || gotStuck || GradualLimits.awaitsDecay(after, job, time);
+    return awaitsOutsiders || gotStuck || GradualLimits.awaitsDecayOrReset(after, job, time);
   }
 }

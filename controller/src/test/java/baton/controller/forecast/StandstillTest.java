@@ -30,6 +30,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs that start although nobody acts, late or for a cause that a rehearsal does not play. */
 class StandstillTest {
@@ -57,6 +60,25 @@ class StandstillTest {
     reserve("project", 0, "n1", Duration.ZERO, Duration.ofDays(21));
     reserve("weekly", maintenance, "n[1-2]", Duration.ofDays(1), Duration.ofHours(4));
     assertStartsAfter(Duration.ofHours(532), cluster.accepted(job(48).requiredNodes("n1")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnusedReservationIsPurged(boolean daily) {
+    long flags = ReservationFlag.PURGE_WHEN_IDLE.bit() | (daily ? ReservationFlag.DAILY.bit() : 0);
+    create(
+        reservation("idle", flags, "n[1-2]", Duration.ZERO)
+            .durationMinutes(600)
+            .purgeAfterSeconds(1800));
+    assertStartsAfter(Duration.ofSeconds(1801), cluster.accepted(job(1)));
+  }
+
+  @Test
+  void aFloatingReservationReachesItsEndTime() {
+    create(
+        reservation("floats", ReservationFlag.FLOATING.bit(), "n[1-2]", HOUR)
+            .end(cluster.now().plus(Duration.ofDays(2))));
+    assertStartsAfter(Duration.ofDays(2), cluster.accepted(job(4)));
   }
 
   @Test
@@ -90,12 +112,17 @@ class StandstillTest {
     assertMayStart(cluster.accepted(job(1).licenses("c@server")));
   }
 
-  @Test
-  void theAwaitedJobMayStartAsUsageDecays() {
+  @ParameterizedTest
+  @CsvSource({"3600, 0", "0, 4"})
+  void theAwaitedJobMayStartAsUsageDecaysOrIsReset(long halfLifeSeconds, int resetPeriod) {
     LimitedCluster limited = new LimitedCluster();
     cluster = limited.cluster;
     PriorityConfig decay =
-        PriorityConfig.builder().halfLifeSeconds(3600).calcPeriodSeconds(1).build();
+        PriorityConfig.builder()
+            .halfLifeSeconds(halfLifeSeconds)
+            .usageReset(resetPeriod)
+            .calcPeriodSeconds(1)
+            .build();
     cluster.configure(config -> config.priority(decay).priorityType("priority/multifactor"));
     pass(1);
     limited.qos(qos -> qos.usageFactor(1));
@@ -140,23 +167,28 @@ class StandstillTest {
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
   }
 
-  /** Only the course is for the jobs' owner. */
   private void reserve(String name, long flags, String nodes, Duration in, Duration length) {
-    ReservationChanges changes =
-        ReservationChanges.builder()
-            .name(name)
-            .nodes(nodes)
-            .users(name.equals("course") ? "alice" : "root")
-            .flags(flags)
-            .start(cluster.now().plus(in))
-            .durationMinutes(length.toMinutes())
-            .build();
+    create(reservation(name, flags, nodes, in).durationMinutes(length.toMinutes()));
+  }
+
+  /** Only the course is for the jobs' owner. */
+  private ReservationChanges.Builder reservation(
+      String name, long flags, String nodes, Duration in) {
+    return ReservationChanges.builder()
+        .name(name)
+        .nodes(nodes)
+        .users(name.equals("course") ? "alice" : "root")
+        .flags(flags)
+        .start(cluster.now().plus(in));
+  }
+
+  private void create(ReservationChanges.Builder changes) {
     cluster.apply(
         UpdateReservation.builder()
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .create(true)
-            .changes(changes)
+            .changes(changes.build())
             .build());
   }
 

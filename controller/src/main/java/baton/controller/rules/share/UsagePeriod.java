@@ -25,6 +25,10 @@ public final class UsagePeriod {
 
   private UsagePeriod() {}
 
+  public static boolean repeats(ClusterState state) {
+    return state.config().priority().usageReset() >= DAILY;
+  }
+
   /** When the period that runs now began, if that is not the one that is counted; else null. */
   public static Instant over(ClusterState state, Instant now, ZoneId zone) {
     Instant since = state.facts().usageResetAt();
