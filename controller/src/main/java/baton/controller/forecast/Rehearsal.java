@@ -152,7 +152,7 @@ final class Rehearsal {
         && target
             .waiting(cluster.state())
             .filter(job -> !isStuck(job))
-            .filter(new Standstill(before, cluster.state(), cluster.now())::holds)
+            .filter(new Standstill(before, cluster.state(), cluster.now(), work)::holds)
             .isPresent();
   }
 

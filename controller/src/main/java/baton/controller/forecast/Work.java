@@ -96,6 +96,11 @@ final class Work {
     spend(PER_RECORD * (1L + records));
   }
 
+  /** Pays for jobs that were read. */
+  void lookedUp(int jobs) {
+    spend(PER_JOB * jobs);
+  }
+
   /** Notes that all usage has decayed, and all fair shares were computed anew. */
   void ranked(ClusterState state) {
     walked(PER_RANKED_ASSOCIATION * state.accounting().associations().size());

@@ -1,6 +1,7 @@
 package baton.controller.forecast;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
@@ -10,6 +11,8 @@ import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
 import baton.controller.explain.Explainer;
 import baton.controller.model.AssociationUsage;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
@@ -135,6 +138,23 @@ class StandstillTest {
     cluster.show(state -> state.toBuilder().usages(state.usages().with(spent)).build());
     JobId first = cluster.accepted(job(1).licenses("a:1"));
     assertMayStart(cluster.accepted(job(1).dependency("afterok:" + first)));
+  }
+
+  @Test
+  void singletonsCostWorkInProportionToTheirNumber() {
+    int singletons = 200;
+    cluster.accepted(job(1).name("s").priorityAsked(0));
+    JobId last = null;
+    for (int i = 0; i < singletons; i++) {
+      last = cluster.accepted(job(1).name("s").dependency("singleton"));
+    }
+    ClusterState state = cluster.state();
+    Job job = cluster.job(last);
+    Work enough = new Work(10L * singletons, () -> true);
+    Work tooLittle = new Work(singletons, () -> true);
+
+    assertTrue(new Standstill(state, state, cluster.now(), enough).holds(job));
+    assertFalse(new Standstill(state, state, cluster.now(), tooLittle).holds(job));
   }
 
   private void assertMayStart(JobId id) {
