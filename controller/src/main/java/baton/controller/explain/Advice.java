@@ -29,6 +29,7 @@ enum Advice {
   CHANGE_REQUEST(
       "Ask for less, a shorter time or other nodes, or show this answer to an administrator."),
   AVOID_RESERVED_NODES("Wait for the reservation to end, or ask for other nodes."),
+  AVOID_ENDLESS_RESERVATION("Ask for other nodes, or ask an administrator about the reservation."),
   FIT_INTO_GAP(
       "Ask for other nodes, or shorten it: scontrol update JobId=" + JOB + " TimeLimit=TIME"),
   END_BEFORE_RESERVATION(

@@ -147,7 +147,7 @@ final class ReservationConditions {
       return condition(
               JobReason.NODE_NOT_AVAILABLE, "Nodes that the job needs are reserved without an end.")
           .with(Outlook.WHEN_OTHERS_ACT)
-          .with(Advice.AVOID_RESERVED_NODES)
+          .with(Advice.AVOID_ENDLESS_RESERVATION)
           .with(Words.some(shown.stream().map(this::line), shown.size()));
     }
     Condition found =

@@ -63,8 +63,7 @@ final class Agenda {
     note(CompleteWait.nextExpiry(state, now));
     for (Job job : state.index().subsets().timed().values()) {
       if (JobLifecycle.isRunning(job)) {
-        Instant end = end(job);
-        note(end.isAfter(now) ? end : now.plusSeconds(1));
+        noteEvenIfDue(end(job));
       }
     }
     for (Job job : state.pendingJobs()) {
@@ -73,7 +72,7 @@ final class Agenda {
       note(SwitchWait.end(job));
     }
     state.index().subsets().delayed().values().forEach(this::noteDelays);
-    state.timedNodes().stream().map(Node::resumeAfter).forEach(this::note);
+    state.timedNodes().stream().map(Node::resumeAfter).forEach(this::noteEvenIfDue);
     if (!state.index().subsets().gangSuspended().isEmpty()) {
       note(now.plus(GANG_STEP));
     }
@@ -113,7 +112,7 @@ final class Agenda {
       // the timer first notes that it is idle
       Instant purged =
           one.idleSince() == null ? now : one.idleSince().plusSeconds(one.purgeAfterSeconds());
-      note(purged.isAfter(now) ? purged : now.plusSeconds(1));
+      noteEvenIfDue(purged);
     }
   }
 
@@ -154,6 +153,11 @@ final class Agenda {
           .map(Job::startTime)
           .ifPresent(start -> note(start.plus(Duration.ofMinutes(term.minutes()))));
     }
+  }
+
+  /** What is due already, the timer does in its next round. */
+  private void noteEvenIfDue(Instant time) {
+    note(time == null || time.isAfter(now) ? time : now.plusSeconds(1));
   }
 
   private void note(Instant time) {

@@ -196,6 +196,9 @@ class ExplainedCasesTest {
     assertEquals(Outlook.YES, Explainer.outlook(cluster.state(), cluster.job(id), cluster.now()));
     assertEquals(back.getEpochSecond(), explain(id).forecast().start());
     assertShows("resumes in 10 min", text(explain(id)));
+
+    cluster.pass(600);
+    assertEquals(back.getEpochSecond() + 1, explain(id).forecast().start());
   }
 
   @Test
@@ -217,6 +220,7 @@ class ExplainedCasesTest {
     JobId id = cluster.accepted(job().requiredNodes("n1"));
     cluster.schedule();
     assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
+    assertShows("ask an administrator about the reservation", text(explain(id)));
     assertShows("repair has 1 node and no end", text(explain(id)));
     assertShows("Expected start:     unknown", text(explain(id)));
   }
