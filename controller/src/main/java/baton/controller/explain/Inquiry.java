@@ -28,12 +28,16 @@ import java.util.Optional;
 
 /** What the parts of one explanation share: the state, who asks, and what they may be told. */
 final class Inquiry {
+  /** Each costs node searches. The forecast follows longer chains, where it can. */
+  private static final int MOST_AWAITED = 4;
+
   final ClusterState state;
   final Instant now;
   final Requester requester;
   final Visibility visibility;
   private final String userName;
   private final Map<Key, Optional<Allocation>> prospects = new HashMap<>();
+  private final Map<JobId, Outlook> awaited = new HashMap<>();
   private NodePool pool;
   private List<Job> running;
 
@@ -59,6 +63,16 @@ final class Inquiry {
     return prospects.computeIfAbsent(
         new Key(job.id(), job.qosId(), RequestShape.of(job, partition)),
         key -> Optional.ofNullable(NodeSelector.find(pool().idle(), job, partition)));
+  }
+
+  /** The outlook of a pending job that another waits for; yes once too many have been judged. */
+  Outlook ofAwaited(Job job) {
+    if (!awaited.containsKey(job.id()) && awaited.size() < MOST_AWAITED) {
+      // first, so that the jobs that it awaits in turn find it counted
+      awaited.put(job.id(), Outlook.YES);
+      awaited.put(job.id(), Obstacles.outlookOf(this, job));
+    }
+    return awaited.getOrDefault(job.id(), Outlook.YES);
   }
 
   List<Node> members(Partition partition) {

@@ -146,10 +146,18 @@ final class OwnConditions {
       return waits;
     }
     boolean isStuck =
-        other.priority() == 0 || Dependencies.standing(other) == Dependencies.Status.NEVER;
+        other.priority() == 0
+            || Dependencies.standing(other) == Dependencies.Status.NEVER
+            || needsSomebody(other);
     return waits
         .with(isStuck ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
         .with(Advice.EXPLAIN_OTHER_JOB, id);
+  }
+
+  /** A job with a deadline ends by itself, whatever holds it. */
+  private boolean needsSomebody(Job awaited) {
+    return awaited.request().deadline() == null
+        && inquiry.ofAwaited(awaited).compareTo(Outlook.WHEN_OTHERS_ACT) >= 0;
   }
 
   private static String event(DependencyTerm term) {

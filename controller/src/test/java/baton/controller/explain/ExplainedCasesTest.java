@@ -152,12 +152,20 @@ class ExplainedCasesTest {
     JobId hopeless = cluster.accepted(job().timeLimitMinutes(600));
     JobId second = cluster.accepted(job().dependency("afterok:" + hopeless));
     JobId third = cluster.accepted(job().dependency("afterany:" + second));
+    JobId distant = third;
+    for (int i = 0; i < 3; i++) {
+      distant = cluster.accepted(job().dependency("afterok:" + distant));
+    }
     cluster.accepted(job().dependency("afternotok:" + cluster.accepted(job())));
     limited.partition(one -> one.maxTimeMinutes(60));
     cluster.schedule();
-    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(second).waitingHelps());
-    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(third).waitingHelps());
-    assertShows("Explain the jobs that it waits for", text(explain(third)));
+    for (JobId near : List.of(second, third)) {
+      assertEquals(
+          Outlook.WHEN_OTHERS_ACT,
+          Explainer.outlook(cluster.state(), cluster.job(near), cluster.now()));
+    }
+    assertEquals(Outlook.WHEN_OTHERS_ACT, explain(distant).waitingHelps());
+    assertShows("Explain the jobs that it waits for", text(explain(distant)));
   }
 
   @Test
