@@ -9,12 +9,14 @@ import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.DoubtfulHolds;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.job.JobWords;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.Eligibility;
+import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -114,11 +116,20 @@ final class OwnConditions {
     String text =
         "The job waits for %s of %s."
             .formatted(expression.any() ? "one" : "all", Words.count(terms.size(), "other job"));
-    Stream<String> lines =
+    List<Condition> each =
         terms.stream()
-            .sorted(Comparator.comparing(term -> !term.failed()))
-            .map(term -> dependency(term).text());
-    return List.of(condition(reason, text).with(Words.some(lines, terms.size())));
+            .map(this::dependency)
+            .sorted(Comparator.comparing(Condition::waitingHelps).reversed())
+            .toList();
+    Outlook outlook =
+        each.stream()
+            .map(Condition::waitingHelps)
+            .reduce(expression.any() ? Outlook::or : Outlook::and)
+            .orElseThrow();
+    return List.of(
+        condition(reason, text)
+            .with(outlook)
+            .with(Words.some(each.stream().map(Condition::text), terms.size())));
   }
 
   private Condition dependency(DependencyTerm term) {
@@ -132,6 +143,7 @@ final class OwnConditions {
     Job other =
         JobSelector.parse(id)
             .flatMap(named -> JobFinder.find(state, named))
+            .map(named -> counterpart(term, named))
             .filter(inquiry.visibility::showsOwner)
             .orElse(null);
     String standing = other == null || isArray ? "" : "; that job is " + JobWords.state(other);
@@ -145,19 +157,38 @@ final class OwnConditions {
     if (other == null || !JobLifecycle.isPending(other)) {
       return waits;
     }
-    boolean isStuck =
-        other.priority() == 0
-            || Dependencies.standing(other) == Dependencies.Status.NEVER
-            || needsSomebody(other);
     return waits
-        .with(isStuck ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
+        .with(needsSomebody(other, term.kind()) ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
         .with(Advice.EXPLAIN_OTHER_JOB, id);
   }
 
-  /** A job with a deadline ends by itself, whatever holds it. */
-  private boolean needsSomebody(Job awaited) {
-    return awaited.request().deadline() == null
-        && inquiry.ofAwaited(awaited).compareTo(Outlook.WHEN_OTHERS_ACT) >= 0;
+  /** True if a pending job cannot fulfil such a dependency until somebody acts. */
+  private boolean needsSomebody(Job awaited, DependencyTerm.Kind kind) {
+    boolean needsSuccess =
+        kind == DependencyTerm.Kind.AFTER_OK || kind == DependencyTerm.Kind.AFTER_CORRESPONDING;
+    // its deadline ends it, whatever holds it
+    if (awaited.request().deadline() != null && !needsSuccess) {
+      return false;
+    }
+    return awaited.priority() == 0
+        || Dependencies.standing(awaited) == Dependencies.Status.NEVER
+        || inquiry.ofAwaited(awaited).compareTo(Outlook.WHEN_OTHERS_ACT) >= 0;
+  }
+
+  /** Under aftercorr, the task that this job's first task waits for; otherwise the named job. */
+  private Job counterpart(DependencyTerm term, Job named) {
+    if (term.kind() != DependencyTerm.Kind.AFTER_CORRESPONDING || !JobArrays.isPart(job)) {
+      return named;
+    }
+    long task =
+        JobArrays.isUnsplit(job)
+            ? job.arrayPendingTasks().toBitSet().nextSetBit(0)
+            : job.arrayTaskId();
+    return state
+        .arrays()
+        .task(JobId.of(term.jobId()), task)
+        .flatMap(state.jobs()::get)
+        .orElse(named);
   }
 
   private static String event(DependencyTerm term) {
@@ -183,9 +214,14 @@ final class OwnConditions {
             .toList();
     Stream<String> lines =
         namesakes.stream().map(other -> "job " + Words.id(other) + " is " + JobWords.state(other));
+    boolean isStuck =
+        namesakes.stream()
+            .filter(JobLifecycle::isPending)
+            .anyMatch(other -> needsSomebody(other, DependencyTerm.Kind.SINGLETON));
     return condition(
             JobReason.DEPENDENCY,
             "The job waits for its owner's other jobs of the same name to end.")
+        .with(isStuck ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
         .with(Words.some(lines, namesakes.size()));
   }
 }

@@ -234,6 +234,16 @@ class ExplainedCasesTest {
   }
 
   @Test
+  void aDependentNeedsWhatAnyComponentOfTheAwaitedJobNeeds() {
+    JobId awaited = components(job(), job().requiredNodes("n2"));
+    JobId id = cluster.accepted(job().dependency("afterok:" + awaited));
+    cluster.setNode(N2, NodeFlag.DRAIN.bit());
+    assertEquals(
+        Outlook.WHEN_OTHERS_ACT,
+        Explainer.outlook(cluster.state(), cluster.job(id), cluster.now()));
+  }
+
+  @Test
   void aForeseenStartOverrulesTheConditions() {
     JobId id = wantsAllMemory(job().taskCount(2).cpusPerTask(1).excludedNodes("n2"));
     Requester root =

@@ -1,0 +1,80 @@
+package baton.controller.explain;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.rules.limit.LimitedCluster;
+import baton.protocol.type.JobId;
+import org.junit.jupiter.api.Test;
+
+/** What a job inherits from those it waits for, without the help of a forecast. */
+class AwaitedJobsTest {
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  @Test
+  void aSingletonNeedsWhatAnEarlierNamesakeNeeds() {
+    cluster.accepted(tooLong().name("restart"));
+    cluster.accepted(job().name("other"));
+    JobId stuck = cluster.accepted(job().name("restart").dependency("singleton"));
+    JobId free = cluster.accepted(job().name("other").dependency("singleton"));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(stuck));
+    assertEquals(Outlook.YES, outlook(free));
+  }
+
+  @Test
+  void oneStuckJobAmongManyIsEnough() {
+    StringBuilder all = new StringBuilder("afterok:" + cluster.accepted(tooLong()));
+    for (int i = 0; i < 25; i++) {
+      all.append(':').append(cluster.accepted(job()));
+    }
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(after(all.toString())));
+  }
+
+  @Test
+  void ofAlternativesTheBestDecides() {
+    String first = "afterok:" + cluster.accepted(tooLong());
+    JobId stuck = after(first + "?afterok:" + cluster.accepted(tooLong()));
+    JobId free = after(first + "?afterok:" + cluster.accepted(job()));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(stuck));
+    assertEquals(Outlook.YES, outlook(free));
+  }
+
+  @Test
+  void aDeadlineEndsTheAwaitedJobButNotWithSuccess() {
+    JobId ending = cluster.accepted(tooLong().deadline(cluster.now().plusSeconds(86_400)));
+    assertEquals(Outlook.YES, outlook(after("afterany:" + ending)));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(after("afterok:" + ending)));
+  }
+
+  @Test
+  void aftercorrLooksAtTheTaskOfTheSameNumber() {
+    JobId array = cluster.accepted(tooLong().arrayIndexes("1-3%1"));
+    cluster.schedule();
+    JobId running = cluster.state().arrays().task(array, 1).orElseThrow();
+    assertEquals(JobState.RUNNING, cluster.job(running).state());
+    JobId free = cluster.accepted(job().arrayIndexes("1-3").dependency("aftercorr:" + array));
+    JobId stuck = cluster.accepted(job().arrayIndexes("2-3").dependency("aftercorr:" + array));
+    assertEquals(Outlook.YES, outlook(free));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(stuck));
+  }
+
+  private JobId after(String dependency) {
+    return cluster.accepted(job().dependency(dependency));
+  }
+
+  private Outlook outlook(JobId id) {
+    limited.partition(one -> one.maxTimeMinutes(60));
+    return Explainer.outlook(cluster.state(), cluster.job(id), cluster.now());
+  }
+
+  private static JobRequest.Builder tooLong() {
+    return job().timeLimitMinutes(600);
+  }
+
+  private static JobRequest.Builder job() {
+    return Fixture.batch().timeLimitMinutes(10).memoryPerCpu(true);
+  }
+}
