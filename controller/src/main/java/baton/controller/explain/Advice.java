@@ -15,6 +15,8 @@ enum Advice {
           + WHAT_WAITS
           + ". If not: %s"),
   EXPLAIN_OTHER_JOB("See why that job waits: baton explain %s"),
+  REQUEUE_FAILED_TASKS(
+      "Requeue such tasks before the array ends, or change the dependency. To find them: sacct -X -j %s"),
   EXCEEDS_LIMIT_ALONE(
       "It exceeds the limit by itself. Ask for less, or use another " + ACCOUNT_OR_QOS + "."),
   SET_TIME_LIMIT("Give it a time limit: scontrol update JobId=" + JOB + " TimeLimit=TIME"),

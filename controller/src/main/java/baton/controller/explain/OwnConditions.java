@@ -152,6 +152,14 @@ final class OwnConditions {
           JobReason.DEPENDENCY_NEVER_SATISFIED,
           "The job needs %s, which can no longer happen%s.".formatted(awaited, standing));
     }
+    if (other != null && isArray && needsEveryTask(term) && hasFailedTask(JobId.of(term.jobId()))) {
+      return condition(
+              JobReason.DEPENDENCY,
+              "The job needs %s, but a task has already failed or been cancelled."
+                  .formatted(awaited))
+          .with(Outlook.WHEN_OTHERS_ACT)
+          .with(Advice.REQUEUE_FAILED_TASKS, id);
+    }
     Condition waits =
         condition(JobReason.DEPENDENCY, "The job waits for %s%s.".formatted(awaited, standing));
     if (other == null || !JobLifecycle.isPending(other)) {
@@ -160,6 +168,17 @@ final class OwnConditions {
     return waits
         .with(needsSomebody(other, term.kind()) ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
         .with(Advice.EXPLAIN_OTHER_JOB, id);
+  }
+
+  private boolean needsEveryTask(DependencyTerm term) {
+    return term.kind() == DependencyTerm.Kind.AFTER_OK
+        || (term.kind() == DependencyTerm.Kind.AFTER_CORRESPONDING && !JobArrays.isPart(job));
+  }
+
+  /** The dependency itself fails only when the last task has ended. */
+  private boolean hasFailedTask(JobId array) {
+    return state.arrays().counts(array).failed() > 0
+        || state.jobs().get(array).filter(head -> head.arrayHighestExit() != 0).isPresent();
   }
 
   /** True if a pending job cannot fulfil such a dependency until somebody acts. */

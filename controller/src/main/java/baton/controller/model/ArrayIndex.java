@@ -45,6 +45,11 @@ public record ArrayIndex(
       return new Counts(waits ? 1 : 0, runs ? 1 : 0, open ? 1 : 0, good ? 0 : 1);
     }
 
+    /** Those that have ended, and not well. */
+    public int failed() {
+      return notGood - pending - running;
+    }
+
     public Counts plus(Counts other) {
       return new Counts(
           pending + other.pending,

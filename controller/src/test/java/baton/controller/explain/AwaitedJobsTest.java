@@ -3,6 +3,8 @@ package baton.controller.explain;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.update.ArrayCommands;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.rules.limit.LimitedCluster;
@@ -59,6 +61,31 @@ class AwaitedJobsTest {
     JobId stuck = cluster.accepted(job().arrayIndexes("2-3").dependency("aftercorr:" + array));
     assertEquals(Outlook.YES, outlook(free));
     assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(stuck));
+  }
+
+  @Test
+  void oneFailedTaskHoldsAJobThatNeedsTheWholeArrayToSucceed() {
+    JobId array = cluster.accepted(job().arrayIndexes("1-4%2"));
+    JobId gather = after("afterok:" + array);
+    JobId next = after("afterok:" + gather);
+    JobId cleanUp = after("afterany:" + array);
+    cluster.schedule();
+    cluster.end(cluster.state().arrays().task(array, 1).orElseThrow(), 0);
+    assertEquals(Outlook.YES, outlook(gather));
+
+    cluster.end(cluster.state().arrays().task(array, 2).orElseThrow(), 7 << 8);
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(gather));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(next));
+    assertEquals(Outlook.YES, outlook(cleanUp));
+  }
+
+  @Test
+  void aFailedTaskCountsAfterItsRecordIsGone() {
+    JobId array = cluster.accepted(job().arrayIndexes("1-4"));
+    JobId gather = after("afterok:" + array);
+    Job head = ArrayCommands.remember(cluster.job(array).toBuilder(), 7 << 8).build();
+    cluster.show(state -> state.with(head));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(gather));
   }
 
   private JobId after(String dependency) {
