@@ -82,9 +82,13 @@ public final class Explainer {
     return of(state, root(state, now), null, job).waitingHelps();
   }
 
-  /** Whether {@link #outlook} is yes, for one record alone. It costs less in a long queue. */
+  /**
+   * Whether {@link #outlook} is yes, for one record alone. It costs less in a long queue, and does
+   * not judge awaited jobs, which no change of this one would free.
+   */
   public static boolean waitingHelps(ClusterState state, Job job, Instant now) {
-    return Obstacles.outlookOf(new Inquiry(state, root(state, now), null), job) == Outlook.YES;
+    Inquiry inquiry = new Inquiry(state, root(state, now), null).withoutAwaited();
+    return Obstacles.outlookOf(inquiry, job) == Outlook.YES;
   }
 
   private static Requester root(ClusterState state, Instant now) {

@@ -39,6 +39,7 @@ final class Inquiry {
   private final String userName;
   private final Map<Key, Optional<Allocation>> prospects = new HashMap<>();
   private final Map<JobId, Outlook> awaited = new HashMap<>();
+  private int mostAwaited = MOST_AWAITED;
   private NodePool pool;
   private List<Job> running;
 
@@ -50,6 +51,12 @@ final class Inquiry {
     this.requester = requester;
     this.visibility = new Visibility(state, requester);
     this.userName = userName;
+  }
+
+  /** Leaves out whether the jobs that others wait for could get nodes. */
+  Inquiry withoutAwaited() {
+    mostAwaited = 0;
+    return this;
   }
 
   NodePool pool() {
@@ -68,7 +75,7 @@ final class Inquiry {
 
   /** The outlook of a pending job that another waits for; yes once too many have been judged. */
   Outlook ofAwaited(Job job) {
-    if (!awaited.containsKey(job.id()) && awaited.size() < MOST_AWAITED) {
+    if (!awaited.containsKey(job.id()) && awaited.size() < mostAwaited) {
       // first, so that the jobs that it awaits in turn find it counted
       awaited.put(job.id(), Outlook.YES);
       List<Job> parts =

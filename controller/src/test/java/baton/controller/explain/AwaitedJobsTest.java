@@ -1,6 +1,7 @@
 package baton.controller.explain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.update.ArrayCommands;
@@ -86,6 +87,13 @@ class AwaitedJobsTest {
     Job head = ArrayCommands.remember(cluster.job(array).toBuilder(), 7 << 8).build();
     cluster.show(state -> state.with(head));
     assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(gather));
+  }
+
+  @Test
+  void aSuggestedChangeIsJudgedWithoutTheAwaitedJobs() {
+    JobId id = after("afterok:" + cluster.accepted(tooLong()));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(id));
+    assertTrue(Explainer.waitingHelps(cluster.state(), cluster.job(id), cluster.now()));
   }
 
   private JobId after(String dependency) {
