@@ -16,7 +16,10 @@ enum Advice {
           + ". If not: %s"),
   EXPLAIN_OTHER_JOB("See why that job waits: baton explain %s"),
   REQUEUE_FAILED_TASKS(
-      "Requeue such tasks before the array ends, or change the dependency. To find them: sacct -X -j %s"),
+      "Requeue such tasks before MinJobAge passes or the array ends, or change the dependency."
+          + " To find them: sacct -X -j %s"),
+  RESUBMIT_FAILED_TASKS(
+      "Run only those tasks again, and change the dependency. For their states: sacct -X -j %s"),
   EXCEEDS_LIMIT_ALONE(
       "It exceeds the limit by itself. Ask for less, or use another " + ACCOUNT_OR_QOS + "."),
   SET_TIME_LIMIT("Give it a time limit: scontrol update JobId=" + JOB + " TimeLimit=TIME"),

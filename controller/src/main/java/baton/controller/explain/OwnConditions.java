@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** What holds a job in every partition: holds, times, dependencies and the array's throttle. */
@@ -152,13 +153,11 @@ final class OwnConditions {
           JobReason.DEPENDENCY_NEVER_SATISFIED,
           "The job needs %s, which can no longer happen%s.".formatted(awaited, standing));
     }
-    if (other != null && isArray && needsEveryTask(term) && hasFailedTask(JobId.of(term.jobId()))) {
-      return condition(
-              JobReason.DEPENDENCY,
-              "The job needs %s, but a task has already failed or been cancelled."
-                  .formatted(awaited))
-          .with(Outlook.WHEN_OTHERS_ACT)
-          .with(Advice.REQUEUE_FAILED_TASKS, id);
+    if (other != null && isArray && needsEveryTask(term)) {
+      Optional<Condition> failed = failedTask(JobId.of(term.jobId()));
+      if (failed.isPresent()) {
+        return failed.get();
+      }
     }
     Condition waits =
         condition(JobReason.DEPENDENCY, "The job waits for %s%s.".formatted(awaited, standing));
@@ -176,17 +175,30 @@ final class OwnConditions {
   }
 
   /** The dependency itself fails only when the last task has ended. */
-  private boolean hasFailedTask(JobId array) {
+  private Optional<Condition> failedTask(JobId array) {
+    Condition failed =
+        condition(
+            JobReason.DEPENDENCY,
+            "The job needs array %s to succeed, but a task has already failed or been cancelled."
+                .formatted(array));
+    // a task without a record cannot be requeued
+    if (state.jobs().get(array).filter(head -> head.arrayHighestExit() != 0).isPresent()) {
+      return Optional.of(failed.with(Outlook.NEVER).with(Advice.RESUBMIT_FAILED_TASKS, array));
+    }
     return state.arrays().counts(array).failed() > 0
-        || state.jobs().get(array).filter(head -> head.arrayHighestExit() != 0).isPresent();
+        ? Optional.of(failed.with(Outlook.WHEN_OTHERS_ACT).with(Advice.REQUEUE_FAILED_TASKS, array))
+        : Optional.empty();
   }
 
   /** True if a pending job cannot fulfil such a dependency until somebody acts. */
   private boolean needsSomebody(Job awaited, DependencyTerm.Kind kind) {
     boolean needsSuccess =
         kind == DependencyTerm.Kind.AFTER_OK || kind == DependencyTerm.Kind.AFTER_CORRESPONDING;
-    // its deadline ends it, whatever holds it
-    if (awaited.request().deadline() != null && !needsSuccess) {
+    boolean mayEndUnstarted =
+        awaited.request().deadline() != null
+            || (Dependencies.standing(awaited) != Dependencies.Status.MET
+                && Dependencies.killsOnFailure(state.config(), awaited.request()));
+    if (mayEndUnstarted && !needsSuccess) {
       return false;
     }
     return awaited.priority() == 0

@@ -8,6 +8,7 @@ import baton.controller.apply.update.ArrayCommands;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.protocol.type.JobId;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,9 @@ class AwaitedJobsTest {
     JobId gather = after("afterok:" + array);
     JobId next = after("afterok:" + gather);
     JobId cleanUp = after("afterany:" + array);
+    long kills = RequestFlag.KILL_INVALID_DEPENDENCY.bit();
+    JobId killed = cluster.accepted(job().dependency("afterok:" + array).bitFlags(kills));
+    JobId afterKilled = after("afterany:" + killed);
     cluster.schedule();
     cluster.end(cluster.state().arrays().task(array, 1).orElseThrow(), 0);
     assertEquals(Outlook.YES, outlook(gather));
@@ -78,6 +82,7 @@ class AwaitedJobsTest {
     assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(gather));
     assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(next));
     assertEquals(Outlook.YES, outlook(cleanUp));
+    assertEquals(Outlook.YES, outlook(afterKilled));
   }
 
   @Test
@@ -86,7 +91,7 @@ class AwaitedJobsTest {
     JobId gather = after("afterok:" + array);
     Job head = ArrayCommands.remember(cluster.job(array).toBuilder(), 7 << 8).build();
     cluster.show(state -> state.with(head));
-    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(gather));
+    assertEquals(Outlook.NEVER, outlook(gather));
   }
 
   @Test

@@ -275,12 +275,9 @@ public final class Dependents {
   }
 
   private static boolean isKilled(Change change, JobRequest request) {
-    if (RequestFlag.KILL_INVALID_DEPENDENCY.isIn(request.bitFlags())) {
-      return true;
-    }
-    return !RequestFlag.KEEP_INVALID_DEPENDENCY.isIn(request.bitFlags())
-        && (Settings.KILL_INVALID_DEPEND.in(change.config())
-            || (SchedulerParameters.KILL_INVALID_DEPEND.in(change.config())
-                && !change.follows(JobRule.ONLY_DEPENDENCY_PARAMETERS_KILL)));
+    return Dependencies.killsOnFailure(change.config(), request)
+        || (!RequestFlag.KEEP_INVALID_DEPENDENCY.isIn(request.bitFlags())
+            && SchedulerParameters.KILL_INVALID_DEPEND.in(change.config())
+            && !change.follows(JobRule.ONLY_DEPENDENCY_PARAMETERS_KILL));
   }
 }

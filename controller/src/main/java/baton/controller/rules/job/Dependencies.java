@@ -1,19 +1,23 @@
 package baton.controller.rules.job;
 
 import baton.controller.model.ArrayIndex;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.model.job.DependencyTerm.Kind;
 import baton.controller.model.job.JobsByName;
 import baton.controller.model.job.LongDependency;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -191,6 +195,13 @@ public final class Dependencies {
       }
     }
     return false;
+  }
+
+  /** True if a job is cancelled once its dependency can no longer be met. */
+  public static boolean killsOnFailure(ClusterConfig config, JobRequest request) {
+    return RequestFlag.KILL_INVALID_DEPENDENCY.isIn(request.bitFlags())
+        || (!RequestFlag.KEEP_INVALID_DEPENDENCY.isIn(request.bitFlags())
+            && Settings.KILL_INVALID_DEPEND.in(config));
   }
 
   /** The arrays in which tasks wait for their likes (aftercorr), each once. */
