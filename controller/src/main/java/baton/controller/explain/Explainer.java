@@ -122,7 +122,7 @@ public final class Explainer {
       conditions.add(noStart(conditions));
       places.clear();
       ready = null;
-    } else if (outlook.compareTo(Outlook.WHEN_OTHERS_ACT) >= 0 && STARTS.contains(foreseen)) {
+    } else if (outlook.needsSomebody() && STARTS.contains(foreseen)) {
       outlook = Outlook.YES;
       conditions.replaceAll(one -> one.partition() == null ? passing(one) : one);
     }

@@ -12,7 +12,6 @@ import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.query.Requester;
 import baton.controller.query.ReservationAnswers;
 import baton.controller.query.Visibility;
-import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.jobcomp.ReasonText;
@@ -78,13 +77,7 @@ final class Inquiry {
     if (!awaited.containsKey(job.id()) && awaited.size() < mostAwaited) {
       // first, so that the jobs that it awaits in turn find it counted
       awaited.put(job.id(), Outlook.YES);
-      List<Job> parts =
-          HetGroups.isComponent(job) ? HetGroups.withOthers(state, job) : List.of(job);
-      awaited.put(
-          job.id(),
-          parts.stream()
-              .map(part -> Obstacles.outlookOf(this, part))
-              .reduce(Outlook.YES, Outlook::and));
+      awaited.put(job.id(), Obstacles.outlookOf(this, job));
     }
     return awaited.getOrDefault(job.id(), Outlook.YES);
   }

@@ -11,6 +11,10 @@ public enum Outlook {
   /** The job does not start unless somebody releases or changes it, or changes the site's rules. */
   NEVER;
 
+  boolean needsSomebody() {
+    return this == WHEN_OTHERS_ACT || this == NEVER;
+  }
+
   /** The outlook of a job that needs both. */
   Outlook and(Outlook other) {
     return compareTo(other) >= 0 ? this : other;
