@@ -16,7 +16,9 @@ import baton.controller.rules.job.JobWords;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -25,6 +27,10 @@ final class DependencyConditions {
   /** More are summed up in one condition. */
   private static final int MOST_DEPENDENCIES = 20;
 
+  /** How many jobs {@link #willBeCancelled} looks at. */
+  private static final int MOST_FOLLOWED = 100;
+
+  private final Map<JobId, Boolean> cancelled = new HashMap<>();
   private final Inquiry inquiry;
   private final ClusterState state;
   private final Job job;
@@ -91,7 +97,7 @@ final class DependencyConditions {
           JobReason.DEPENDENCY_NEVER_SATISFIED,
           "The job needs %s, which can no longer happen%s.".formatted(awaited, standing));
     }
-    if (other != null && isArray && needsEveryTask(term)) {
+    if (other != null && needsEveryTask(job, term)) {
       Optional<Condition> failed = failedTask(JobId.of(term.jobId()));
       if (failed.isPresent()) {
         return failed.get();
@@ -107,9 +113,11 @@ final class DependencyConditions {
         .with(Advice.EXPLAIN_OTHER_JOB, id);
   }
 
-  private boolean needsEveryTask(DependencyTerm term) {
-    return term.kind() == DependencyTerm.Kind.AFTER_OK
-        || (term.kind() == DependencyTerm.Kind.AFTER_CORRESPONDING && !JobArrays.isPart(job));
+  private static boolean needsEveryTask(Job dependent, DependencyTerm term) {
+    return term.arrayTask() == DependencyTerm.WHOLE_ARRAY
+        && (term.kind() == DependencyTerm.Kind.AFTER_OK
+            || (term.kind() == DependencyTerm.Kind.AFTER_CORRESPONDING
+                && !JobArrays.isPart(dependent)));
   }
 
   /** The dependency itself fails only when the last task has ended. */
@@ -130,21 +138,49 @@ final class DependencyConditions {
 
   /** True if a pending job cannot fulfil such a dependency until somebody acts. */
   private boolean needsSomebody(Job awaited, DependencyTerm.Kind kind) {
-    boolean needsSuccess =
-        kind == DependencyTerm.Kind.AFTER_OK || kind == DependencyTerm.Kind.AFTER_CORRESPONDING;
-    Dependencies.Status standing = Dependencies.standing(awaited);
-    boolean mayEndUnstarted =
-        awaited.request().deadline() != null
-            || (standing != Dependencies.Status.MET
-                && Dependencies.killsOnFailure(state.config(), awaited.request()));
-    if (mayEndUnstarted && !needsSuccess) {
+    boolean endsUnstarted = awaited.request().deadline() != null || willBeCancelled(awaited);
+    if (endsUnstarted && !needsSuccess(kind)) {
       return false;
     }
     List<Job> parts =
         HetGroups.isComponent(awaited) ? HetGroups.withOthers(state, awaited) : List.of(awaited);
     return awaited.priority() == 0
-        || standing == Dependencies.Status.NEVER
+        || Dependencies.standing(awaited) == Dependencies.Status.NEVER
         || parts.stream().map(inquiry::ofAwaited).anyMatch(Outlook::needsSomebody);
+  }
+
+  private static boolean needsSuccess(DependencyTerm.Kind kind) {
+    return kind == DependencyTerm.Kind.AFTER_OK || kind == DependencyTerm.Kind.AFTER_CORRESPONDING;
+  }
+
+  /** True if a pending job's dependency is bound to fail, and that cancels the job. */
+  private boolean willBeCancelled(Job pending) {
+    if (!Dependencies.killsOnFailure(state.config(), pending.request())) {
+      return false;
+    }
+    if (!cancelled.containsKey(pending.id()) && cancelled.size() < MOST_FOLLOWED) {
+      // first, so that the jobs that it awaits in turn find it counted
+      cancelled.put(pending.id(), false);
+      DependencyExpression expression = DependencyExpression.of(pending.request().dependency());
+      List<DependencyTerm> terms = expression.terms();
+      long failing = terms.stream().filter(term -> willFail(pending, term)).count();
+      cancelled.put(pending.id(), failing > 0 && (!expression.any() || failing == terms.size()));
+    }
+    return cancelled.getOrDefault(pending.id(), false);
+  }
+
+  private boolean willFail(Job pending, DependencyTerm term) {
+    if (term.failed() || !needsSuccess(term.kind())) {
+      return term.failed();
+    }
+    JobId named = JobId.of(term.jobId());
+    return (needsEveryTask(pending, term) && failedTask(named).isPresent())
+        || state
+            .jobs()
+            .get(state.arrays().task(named, term.arrayTask()).orElse(named))
+            .filter(JobLifecycle::isPending)
+            .filter(this::willBeCancelled)
+            .isPresent();
   }
 
   /** Under aftercorr, the task that this job's first task waits for; otherwise the named job. */

@@ -73,7 +73,8 @@ class AwaitedJobsTest {
     JobId cleanUp = after("afterany:" + array);
     long kills = RequestFlag.KILL_INVALID_DEPENDENCY.bit();
     JobId killed = cluster.accepted(job().dependency("afterok:" + array).bitFlags(kills));
-    JobId afterKilled = after("afterany:" + killed);
+    JobId killedInTurn = cluster.accepted(job().dependency("afterok:" + killed).bitFlags(kills));
+    JobId afterKilled = after("afterany:" + killed + ":" + killedInTurn);
     cluster.schedule();
     cluster.end(cluster.state().arrays().task(array, 1).orElseThrow(), 0);
     assertEquals(Outlook.YES, outlook(gather));
@@ -99,6 +100,14 @@ class AwaitedJobsTest {
     JobId id = after("afterok:" + cluster.accepted(tooLong()));
     assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(id));
     assertTrue(Explainer.waitingHelps(cluster.state(), cluster.job(id), cluster.now()));
+  }
+
+  @Test
+  void aDependencyThatCannotFailCancelsNoJob() {
+    JobId hopeless = cluster.accepted(tooLong());
+    long kills = RequestFlag.KILL_INVALID_DEPENDENCY.bit();
+    JobId second = cluster.accepted(job().dependency("afterany:" + hopeless).bitFlags(kills));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(after("afterany:" + second)));
   }
 
   private JobId after(String dependency) {
