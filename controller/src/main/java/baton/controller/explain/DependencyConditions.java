@@ -27,7 +27,7 @@ final class DependencyConditions {
   /** More are summed up in one condition. */
   private static final int MOST_DEPENDENCIES = 20;
 
-  /** How many jobs {@link #willBeCancelled} looks at. */
+  /** How many jobs {@link #willBeCancelled} looks at. Others get the benefit of the doubt. */
   private static final int MOST_FOLLOWED = 100;
 
   private final Map<JobId, Boolean> cancelled = new HashMap<>();
@@ -166,7 +166,7 @@ final class DependencyConditions {
       long failing = terms.stream().filter(term -> willFail(pending, term)).count();
       cancelled.put(pending.id(), failing > 0 && (!expression.any() || failing == terms.size()));
     }
-    return cancelled.getOrDefault(pending.id(), false);
+    return cancelled.getOrDefault(pending.id(), true);
   }
 
   private boolean willFail(Job pending, DependencyTerm term) {
@@ -174,13 +174,21 @@ final class DependencyConditions {
       return term.failed();
     }
     JobId named = JobId.of(term.jobId());
-    return (needsEveryTask(pending, term) && failedTask(named).isPresent())
-        || state
+    Optional<Job> awaited =
+        state
             .jobs()
             .get(state.arrays().task(named, term.arrayTask()).orElse(named))
-            .filter(JobLifecycle::isPending)
-            .filter(this::willBeCancelled)
-            .isPresent();
+            .filter(JobLifecycle::isPending);
+    if (needsEveryTask(pending, term) && failedTask(named).isPresent()) {
+      // the other tasks must end first
+      return awaited.filter(rest -> needsSomebody(rest, DependencyTerm.Kind.AFTER_ANY)).isEmpty();
+    }
+    return awaited.filter(one -> willBeCancelled(one) || missesDeadline(one)).isPresent();
+  }
+
+  private boolean missesDeadline(Job pending) {
+    return pending.request().deadline() != null
+        && needsSomebody(pending, DependencyTerm.Kind.AFTER_OK);
   }
 
   /** Under aftercorr, the task that this job's first task waits for; otherwise the named job. */

@@ -110,6 +110,40 @@ class AwaitedJobsTest {
     assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(after("afterany:" + second)));
   }
 
+  @Test
+  void aCleanUpJobStartsBehindAnyNumberOfCancelledJobs() {
+    JobId array = withFailedTask(job().arrayIndexes("1-2"));
+    StringBuilder all = new StringBuilder("afterany");
+    for (int i = 0; i < 150; i++) {
+      all.append(':').append(cancelledUnlessOk(array));
+    }
+    assertEquals(Outlook.YES, outlook(after(all.toString())));
+  }
+
+  @Test
+  void aFailedTaskCancelsNoJobWhileTheOtherTasksAreStuck() {
+    JobId array = withFailedTask(tooLong().arrayIndexes("1-3%1"));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(after("afterany:" + cancelledUnlessOk(array))));
+  }
+
+  @Test
+  void aMissedDeadlineCancelsTheNextJob() {
+    JobId late = cluster.accepted(tooLong().deadline(cluster.now().plusSeconds(86_400)));
+    assertEquals(Outlook.YES, outlook(after("afterany:" + cancelledUnlessOk(late))));
+  }
+
+  private JobId withFailedTask(JobRequest.Builder request) {
+    JobId array = cluster.accepted(request);
+    cluster.schedule();
+    cluster.end(cluster.state().arrays().task(array, 1).orElseThrow(), 7 << 8);
+    return array;
+  }
+
+  private JobId cancelledUnlessOk(JobId awaited) {
+    long kills = RequestFlag.KILL_INVALID_DEPENDENCY.bit();
+    return cluster.accepted(job().dependency("afterok:" + awaited).bitFlags(kills));
+  }
+
   private JobId after(String dependency) {
     return cluster.accepted(job().dependency(dependency));
   }
