@@ -15,11 +15,14 @@ import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.job.JobWords;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The jobs that a job waits for, and whether they can do what it needs. */
@@ -27,8 +30,7 @@ final class DependencyConditions {
   /** More are summed up in one condition. */
   private static final int MOST_DEPENDENCIES = 20;
 
-  /** How many jobs {@link #willBeCancelled} looks at. Others get the benefit of the doubt. */
-  private static final int MOST_FOLLOWED = 100;
+  private record Visit(Job job, boolean hasSeenAwaited) {}
 
   private final Map<JobId, Boolean> cancelled = new HashMap<>();
   private final Inquiry inquiry;
@@ -138,14 +140,17 @@ final class DependencyConditions {
 
   /** True if a pending job cannot fulfil such a dependency until somebody acts. */
   private boolean needsSomebody(Job awaited, DependencyTerm.Kind kind) {
-    boolean endsUnstarted = awaited.request().deadline() != null || willBeCancelled(awaited);
-    if (endsUnstarted && !needsSuccess(kind)) {
-      return false;
+    if (needsSuccess(kind)) {
+      return isStuck(awaited);
     }
+    return awaited.request().deadline() == null && isStuck(awaited) && !willBeCancelled(awaited);
+  }
+
+  private boolean isStuck(Job pending) {
     List<Job> parts =
-        HetGroups.isComponent(awaited) ? HetGroups.withOthers(state, awaited) : List.of(awaited);
-    return awaited.priority() == 0
-        || Dependencies.standing(awaited) == Dependencies.Status.NEVER
+        HetGroups.isComponent(pending) ? HetGroups.withOthers(state, pending) : List.of(pending);
+    return pending.priority() == 0
+        || Dependencies.standing(pending) == Dependencies.Status.NEVER
         || parts.stream().map(inquiry::ofAwaited).anyMatch(Outlook::needsSomebody);
   }
 
@@ -153,42 +158,59 @@ final class DependencyConditions {
     return kind == DependencyTerm.Kind.AFTER_OK || kind == DependencyTerm.Kind.AFTER_CORRESPONDING;
   }
 
-  /** True if a pending job's dependency is bound to fail, and that cancels the job. */
+  /**
+   * True if a pending job's dependency is bound to fail, and that cancels the job. Each job is
+   * judged once, after those that it awaits. A chain may be too long for recursion.
+   */
   private boolean willBeCancelled(Job pending) {
-    if (!Dependencies.killsOnFailure(state.config(), pending.request())) {
-      return false;
+    Deque<Visit> open = new ArrayDeque<>(List.of(new Visit(pending, false)));
+    while (!open.isEmpty()) {
+      Visit visit = open.pop();
+      Job next = visit.job();
+      if (visit.hasSeenAwaited()) {
+        cancelled.put(next.id(), isBoundToFail(next));
+      } else if (Dependencies.killsOnFailure(state.config(), next.request())
+          && cancelled.putIfAbsent(next.id(), false) == null) {
+        open.push(new Visit(next, true));
+        DependencyExpression.of(next.request().dependency()).terms().stream()
+            .filter(term -> needsSuccess(term.kind()))
+            .flatMap(term -> pendingRecord(term).stream())
+            .forEach(awaited -> open.push(new Visit(awaited, false)));
+      }
     }
-    if (!cancelled.containsKey(pending.id()) && cancelled.size() < MOST_FOLLOWED) {
-      // first, so that the jobs that it awaits in turn find it counted
-      cancelled.put(pending.id(), false);
-      DependencyExpression expression = DependencyExpression.of(pending.request().dependency());
-      List<DependencyTerm> terms = expression.terms();
-      long failing = terms.stream().filter(term -> willFail(pending, term)).count();
-      cancelled.put(pending.id(), failing > 0 && (!expression.any() || failing == terms.size()));
-    }
-    return cancelled.getOrDefault(pending.id(), true);
+    return cancelled.getOrDefault(pending.id(), false);
+  }
+
+  private boolean isBoundToFail(Job pending) {
+    DependencyExpression expression = DependencyExpression.of(pending.request().dependency());
+    Predicate<DependencyTerm> fails = term -> willFail(pending, term);
+    return expression.any()
+        ? !expression.terms().isEmpty() && expression.terms().stream().allMatch(fails)
+        : expression.terms().stream().anyMatch(fails);
   }
 
   private boolean willFail(Job pending, DependencyTerm term) {
     if (term.failed() || !needsSuccess(term.kind())) {
       return term.failed();
     }
-    JobId named = JobId.of(term.jobId());
-    Optional<Job> awaited =
-        state
-            .jobs()
-            .get(state.arrays().task(named, term.arrayTask()).orElse(named))
-            .filter(JobLifecycle::isPending);
-    if (needsEveryTask(pending, term) && failedTask(named).isPresent()) {
+    Optional<Job> awaited = pendingRecord(term);
+    if (needsEveryTask(pending, term) && failedTask(JobId.of(term.jobId())).isPresent()) {
       // the other tasks must end first
       return awaited.filter(rest -> needsSomebody(rest, DependencyTerm.Kind.AFTER_ANY)).isEmpty();
     }
     return awaited.filter(one -> willBeCancelled(one) || missesDeadline(one)).isPresent();
   }
 
+  private Optional<Job> pendingRecord(DependencyTerm term) {
+    JobId named = JobId.of(term.jobId());
+    return state
+        .jobs()
+        .get(state.arrays().task(named, term.arrayTask()).orElse(named))
+        .filter(JobLifecycle::isPending);
+  }
+
   private boolean missesDeadline(Job pending) {
-    return pending.request().deadline() != null
-        && needsSomebody(pending, DependencyTerm.Kind.AFTER_OK);
+    return pending.request().deadline() != null && isStuck(pending);
   }
 
   /** Under aftercorr, the task that this job's first task waits for; otherwise the named job. */

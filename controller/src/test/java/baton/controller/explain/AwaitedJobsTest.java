@@ -132,6 +132,18 @@ class AwaitedJobsTest {
     assertEquals(Outlook.YES, outlook(after("afterany:" + cancelledUnlessOk(late))));
   }
 
+  @Test
+  void aLongHealthyPipelineDoesNotExcuseAHeldJob() {
+    JobId last = cluster.accepted(job());
+    for (int i = 0; i < 150; i++) {
+      last = cancelledUnlessOk(last);
+    }
+    long kills = RequestFlag.KILL_INVALID_DEPENDENCY.bit();
+    JobId held =
+        cluster.accepted(job().dependency("afterok:" + last).bitFlags(kills).priorityAsked(0));
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(after("afterany:" + held)));
+  }
+
   private JobId withFailedTask(JobRequest.Builder request) {
     JobId array = cluster.accepted(request);
     cluster.schedule();
