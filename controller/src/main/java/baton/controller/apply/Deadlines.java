@@ -41,18 +41,14 @@ import baton.controller.model.StepKey;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.OverTimeLimit;
-import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.limit.SpentLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
-import baton.controller.rules.reservation.Reservations;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -180,7 +176,7 @@ public final class Deadlines {
         || SuspendRepeats.isDue(job, now)
         || Mail.isDue(job, now)
         || Preempting.isGraceOver(state, job, now)
-        || missesDeadline(state, job, now)
+        || MissedDeadline.isDue(state, job, now)
         || OldRecords.isForgettable(config, state.arrays(), job, now);
   }
 
@@ -225,22 +221,6 @@ public final class Deadlines {
             || !node.silentSince().plusSeconds(config.slurmdTimeoutSeconds() / 2).isAfter(now));
   }
 
-  private static boolean missesDeadline(ClusterState state, Job job, Instant now) {
-    boolean waits =
-        JobLifecycle.isCompleting(job) && JobRule.DEADLINES_AWAIT_THE_CLEANUP.holdsIn(state);
-    return !waits
-        && StartDeadline.isMissed(job, now)
-        && (job.eligibleTime() != null
-            || !job.request().deadline().isAfter(now)
-            || isJudgedBeforeEligible(state, job, now));
-  }
-
-  private static boolean isJudgedBeforeEligible(ClusterState state, Job job, Instant now) {
-    return JobRule.DEADLINES_HOLD_BEFORE_RESERVATIONS.holdsIn(state)
-        && (Behaviour.DEADLINES_ARE_CHECKED_PERIODICALLY.in(EmulatedRelease.of(state.config()))
-            || Reservations.haveBegun(state.reservations(), job.request(), now));
-  }
-
   private static void timeOutOrAsk(Change change, Partition partition, Job job) {
     if (change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
         && UnseenScript.defersTimeLimit(change.state(), job)
@@ -279,7 +259,7 @@ public final class Deadlines {
             && LaunchLifecycle.awaitsNodes(change.state(), job);
     if (!waits && isTimedOut(change.config(), partition, job, now)) {
       timeOutOrAsk(change, partition, job);
-    } else if (missesDeadline(change.state(), job, now)) {
+    } else if (MissedDeadline.isDue(change.state(), job, now)) {
       change.put(
           Transitions.bring(change, job.toBuilder(), JobState.DEADLINE)
               .exitCode(NEVER_RAN_WAIT_STATUS)

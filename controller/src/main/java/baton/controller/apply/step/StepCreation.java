@@ -11,8 +11,6 @@ import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
-import baton.controller.model.NodeGroups;
-import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Step;
@@ -27,14 +25,12 @@ import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.StepGresCheck;
 import baton.controller.rules.gres.StepTres;
-import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.step.OpenTaskCount;
 import baton.controller.rules.step.StepCpuRules;
 import baton.controller.rules.step.StepPlacement;
 import baton.controller.rules.step.StepResources;
 import baton.protocol.error.SlurmError;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
@@ -93,7 +89,7 @@ public final class StepCreation {
             ? StepCpuRules.of(change.config(), command.request())
             : StepCpuRules.OLDEST;
     StepPlacement.OnNode place =
-        StepPlacement.of(room, request, checked.gres(), cpus, names(change));
+        StepPlacement.of(room, request, checked.gres(), cpus, KnownNames.of(change));
     SlurmError late = lateRefusal(change, place);
     if (late != null) {
       StepNumbers.take(change, job, request, place.nextNode());
@@ -133,7 +129,11 @@ public final class StepCreation {
     if (refusal == null && !checked.gres().isNone()) {
       refusal =
           StepPlacement.of(
-                  room, checked.request(), checked.gres(), StepCpuRules.OLDEST, names(change))
+                  room,
+                  checked.request(),
+                  checked.gres(),
+                  StepCpuRules.OLDEST,
+                  KnownNames.of(change))
               .refusal();
     }
     return refusal == SlurmError.ESLURM_INVALID_GRES;
@@ -182,29 +182,6 @@ public final class StepCreation {
 
   private static boolean has(StepRequest request, StepFlag flag) {
     return flag.isIn(request.flags());
-  }
-
-  private static StepPlacement.Names names(Change change) {
-    boolean checksFeatures =
-        change.follows(StepRule.UNKNOWN_FEATURES_REFUSE_STEPS)
-            && Behaviour.UNKNOWN_FEATURES_REFUSE_STEPS.in(EmulatedRelease.of(change.config()));
-    return new StepPlacement.Names(
-        name -> isNode(change, name), name -> !checksFeatures || hasBeenActive(change, name));
-  }
-
-  /**
-   * slurmctld knows the features that have been active since it read its configuration. The state
-   * has no such history, but a node starts with all its defined features except changeable ones.
-   */
-  private static boolean hasBeenActive(Change change, String feature) {
-    NodeGroups groups = change.state().groups();
-    return groups.activeFeatures().contains(feature)
-        || (groups.definesFeature(feature)
-            && !ChangeableFeatures.isChangeable(change.config(), feature));
-  }
-
-  private static boolean isNode(Change change, String name) {
-    return !name.isEmpty() && change.node(NodeName.of(name)) != null;
   }
 
   /**
