@@ -8,21 +8,14 @@ import baton.controller.model.JobReason;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.Dependencies;
-import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobSelector;
 import baton.controller.rules.job.JobWords;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The jobs that a job waits for, and whether they can do what it needs. */
@@ -30,9 +23,6 @@ final class DependencyConditions {
   /** More are summed up in one condition. */
   private static final int MOST_DEPENDENCIES = 20;
 
-  private record Visit(Job job, boolean hasSeenAwaited) {}
-
-  private final Map<JobId, Boolean> cancelled = new HashMap<>();
   private final Inquiry inquiry;
   private final ClusterState state;
   private final Job job;
@@ -99,11 +89,8 @@ final class DependencyConditions {
           JobReason.DEPENDENCY_NEVER_SATISFIED,
           "The job needs %s, which can no longer happen%s.".formatted(awaited, standing));
     }
-    if (other != null && needsEveryTask(job, term)) {
-      Optional<Condition> failed = failedTask(JobId.of(term.jobId()));
-      if (failed.isPresent()) {
-        return failed.get();
-      }
+    if (other != null && inquiry.awaited.hasFailedTask(job, term)) {
+      return failedTask(JobId.of(term.jobId()));
     }
     Condition waits =
         condition(JobReason.DEPENDENCY, "The job waits for %s%s.".formatted(awaited, standing));
@@ -111,106 +98,22 @@ final class DependencyConditions {
       return waits;
     }
     return waits
-        .with(needsSomebody(other, term.kind()) ? Outlook.WHEN_OTHERS_ACT : Outlook.YES)
+        .with(
+            inquiry.awaited.needsSomebody(other, term.kind())
+                ? Outlook.WHEN_OTHERS_ACT
+                : Outlook.YES)
         .with(Advice.EXPLAIN_OTHER_JOB, id);
   }
 
-  private static boolean needsEveryTask(Job dependent, DependencyTerm term) {
-    return term.arrayTask() == DependencyTerm.WHOLE_ARRAY
-        && (term.kind() == DependencyTerm.Kind.AFTER_OK
-            || (term.kind() == DependencyTerm.Kind.AFTER_CORRESPONDING
-                && !JobArrays.isPart(dependent)));
-  }
-
-  /** The dependency itself fails only when the last task has ended. */
-  private Optional<Condition> failedTask(JobId array) {
+  private Condition failedTask(JobId array) {
     Condition failed =
         condition(
             JobReason.DEPENDENCY,
             "The job needs array %s to succeed, but a task has already failed or been cancelled."
                 .formatted(array));
-    // a task without a record cannot be requeued
-    if (state.jobs().get(array).filter(head -> head.arrayHighestExit() != 0).isPresent()) {
-      return Optional.of(failed.with(Outlook.NEVER).with(Advice.RESUBMIT_FAILED_TASKS, array));
-    }
-    return state.arrays().counts(array).failed() > 0
-        ? Optional.of(failed.with(Outlook.WHEN_OTHERS_ACT).with(Advice.REQUEUE_FAILED_TASKS, array))
-        : Optional.empty();
-  }
-
-  /** True if a pending job cannot fulfil such a dependency until somebody acts. */
-  private boolean needsSomebody(Job awaited, DependencyTerm.Kind kind) {
-    if (needsSuccess(kind)) {
-      return isStuck(awaited);
-    }
-    return awaited.request().deadline() == null && isStuck(awaited) && !willBeCancelled(awaited);
-  }
-
-  private boolean isStuck(Job pending) {
-    List<Job> parts =
-        HetGroups.isComponent(pending) ? HetGroups.withOthers(state, pending) : List.of(pending);
-    return pending.priority() == 0
-        || Dependencies.standing(pending) == Dependencies.Status.NEVER
-        || parts.stream().map(inquiry::ofAwaited).anyMatch(Outlook::needsSomebody);
-  }
-
-  private static boolean needsSuccess(DependencyTerm.Kind kind) {
-    return kind == DependencyTerm.Kind.AFTER_OK || kind == DependencyTerm.Kind.AFTER_CORRESPONDING;
-  }
-
-  /**
-   * True if a pending job's dependency is bound to fail, and that cancels the job. Each job is
-   * judged once, after those that it awaits. A chain may be too long for recursion.
-   */
-  private boolean willBeCancelled(Job pending) {
-    Deque<Visit> open = new ArrayDeque<>(List.of(new Visit(pending, false)));
-    while (!open.isEmpty()) {
-      Visit visit = open.pop();
-      Job next = visit.job();
-      if (visit.hasSeenAwaited()) {
-        cancelled.put(next.id(), isBoundToFail(next));
-      } else if (Dependencies.killsOnFailure(state.config(), next.request())
-          && cancelled.putIfAbsent(next.id(), false) == null) {
-        open.push(new Visit(next, true));
-        DependencyExpression.of(next.request().dependency()).terms().stream()
-            .filter(term -> needsSuccess(term.kind()))
-            .flatMap(term -> pendingRecord(term).stream())
-            .forEach(awaited -> open.push(new Visit(awaited, false)));
-      }
-    }
-    return cancelled.getOrDefault(pending.id(), false);
-  }
-
-  private boolean isBoundToFail(Job pending) {
-    DependencyExpression expression = DependencyExpression.of(pending.request().dependency());
-    Predicate<DependencyTerm> fails = term -> willFail(pending, term);
-    return expression.any()
-        ? !expression.terms().isEmpty() && expression.terms().stream().allMatch(fails)
-        : expression.terms().stream().anyMatch(fails);
-  }
-
-  private boolean willFail(Job pending, DependencyTerm term) {
-    if (term.failed() || !needsSuccess(term.kind())) {
-      return term.failed();
-    }
-    Optional<Job> awaited = pendingRecord(term);
-    if (needsEveryTask(pending, term) && failedTask(JobId.of(term.jobId())).isPresent()) {
-      // the other tasks must end first
-      return awaited.filter(rest -> needsSomebody(rest, DependencyTerm.Kind.AFTER_ANY)).isEmpty();
-    }
-    return awaited.filter(one -> willBeCancelled(one) || missesDeadline(one)).isPresent();
-  }
-
-  private Optional<Job> pendingRecord(DependencyTerm term) {
-    JobId named = JobId.of(term.jobId());
-    return state
-        .jobs()
-        .get(state.arrays().task(named, term.arrayTask()).orElse(named))
-        .filter(JobLifecycle::isPending);
-  }
-
-  private boolean missesDeadline(Job pending) {
-    return pending.request().deadline() != null && isStuck(pending);
+    return inquiry.awaited.hasPurgedFailure(array)
+        ? failed.with(Outlook.NEVER).with(Advice.RESUBMIT_FAILED_TASKS, array)
+        : failed.with(Outlook.WHEN_OTHERS_ACT).with(Advice.REQUEUE_FAILED_TASKS, array);
   }
 
   /** Under aftercorr, the task that this job's first task waits for; otherwise the named job. */
@@ -255,7 +158,7 @@ final class DependencyConditions {
     boolean isStuck =
         namesakes.stream()
             .filter(JobLifecycle::isPending)
-            .anyMatch(other -> needsSomebody(other, DependencyTerm.Kind.SINGLETON));
+            .anyMatch(other -> inquiry.awaited.needsSomebody(other, DependencyTerm.Kind.SINGLETON));
     return condition(
             JobReason.DEPENDENCY,
             "The job waits for its owner's other jobs of the same name to end.")

@@ -87,7 +87,7 @@ public final class Explainer {
    * not judge awaited jobs, which no change of this one would free.
    */
   public static boolean waitingHelps(ClusterState state, Job job, Instant now) {
-    Inquiry inquiry = new Inquiry(state, root(state, now), null).withoutAwaited();
+    Inquiry inquiry = Inquiry.withoutAwaited(state, root(state, now));
     return Obstacles.outlookOf(inquiry, job) == Outlook.YES;
   }
 

@@ -35,27 +35,30 @@ final class Inquiry {
   final Instant now;
   final Requester requester;
   final Visibility visibility;
+  final AwaitedJobs awaited;
   private final String userName;
   private final Map<Key, Optional<Allocation>> prospects = new HashMap<>();
-  private final Map<JobId, Outlook> awaited = new HashMap<>();
-  private int mostAwaited = MOST_AWAITED;
   private NodePool pool;
   private List<Job> running;
 
   private record Key(JobId job, QosId qos, RequestShape shape) {}
 
   Inquiry(ClusterState state, Requester requester, String userName) {
+    this(state, requester, userName, MOST_AWAITED);
+  }
+
+  private Inquiry(ClusterState state, Requester requester, String userName, int mostAwaited) {
     this.state = state;
     this.now = requester.now();
     this.requester = requester;
     this.visibility = new Visibility(state, requester);
     this.userName = userName;
+    this.awaited = new AwaitedJobs(this, mostAwaited);
   }
 
   /** Leaves out whether the jobs that others wait for could get nodes. */
-  Inquiry withoutAwaited() {
-    mostAwaited = 0;
-    return this;
+  static Inquiry withoutAwaited(ClusterState state, Requester requester) {
+    return new Inquiry(state, requester, null, 0);
   }
 
   NodePool pool() {
@@ -70,16 +73,6 @@ final class Inquiry {
     return prospects.computeIfAbsent(
         new Key(job.id(), job.qosId(), RequestShape.of(job, partition)),
         key -> Optional.ofNullable(NodeSelector.find(pool().idle(), job, partition)));
-  }
-
-  /** The outlook of a pending job that another waits for; yes once too many have been judged. */
-  Outlook ofAwaited(Job job) {
-    if (!awaited.containsKey(job.id()) && awaited.size() < mostAwaited) {
-      // first, so that the jobs that it awaits in turn find it counted
-      awaited.put(job.id(), Outlook.YES);
-      awaited.put(job.id(), Obstacles.outlookOf(this, job));
-    }
-    return awaited.getOrDefault(job.id(), Outlook.YES);
   }
 
   List<Node> members(Partition partition) {

@@ -8,13 +8,13 @@ import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
+import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.OverTimeLimit;
 import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.queue.CompleteWait;
-import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
@@ -146,10 +146,8 @@ final class Agenda {
   /** Dependencies such as {@code after:12+30}. */
   private void noteDelays(Job job) {
     for (DependencyTerm term : DependencyExpression.of(job.request().dependency()).terms()) {
-      JobId named = JobId.of(term.jobId());
-      state
-          .jobs()
-          .get(state.arrays().task(named, term.arrayTask()).orElse(named))
+      Dependencies.Known.of(state)
+          .awaited(term)
           .map(Job::startTime)
           .ifPresent(start -> note(start.plus(Duration.ofMinutes(term.minutes()))));
     }

@@ -8,6 +8,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
+import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.limit.QosOrder;
@@ -44,7 +45,7 @@ final class Candidates {
 
   List<Candidate> of(Kind kind) {
     // one update cannot resize or move the components of a heterogeneous job
-    boolean mayReshape = !Rehearsal.isStuck(job) && !HetGroups.isComponent(job);
+    boolean mayReshape = !Dependencies.isHeldOrHopeless(job) && !HetGroups.isComponent(job);
     return switch (kind) {
       case RELEASE -> release();
       case DROP_DEAD_DEPENDENCY -> livingDependencies();

@@ -12,6 +12,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Privilege;
+import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
@@ -275,8 +276,8 @@ public final class Forecaster {
   /** True if waiting could not help the job, and can after the change. */
   private boolean isFreedIn(ClusterState changed) {
     Optional<Job> waiting = target.waiting(changed);
-    if (Rehearsal.isStuck(job)) {
-      return waiting.filter(Rehearsal::isStuck).isEmpty();
+    if (Dependencies.isHeldOrHopeless(job)) {
+      return waiting.filter(Dependencies::isHeldOrHopeless).isEmpty();
     }
     if (verdictsLeft == 0) {
       return false;

@@ -104,16 +104,14 @@ final class Rehearsal {
     return state.pendingJobs().size() > MOST_WAITING_IN_ONE_GO;
   }
 
-  /** True if only a person can let the job start. */
-  static boolean isStuck(Job job) {
-    return job.priority() == 0 || Dependencies.standing(job) == Dependencies.Status.NEVER;
-  }
-
   /**
    * @param latest a later start is of no interest, and is {@link Certainty#UNKNOWN}
    */
   Forecast until(Instant latest) {
-    while (target.waiting(cluster.state()).filter(job -> !isStuck(job)).isPresent()) {
+    while (target
+        .waiting(cluster.state())
+        .filter(job -> !Dependencies.isHeldOrHopeless(job))
+        .isPresent()) {
       Cycle cycle = cycle();
       if (cycle == Cycle.STARTED_TARGET) {
         return started();
@@ -151,7 +149,7 @@ final class Rehearsal {
     return until(Instant.MAX).certainty() == Certainty.UNKNOWN
         && target
             .waiting(cluster.state())
-            .filter(job -> !isStuck(job))
+            .filter(job -> !Dependencies.isHeldOrHopeless(job))
             .filter(new Standstill(before, cluster.state(), cluster.now(), work)::holds)
             .isPresent();
   }

@@ -4,6 +4,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
+import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -83,7 +84,8 @@ record Standstill(ClusterState before, ClusterState after, Instant time, Work wo
             && after.facts().remoteLicenses().stream().anyMatch(one -> one.deficit() > 0);
     // all jobs have succeeded, so one under afternotok is stuck in this future alone
     boolean gotStuck =
-        Rehearsal.isStuck(job) && before.jobs().get(job.id()).filter(Rehearsal::isStuck).isEmpty();
+        Dependencies.isHeldOrHopeless(job)
+            && before.jobs().get(job.id()).filter(Dependencies::isHeldOrHopeless).isEmpty();
     return awaitsOutsiders || gotStuck || GradualLimits.awaitsDecayOrReset(after, job, time);
   }
 }

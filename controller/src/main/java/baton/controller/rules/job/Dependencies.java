@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -91,6 +92,11 @@ public final class Dependencies {
     /** True if a condition is about a job, or a task of an array, that there is. */
     boolean has(DependencyTerm term) {
       return find(this, term) != null;
+    }
+
+    /** The record that a condition is about. An array's first record stands for the array. */
+    public Optional<Job> awaited(DependencyTerm term) {
+      return Optional.ofNullable(find(this, term));
     }
   }
 
@@ -179,6 +185,11 @@ public final class Dependencies {
     DependencyExpression expression = DependencyExpression.parse(job.request().dependency());
     boolean hopeless = expression != null && expression.isHopeless();
     return hopeless ? Status.NEVER : Status.WAITING;
+  }
+
+  /** True if only a person can let a pending job start, whatever the cluster does. */
+  public static boolean isHeldOrHopeless(Job job) {
+    return job.priority() == 0 || standing(job) == Status.NEVER;
   }
 
   /**
