@@ -14,8 +14,8 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.jobcomp.JobCompRecords;
 import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;
 import baton.protocol.type.Behaviour;
@@ -217,7 +217,7 @@ public final class JobRec {
   }
 
   private String partitions() {
-    return JobCompRecords.allPartitions(job, hasStarted());
+    return TierOrder.asText(job, hasStarted());
   }
 
   /** slurmctld keeps the start that backfill expects in the same field as the real one. */

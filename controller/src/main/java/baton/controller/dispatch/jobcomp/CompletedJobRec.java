@@ -8,7 +8,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.jobcomp.CompletedJob;
-import baton.controller.rules.jobcomp.JobCompRecords;
+import baton.controller.rules.partition.TierOrder;
 import baton.protocol.type.Release;
 import java.time.Instant;
 
@@ -50,7 +50,7 @@ final class CompletedJobRec {
   }
 
   private static String partitions(CompletedJob done) {
-    return JobCompRecords.allPartitions(done.job(), done.record().nodes() != null);
+    return TierOrder.asText(done.job(), done.record().nodes() != null);
   }
 
   private static long stateWithFlags(JobCompRecord record) {

@@ -10,9 +10,9 @@ import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GpuDefaults;
-import baton.controller.rules.jobcomp.JobCompRecords;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.step.TasksPerNode;
 import baton.protocol.type.Behaviour;
@@ -60,7 +60,7 @@ final class HetEnvironment {
     int nodes = Credentials.allocation(job).nodes().size();
     set(variables, "SLURM_JOB_NUM_NODES" + suffix, Integer.toString(nodes));
     // unlike SLURM_JOB_PARTITION itself, this is the whole list in every release
-    set(variables, "SLURM_JOB_PARTITION" + suffix, JobCompRecords.allPartitions(job, true));
+    set(variables, "SLURM_JOB_PARTITION" + suffix, TierOrder.asText(job, true));
     set(variables, "SLURM_JOB_QOS" + suffix, qos(state, job));
     set(variables, "SLURM_JOB_RESERVATION" + suffix, request.reservation());
     if (request.memoryMiB() != 0) {

@@ -9,7 +9,6 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
-import baton.controller.model.PartitionName;
 import baton.controller.model.job.Sluid;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
@@ -27,7 +26,6 @@ import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Makes the job completion records, without their numbers.
@@ -108,13 +106,7 @@ public final class JobCompRecords {
     if (Behaviour.JOB_COMP_NAMES_ONE_PARTITION.in(release(state))) {
       return job.partition() == null ? null : job.partition().value();
     }
-    return allPartitions(job, !job.allocation().isEmpty());
-  }
-
-  /** All that a job asked for. If it ran, the one in which it did comes first. */
-  public static String allPartitions(Job job, boolean ran) {
-    List<PartitionName> names = ran ? TierOrder.currentFirst(job) : job.request().partitions();
-    return names.stream().map(PartitionName::value).collect(Collectors.joining(","));
+    return TierOrder.asText(job, !job.allocation().isEmpty());
   }
 
   private static long timeLimit(ClusterState state, Job job) {

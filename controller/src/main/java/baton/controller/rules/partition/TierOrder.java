@@ -6,6 +6,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The order in which a job tries its partitions: the highest PriorityTier first. */
@@ -32,5 +33,11 @@ public final class TierOrder {
     return Stream.concat(Stream.ofNullable(job.partition()), tried(job).stream())
         .distinct()
         .toList();
+  }
+
+  /** All that a job asked for, with commas. If it ran, the one in which it did comes first. */
+  public static String asText(Job job, boolean ran) {
+    List<PartitionName> names = ran ? currentFirst(job) : job.request().partitions();
+    return names.stream().map(PartitionName::value).collect(Collectors.joining(","));
   }
 }
