@@ -44,11 +44,7 @@ final class EventLines {
       return;
     }
     List<String> details = new ArrayList<>();
-    if (job.signal() != null && job.signal() != 0) {
-      details.add("signal " + job.signal());
-    } else if (job.exitCode() != null) {
-      details.add("exit code " + job.exitCode());
-    }
+    details.add(exit(job));
     details.add(job.nodes());
     details.add(job.reason());
     details.add(job.restarts() == 0 ? null : "restart " + job.restarts());
@@ -59,6 +55,15 @@ final class EventLines {
         job.partition(),
         job.name(),
         details);
+  }
+
+  /** Null until the job is final: a cancelled job has exit code 0 until its script has ended. */
+  private static String exit(JobEvent job) {
+    if (!job.isFinal() || job.exitCode() == null) {
+      return null;
+    }
+    boolean signalled = job.signal() != null && job.signal() != 0;
+    return signalled ? "signal " + job.signal() : "exit code " + job.exitCode();
   }
 
   void node(NodeEvent node, ServerEvent event) {

@@ -96,6 +96,23 @@ class WatchTest {
   }
 
   @Test
+  void anExitIsPrintedOnlyOnceItIsFinal() throws IOException {
+    String completing =
+        "{\"id\":\"7\",\"job_id\":7,\"state\":\"CANCELLED\",\"flags\":[\"COMPLETING\"],"
+            + "\"final\":false,\"exit_code\":0,\"signal\":0}";
+    send(
+        waitingFor("7"),
+        new ServerEvent("", "job", completing),
+        BOOKMARK,
+        job(7, "CANCELLED", ",\"exit_code\":0,\"signal\":15"),
+        BOOKMARK);
+
+    List<String> rows = out.toString().lines().toList();
+    assertTrue(rows.get(1).contains("COMPLETING") && !rows.get(1).contains("exit"), rows.get(1));
+    assertTrue(rows.get(2).endsWith("signal 15"), rows.get(2));
+  }
+
+  @Test
   void aProgramLearnsOfEachInterruptionOnce() throws IOException {
     EventLines json = new EventLines(new PrintWriter(out), true, Ansi.OFF, () -> Instant.EPOCH);
     Watch watch =
