@@ -29,6 +29,7 @@ enum Advice {
           + ", or ask an administrator."),
   COMPONENTS_EXCEED_LIMIT("Use fewer or smaller components, or another " + ACCOUNT_OR_QOS + "."),
   COMPONENTS_LACK_NODES("Use fewer or smaller components, or other partitions."),
+  AWAIT_LICENSE("Wait for the license, or ask an administrator about it."),
   WAIT("Wait: the scheduler is expected to start the job all the same."),
   CHECK_DEPENDENCIES("Explain the jobs that it waits for. If they can start, change this one."),
   CHANGE_REQUEST(

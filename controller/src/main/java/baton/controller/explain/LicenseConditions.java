@@ -48,7 +48,9 @@ final class LicenseConditions {
     Holders holders =
         Holders.of(
             inquiry, job -> FreeLicenses.heldBy(job).of(name), sum -> Words.count(sum, "license"));
-    return Inquiry.condition(JobReason.LICENSES, text)
+    Condition lacks = Inquiry.condition(JobReason.LICENSES, text);
+    // the general remedy is a lower count
+    return (needed == 1 ? lacks.with(Advice.AWAIT_LICENSE) : lacks)
         .with(needed > all ? Outlook.NEVER : Outlook.YES)
         .with(
             new Condition.Limit(

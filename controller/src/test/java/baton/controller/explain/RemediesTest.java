@@ -153,6 +153,11 @@ class RemediesTest {
     cluster.schedule();
     JobId id = cluster.accepted(job().licenses("a:2,b"));
     assertTrue(remedies(id).endsWith(" Licenses='a:2,b:1'"), remedies(id));
+
+    cluster.accepted(job().licenses("b:2"));
+    cluster.schedule();
+    String single = remedies(cluster.accepted(job().licenses("b")));
+    assertTrue(single.startsWith("Wait for the license"), single);
   }
 
   private void change(JobId id, UnaryOperator<Job.Builder> change) {
