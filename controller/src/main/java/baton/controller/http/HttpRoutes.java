@@ -26,8 +26,8 @@ public final class HttpRoutes implements HttpHandler {
   }
 
   private record Route(Set<Port> ports, String method, List<String> pattern, HttpHandler handler) {
-    Optional<Map<String, String>> match(List<String> path) {
-      if (path.size() != pattern.size()) {
+    Optional<Map<String, String>> match(Port port, List<String> path) {
+      if (!ports.contains(port) || path.size() != pattern.size()) {
         return Optional.empty();
       }
       Map<String, String> variables = new HashMap<>();
@@ -79,13 +79,19 @@ public final class HttpRoutes implements HttpHandler {
     routes.add(new Route(ports, method, segments(pattern), handler));
   }
 
+  /** True if a route has the request's path, whatever its method. */
+  public boolean knows(HttpRequest request) {
+    List<String> path = segments(request.path());
+    return routes.stream()
+        .anyMatch(route -> route.match(request.origin().port(), path).isPresent());
+  }
+
   @Override
   public CompletionStage<HttpAnswer> handle(HttpRequest request) throws IOException {
     List<String> path = segments(request.path());
     SortedSet<String> allowed = new TreeSet<>();
     for (Route route : routes) {
-      Optional<Map<String, String>> variables =
-          route.ports().contains(request.origin().port()) ? route.match(path) : Optional.empty();
+      Optional<Map<String, String>> variables = route.match(request.origin().port(), path);
       if (variables.isPresent() && route.method().equals(request.method())) {
         return route.handler().handle(request.with(variables.get()));
       }

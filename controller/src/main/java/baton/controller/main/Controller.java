@@ -222,7 +222,10 @@ public final class Controller implements AutoCloseable {
     AuthStart.prepare(configuration.conf());
     Privileges.become(user, group, options.data());
     PrivateFiles.keep(options.data());
-    options.http().ifPresent(address -> HttpStart.listen(address, web, routes, toClose::push));
+    options
+        .http()
+        .ifPresent(
+            address -> HttpStart.listen(address, web, pages.onceServing(routes), toClose::push));
     Optional.ofNullable(System.getenv("NOTIFY_SOCKET")).ifPresent(this::tellSystemd);
     auth = new AuthStart(configuration, toClose::push);
     auth.await(pages::waitsFor);

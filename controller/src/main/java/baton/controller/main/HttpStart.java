@@ -3,7 +3,7 @@ package baton.controller.main;
 import baton.controller.clock.Background;
 import baton.controller.clock.TimeSource;
 import baton.controller.http.HttpEndpoint;
-import baton.controller.http.HttpRoutes;
+import baton.controller.http.HttpHandler;
 import baton.controller.startup.WebOptions;
 import baton.controller.web.tls.ServerCertificate;
 import baton.protocol.net.server.ListenFailure;
@@ -29,7 +29,7 @@ final class HttpStart {
   static void listen(
       InetSocketAddress address,
       WebOptions web,
-      HttpRoutes routes,
+      HttpHandler routes,
       Consumer<AutoCloseable> toClose) {
     Optional<ServerCertificate> certificate = web.tls().map(files -> watch(files, toClose));
     try {

@@ -2,9 +2,12 @@ package baton.controller.monitoring;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.http.HttpAnswer;
+import baton.controller.http.HttpHandler;
 import baton.controller.http.HttpRequest;
 import baton.controller.http.HttpRoutes;
 import baton.controller.report.SystemdNotifier;
+import baton.protocol.type.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +24,14 @@ import java.util.function.Supplier;
 public final class ControllerPages {
   /** Until the meters are there; the sum over all controllers says whether one leads. */
   private static final String NO_METERS = "# TYPE baton_leader gauge\nbaton_leader 0\n";
+
+  private static final HttpAnswer NOT_SERVING =
+      HttpAnswer.of(
+          HttpAnswer.UNAVAILABLE,
+          "application/json",
+          Bytes.of(
+              "{\"error\":\"This controller is not ready. Try again, or ask another one.\"}"
+                  .getBytes(StandardCharsets.UTF_8)));
 
   /** Others may come a moment later: until then a start that waits for them is not done. */
   private static final long OTHERS_COME_NANOS = Duration.ofSeconds(5).toNanos();
@@ -110,6 +121,14 @@ public final class ControllerPages {
               return moreMetrics.apply(request).thenApply(more -> HttpAnswer.metrics(own + more));
             });
     return routes;
+  }
+
+  /** Most routes are added late in a start. Until then, status 404 would say that a job is gone. */
+  public HttpHandler onceServing(HttpRoutes routes) {
+    return request ->
+        serving == null && !routes.knows(request)
+            ? CompletableFuture.completedStage(NOT_SERVING)
+            : routes.handle(request);
   }
 
   private String metrics() {

@@ -37,7 +37,7 @@ final class ControllerPagesTest {
     HttpRequest.Origin origin = new HttpRequest.Origin(here, here, false, HttpRequest.Port.HTTP);
     HttpRequest request =
         new HttpRequest("GET", path, path, Map.of(), Map.of(), Bytes.EMPTY, origin, Map.of());
-    return pages.routes().handle(request).toCompletableFuture().join();
+    return pages.onceServing(pages.routes()).handle(request).toCompletableFuture().join();
   }
 
   private static String body(HttpAnswer answer) {
@@ -52,6 +52,14 @@ final class ControllerPagesTest {
     assertEquals("not ready\nwaiting for b (no host answers there)\n", body(get("/readyz")));
     assertEquals(200, get("/metrics").status());
     assertTrue(body(get("/metrics")).endsWith("\nbaton_leader 0\n"));
+  }
+
+  @Test
+  void aRouteThatIsStillToComeIsUnavailableAndNotMissing() throws IOException {
+    assertEquals(503, get("/api/v1/jobs/7").status());
+    assertTrue(body(get("/api/v1/jobs/7")).startsWith("{\"error\":\"This controller is not ready"));
+    pages.serves(new ControllerPages.Serving(() -> true, () -> "", () -> ""));
+    assertEquals(404, get("/api/v1/jobs/7").status());
   }
 
   @Test
