@@ -19,14 +19,26 @@ final class MissedDeadline {
         JobLifecycle.isCompleting(job) && JobRule.DEADLINES_AWAIT_THE_CLEANUP.holdsIn(state);
     return !waits
         && StartDeadline.isMissed(job, now)
-        && (job.eligibleTime() != null
-            || !job.request().deadline().isAfter(now)
-            || isJudgedBeforeEligible(state, job, now));
+        && (StartDeadline.hasPassed(job, now) || isChecked(state, job, now));
   }
 
-  private static boolean isJudgedBeforeEligible(ClusterState state, Job job, Instant now) {
-    return JobRule.DEADLINES_HOLD_BEFORE_RESERVATIONS.holdsIn(state)
+  /** Before 23.11 only the schedulers check, so a job that they skip may still be shortened. */
+  private static boolean isChecked(ClusterState state, Job job, Instant now) {
+    if (job.priority() != 0 && job.eligibleTime() != null && !job.eligibleTime().isAfter(now)) {
+      return true;
+    }
+    return JobRule.DEADLINES_HOLD_BEFORE_ELIGIBILITY.holdsIn(state)
         && (Behaviour.DEADLINES_ARE_CHECKED_PERIODICALLY.in(EmulatedRelease.of(state.config()))
-            || Reservations.haveBegun(state.reservations(), job.request(), now));
+            || isLetInByReservation(state, job, now));
+  }
+
+  /** The scheduler may see a reservation begin before its jobs have been made eligible. */
+  private static boolean isLetInByReservation(ClusterState state, Job job, Instant now) {
+    Instant begin = job.request().beginTime();
+    return job.priority() != 0
+        && job.request().reservation() != null
+        && job.dependencySatisfied()
+        && (begin == null || !begin.isAfter(now))
+        && Reservations.haveBegun(state.reservations(), job.request(), now);
   }
 }

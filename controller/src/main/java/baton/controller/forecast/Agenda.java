@@ -11,6 +11,7 @@ import baton.controller.model.job.DependencyTerm;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.OverTimeLimit;
+import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
@@ -69,6 +70,7 @@ final class Agenda {
     for (Job job : state.pendingJobs()) {
       note(job.request().beginTime());
       note(job.request().deadline());
+      StartDeadline.latestStart(job).ifPresent(latest -> note(latest.plusSeconds(1)));
       note(SwitchWait.end(job));
     }
     state.index().subsets().delayed().values().forEach(this::noteDelays);

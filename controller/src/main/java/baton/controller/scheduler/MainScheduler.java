@@ -145,7 +145,7 @@ final class MainScheduler {
       }
       return;
     }
-    if (StartDeadline.isMissed(job, now) || starts.has(job) || preemptions.hasClaim(job)) {
+    if (starts.has(job) || preemptions.hasClaim(job)) {
       return;
     }
     JobReason notYet = Eligibility.reason(config, job, now);
@@ -155,6 +155,9 @@ final class MainScheduler {
     if (notYet != null) {
       // what was said about a hold stays
       pendingReport.put(job, notYet, notYet == job.reason() ? job.stateDescription() : null);
+      return;
+    }
+    if (StartDeadline.isMissed(job, now)) {
       return;
     }
     if (isBeforeItsReservation(job)) {

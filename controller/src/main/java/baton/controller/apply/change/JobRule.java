@@ -219,8 +219,8 @@ public enum JobRule implements FormatRule {
   /** A requeued job misses its deadline when it has a new record; slurmdbd heard of no end. */
   DEADLINES_AWAIT_THE_CLEANUP(Format.V5),
 
-  /** A job that waits for its reservation fails once its time limit would pass its deadline. */
-  DEADLINES_HOLD_BEFORE_RESERVATIONS(Format.V5),
+  /** A job that is not eligible yet may fail once its time limit would pass its deadline. */
+  DEADLINES_HOLD_BEFORE_ELIGIBILITY(Format.V5),
 
   /** A priority or an end that was set by hand holds for later runs; a requeue undid it. */
   SETTINGS_BY_HAND_SURVIVE_REQUEUES(Format.V5),

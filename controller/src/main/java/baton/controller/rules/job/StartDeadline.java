@@ -11,35 +11,16 @@ public final class StartDeadline {
 
   private StartDeadline() {}
 
-  /**
-   * True if the deadline has passed, or if the job may start now and its least time, or else its
-   * time limit, would end after it. A job that is held or waits for others is given the benefit of
-   * the doubt, as its limit may be changed until it starts.
-   */
+  /** True if a waiting job's least time, or else its time limit, would end after its deadline. */
   public static boolean isMissed(Job job, Instant now) {
-    Instant deadline = job.request().deadline();
-    if (deadline == null || !JobLifecycle.isPending(job)) {
-      return false;
-    }
-    if (!deadline.isAfter(now)) {
-      return true;
-    }
-    return mayStart(job, now)
-        && deadline.isBefore(now.plusSeconds(leastMinutes(job) * SECONDS_PER_MINUTE));
+    return job.request().deadline() != null
+        && JobLifecycle.isPending(job)
+        && (hasPassed(job, now) || latestStart(job).orElseThrow().isBefore(now));
   }
 
-  /** The scheduler may see a reservation begin before its jobs have been made eligible. */
-  private static boolean mayStart(Job job, Instant now) {
-    if (job.priority() == 0) {
-      return false;
-    }
-    if (job.eligibleTime() != null) {
-      return !job.eligibleTime().isAfter(now);
-    }
-    Instant begin = job.request().beginTime();
-    return job.request().reservation() != null
-        && job.dependencySatisfied()
-        && (begin == null || !begin.isAfter(now));
+  /** For a job that has a deadline. */
+  public static boolean hasPassed(Job job, Instant now) {
+    return !job.request().deadline().isAfter(now);
   }
 
   /** The last start with which the job meets its deadline; empty if it has none. */

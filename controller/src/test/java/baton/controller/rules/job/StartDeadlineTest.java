@@ -40,10 +40,9 @@ class StartDeadlineTest {
   }
 
   @Test
-  void aHeldJobMissesItOnlyWhenItHasPassed() {
-    Job held = job(599, 10, 0).toBuilder().priority(0).eligibleTime(null).build();
-    assertFalse(StartDeadline.isMissed(held, NOW));
-    assertTrue(StartDeadline.isMissed(held, NOW.plusSeconds(599)));
+  void aJobWithoutATimeLimitMissesItWhenItHasCome() {
+    assertFalse(StartDeadline.isMissed(job(1, 0, 0), NOW));
+    assertTrue(StartDeadline.isMissed(job(0, 0, 0), NOW));
   }
 
   @Test
