@@ -78,6 +78,11 @@ public record JobGroup(
     return reason == JobReason.HELD_BY_ADMIN || reason == JobReason.HELD_BY_USER;
   }
 
+  /** The partitions as {@code squeue} prints them: {@code short,gpu}. */
+  public String shownPartitions() {
+    return String.join(",", partitions);
+  }
+
   /** The state as {@code squeue} prints it, where some flags hide the base state. */
   public String shownState() {
     return JobWords.state(state, flags);

@@ -17,10 +17,12 @@ import java.util.Map;
  *
  * @param records an array's pending tasks count as one
  * @param tasks each task of an array counts
+ * @param recordCpus as {@code cpus}, but of only one task of each record
  * @param nodes of active jobs only; a shared node counts once for each job
  */
-public record JobSum(long records, long tasks, long cpus, long memoryMiB, long gpus, long nodes) {
-  public static final JobSum NONE = new JobSum(0, 0, 0, 0, 0, 0);
+public record JobSum(
+    long records, long tasks, long cpus, long recordCpus, long memoryMiB, long gpus, long nodes) {
+  public static final JobSum NONE = new JobSum(0, 0, 0, 0, 0, 0, 0);
 
   public static JobSum of(Job job) {
     long tasks = JobArrays.jobCount(job);
@@ -29,16 +31,19 @@ public record JobSum(long records, long tasks, long cpus, long memoryMiB, long g
       Tres held = NodeResources.heldBy(allocation);
       long gpus =
           gpus(GresCounts.held(allocation.nodes().stream().map(NodeAllocation::gres).toList()));
-      return new JobSum(1, tasks, held.cpus(), held.memoryMiB(), gpus, allocation.nodes().size());
+      return new JobSum(
+          1, tasks, held.cpus(), held.cpus(), held.memoryMiB(), gpus, allocation.nodes().size());
     }
     if (!JobLifecycle.isPending(job)) {
-      return new JobSum(1, tasks, 0, 0, 0, 0);
+      return new JobSum(1, tasks, 0, 0, 0, 0, 0);
     }
     TresCount asked = job.requestedTres();
+    long cpus = asked == null ? job.request().minCpus() : asked.cpus();
     return new JobSum(
         1,
         tasks,
-        tasks * (asked == null ? job.request().minCpus() : asked.cpus()),
+        tasks * cpus,
+        cpus,
         tasks * (asked == null ? 0 : asked.memoryMiB()),
         tasks * gpus(GresCounts.asked(job.request())),
         0);
@@ -57,12 +62,13 @@ public record JobSum(long records, long tasks, long cpus, long memoryMiB, long g
         records + other.records,
         tasks + other.tasks,
         cpus + other.cpus,
+        recordCpus + other.recordCpus,
         memoryMiB + other.memoryMiB,
         gpus + other.gpus,
         nodes + other.nodes);
   }
 
   JobSum negated() {
-    return new JobSum(-records, -tasks, -cpus, -memoryMiB, -gpus, -nodes);
+    return new JobSum(-records, -tasks, -cpus, -recordCpus, -memoryMiB, -gpus, -nodes);
   }
 }

@@ -47,6 +47,11 @@ public record NodeFigures(
     return flag.isIn(info.nodeState());
   }
 
+  /** What {@code sinfo} appends to the state, such as {@code ~} for a node that is switched off. */
+  public String suffix() {
+    return standing.suffix(info.nodeState());
+  }
+
   /** False if the node is down, drained or not yet there: what is free on it is not idle. */
   public boolean takesJobs() {
     return base != NodeState.DOWN && base != NodeState.FUTURE && !has(NodeFlag.DRAIN);
@@ -54,6 +59,11 @@ public record NodeFigures(
 
   public Usage cpus() {
     return usage(info.effectiveCpus(), info.allocatedCpus());
+  }
+
+  /** As {@code sinfo} counts: with the CPUs that are kept for the system. */
+  public Usage allCpus() {
+    return usage(info.cpus(), info.allocatedCpus());
   }
 
   /** In MiB. */

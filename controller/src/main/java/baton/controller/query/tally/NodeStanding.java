@@ -2,7 +2,9 @@ package baton.controller.query.tally;
 
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** A node's state in one word, as {@code sinfo} prints it without suffixes. */
 public enum NodeStanding {
@@ -24,6 +26,18 @@ public enum NodeStanding {
   RESERVED("resv"),
   UNKNOWN("unk");
 
+  /** Of these, {@code sinfo} shows the first that a node has. */
+  private static final List<Map.Entry<NodeFlag, String>> SUFFIXES =
+      List.of(
+          Map.entry(NodeFlag.MAINTENANCE, "$"),
+          Map.entry(NodeFlag.REBOOT_ISSUED, "^"),
+          Map.entry(NodeFlag.REBOOT_REQUESTED, "@"),
+          Map.entry(NodeFlag.POWERING_UP, "#"),
+          Map.entry(NodeFlag.POWERING_DOWN, "%"),
+          Map.entry(NodeFlag.POWERED_DOWN, "~"),
+          Map.entry(NodeFlag.POWER_DOWN, "!"),
+          Map.entry(NodeFlag.NO_RESPOND, "*"));
+
   private final String compact;
   private final String word = name().toLowerCase(Locale.ROOT);
 
@@ -39,6 +53,28 @@ public enum NodeStanding {
   /** As in {@code sinfo -o %t}. */
   public String compact() {
     return compact;
+  }
+
+  /** What {@code sinfo} appends to either word for a node with these flags; may be empty. */
+  public String suffix(long flags) {
+    String silent = NodeFlag.NO_RESPOND.isIn(flags) ? "*" : "";
+    return switch (this) {
+      case INVAL -> "";
+      case MAINT, FAIL, FAILING, UNKNOWN -> silent;
+      case REBOOT -> NodeFlag.REBOOT_ISSUED.isIn(flags) ? "^" : silent;
+      case ALLOCATED -> firstSuffix(flags, NodeFlag.COMPLETING.isIn(flags) ? "+" : "");
+      case MIXED -> firstSuffix(flags, NodeFlag.PLANNED.isIn(flags) ? "-" : "");
+      default -> firstSuffix(flags, "");
+    };
+  }
+
+  private static String firstSuffix(long flags, String otherwise) {
+    for (Map.Entry<NodeFlag, String> suffix : SUFFIXES) {
+      if (suffix.getKey().isIn(flags)) {
+        return suffix.getValue();
+      }
+    }
+    return otherwise;
   }
 
   /** The base state is that of {@code NodeAnswers.baseOf}. */
@@ -72,6 +108,9 @@ public enum NodeStanding {
   }
 
   private static NodeStanding ofIdle(long flags) {
+    if (!IDLE.suffix(flags).isEmpty()) {
+      return IDLE;
+    }
     if (NodeFlag.RESERVED.isIn(flags)) {
       return RESERVED;
     }

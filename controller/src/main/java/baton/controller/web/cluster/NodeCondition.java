@@ -21,12 +21,17 @@ enum NodeCondition {
   UNAVAILABLE,
   DOWN;
 
-  /** In sinfo's word these hide a drain or a reservation. The API lists them among the flags. */
+  /** In sinfo's word these hide a drain or a reservation. The API shows them apart. */
   private static final long SHOWN_APART =
       NodeFlag.INVALID_REGISTRATION.bit()
           | NodeFlag.MAINTENANCE.bit()
           | NodeFlag.REBOOT_REQUESTED.bit()
-          | NodeFlag.REBOOT_ISSUED.bit();
+          | NodeFlag.REBOOT_ISSUED.bit()
+          | NodeFlag.POWERING_UP.bit()
+          | NodeFlag.POWERING_DOWN.bit()
+          | NodeFlag.POWERED_DOWN.bit()
+          | NodeFlag.POWER_DOWN.bit()
+          | NodeFlag.NO_RESPOND.bit();
 
   private final String word = name().toLowerCase(Locale.ROOT);
 

@@ -97,6 +97,12 @@ final class Census {
     return all;
   }
 
+  /** A job counts once: if it waits for several partitions, under the list of their names. */
+  Map<String, JobTotals> jobsByPartitionList() {
+    BoundedNames lists = new BoundedNames(jobs(), JobGroup::shownPartitions);
+    return jobs().by(group -> lists.label(group.shownPartitions()));
+  }
+
   Map<String, JobTotals> pendingByReason() {
     return jobs().where(JobGroup::isPending).by(group -> ReasonText.of(group.reason()));
   }

@@ -1,10 +1,8 @@
 package baton.controller.web.metrics;
 
 import baton.controller.model.flag.JobFlag;
-import baton.controller.model.flag.NodeFlag;
 import baton.controller.query.tally.JobTotals;
 import baton.controller.query.tally.NodeFigures;
-import baton.controller.query.tally.NodeStanding;
 import baton.protocol.message.SchedulingStatistics;
 import baton.protocol.type.HostList;
 import java.util.ArrayList;
@@ -12,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /** The names of the exporter in Azure/cyclecloud-slurm, except those about Azure. */
 final class CycleCloudFamily {
@@ -32,17 +31,18 @@ final class CycleCloudFamily {
           new Gauge<>(
               "mean", all -> Diagnostics.mean(all.scheduleCycleSum(), all.scheduleCycleCount())));
 
-  /** A flag for which sinfo adds a sign to the state gives the state its name. The first wins. */
-  private static final List<Map.Entry<NodeFlag, String>> SIGNS =
-      List.of(
-          Map.entry(NodeFlag.MAINTENANCE, "maintenance_reservation"),
-          Map.entry(NodeFlag.REBOOT_ISSUED, "reboot_issued"),
-          Map.entry(NodeFlag.REBOOT_REQUESTED, "pending_reboot"),
-          Map.entry(NodeFlag.POWERING_UP, "powering_up"),
-          Map.entry(NodeFlag.POWERING_DOWN, "powering_down"),
-          Map.entry(NodeFlag.POWERED_DOWN, "powered_off"),
-          Map.entry(NodeFlag.POWER_DOWN, "pending_power_down"),
-          Map.entry(NodeFlag.NO_RESPOND, "not_responding"));
+  /** Where sinfo appends one of these to a state, it gives the state its name. */
+  private static final Map<String, String> SUFFIXES =
+      Map.of(
+          "$", "maintenance_reservation",
+          "^", "reboot_issued",
+          "@", "pending_reboot",
+          "#", "powering_up",
+          "%", "powering_down",
+          "~", "powered_off",
+          "!", "pending_power_down",
+          "*", "not_responding",
+          "-", "planned_backfill");
 
   private CycleCloudFamily() {}
 
@@ -59,7 +59,9 @@ final class CycleCloudFamily {
     census
         .byPartition(census.nodes())
         .forEach((name, nodes) -> nodes(out, Labels.of("partition", name), nodes));
-    census.jobsByPartition().forEach((name, jobs) -> jobs(out, Labels.of("partition", name), jobs));
+    census
+        .jobsByPartitionList()
+        .forEach((name, jobs) -> jobs(out, Labels.of("partition", name), jobs));
     ended
         .count(census)
         .forEach(
@@ -70,10 +72,9 @@ final class CycleCloudFamily {
   private static void nodes(Exposition out, Labels partition, List<NodeFigures> nodes) {
     Map<Labels, List<String>> lines = new LinkedHashMap<>();
     for (NodeFigures node : nodes) {
+      String reason = Objects.requireNonNullElse(node.info().reason(), "none");
       Labels labels =
-          partition
-              .and("state", state(node))
-              .and("reason", BoundedNames.shortened(node.info().reason()));
+          partition.and("state", state(node)).and("reason", BoundedNames.shortened(reason));
       lines.computeIfAbsent(labels, any -> new ArrayList<>()).add(node.name());
     }
     lines.forEach(
@@ -84,14 +85,7 @@ final class CycleCloudFamily {
   }
 
   private static String state(NodeFigures node) {
-    if (node.standing() != NodeStanding.MAINT) {
-      for (Map.Entry<NodeFlag, String> sign : SIGNS) {
-        if (node.has(sign.getKey())) {
-          return sign.getValue();
-        }
-      }
-    }
-    return node.standing().word();
+    return SUFFIXES.getOrDefault(node.suffix(), node.standing().word() + node.suffix());
   }
 
   /** Those that squeue lists. */

@@ -28,6 +28,13 @@ final class Exposition {
     sample("gauge", name, labels).append(value).append('\n');
   }
 
+  /** Where an exporter has no series for 0, a dashboard may count the series. */
+  void gaugeUnlessZero(String name, Labels labels, long value) {
+    if (value != 0) {
+      gauge(name, labels, value);
+    }
+  }
+
   <T> void gauges(List<Gauge<T>> table, Labels labels, T subject) {
     table.forEach(row -> gauge(row.name(), labels, row.value().applyAsLong(subject)));
   }

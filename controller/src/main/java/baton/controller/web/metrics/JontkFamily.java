@@ -68,7 +68,7 @@ final class JontkFamily {
         Labels.of("job_id", Long.toString(job.id().value()))
             .and("job_name", BoundedNames.shortened(job.request().name()))
             .and("user", group.user())
-            .and("partition", group.partition())
+            .and("partition", BoundedNames.shortened(group.shownPartitions()))
             .and("state", JobWords.state(job.state()));
     out.gauge("job_state", labels, job.state() == JobState.RUNNING ? 1 : 0);
     out.gauge("job_info", labels.and("account", BoundedNames.shortened(group.account())), 1);

@@ -84,14 +84,8 @@ final class NodeHistory {
     }
   }
 
-  /** A node that power saving switches has not failed. */
   private static boolean hasFailed(NodeFigures node) {
-    boolean isSwitched =
-        node.has(NodeFlag.POWER_DOWN)
-            || node.has(NodeFlag.POWERING_DOWN)
-            || node.has(NodeFlag.POWERED_DOWN)
-            || node.has(NodeFlag.POWERING_UP);
-    return !node.takesJobs() && !isSwitched;
+    return !node.takesJobs() && !SoperatorFamily.isSwitched(node);
   }
 
   private static boolean isDraining(NodeFigures node) {

@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/** The names of rivosinc/prometheus-slurm-exporter that public dashboards query. */
+/**
+ * The names of rivosinc/prometheus-slurm-exporter that public dashboards query. They expect a
+ * release after 1.7, which reads {@code squeue -r} and the compact states of {@code sinfo}.
+ */
 final class RivosFamily {
   private static final double LOAD_SCALE = 100;
   private static final long CPU_TRES = 1;
@@ -50,14 +53,15 @@ final class RivosFamily {
   }
 
   private static void nodes(Exposition out, Census census) {
-    NodeFigures.Usage cpus = NodeFigures.Usage.sum(census.nodes(), NodeFigures::cpus);
+    NodeFigures.Usage cpus = NodeFigures.Usage.sum(census.nodes(), NodeFigures::allCpus);
     out.gauge("cpus_total", cpus.total());
     out.gauge("cpus_idle", cpus.idle());
     byState(Labels.NONE, census.nodes())
         .forEach(
             (labels, nodes) -> {
               out.gauge("node_count_per_state", labels, nodes.size());
-              out.gauge("cpus_per_state", labels, Census.sum(nodes, node -> node.cpus().total()));
+              out.gauge(
+                  "cpus_per_state", labels, Census.sum(nodes, node -> node.allCpus().total()));
             });
     census
         .byPartition(census.nodes())
@@ -65,7 +69,7 @@ final class RivosFamily {
   }
 
   private static void partition(Exposition out, Labels partition, List<NodeFigures> nodes) {
-    NodeFigures.Usage cpus = NodeFigures.Usage.sum(nodes, NodeFigures::cpus);
+    NodeFigures.Usage cpus = NodeFigures.Usage.sum(nodes, NodeFigures::allCpus);
     out.gauge("partition_total_cpus", partition, cpus.total());
     out.gauge("partition_idle_cpus", partition, cpus.idle());
     long load =
@@ -84,8 +88,12 @@ final class RivosFamily {
   private static Map<Labels, List<NodeFigures>> byState(Labels labels, List<NodeFigures> nodes) {
     Map<Labels, List<NodeFigures>> parts = new LinkedHashMap<>();
     nodes.stream()
-        .collect(Collectors.groupingBy(NodeFigures::standing, TreeMap::new, Collectors.toList()))
-        .forEach((state, own) -> parts.put(labels.and("state", state.compact()), own));
+        .collect(
+            Collectors.groupingBy(
+                node -> node.standing().compact() + node.suffix(),
+                TreeMap::new,
+                Collectors.toList()))
+        .forEach((state, own) -> parts.put(labels.and("state", state), own));
     return parts;
   }
 
@@ -94,28 +102,27 @@ final class RivosFamily {
         "username",
         census.jobsByUser(),
         (labels, sum) -> {
-          out.gauge("user_state_total", labels, sum.records());
-          out.gauge("user_cpu_alloc", labels, sum.cpus());
-          out.gauge("user_mem_alloc", labels, bytes(sum.memoryMiB()));
+          out.gauge("user_state_total", labels, sum.tasks());
+          out.gaugeUnlessZero("user_cpu_alloc", labels, sum.cpus());
+          out.gaugeUnlessZero("user_mem_alloc", labels, bytes(sum.memoryMiB()));
         });
     eachState(
         "account",
         census.jobsByAccount(),
         (labels, sum) -> {
-          out.gauge("account_job_state_total", labels, sum.records());
-          out.gauge("account_job_state_cpu_alloc", labels, sum.cpus());
-          out.gauge("account_job_state_mem_alloc", labels, bytes(sum.memoryMiB()));
+          out.gauge("account_job_state_total", labels, sum.tasks());
+          out.gaugeUnlessZero("account_job_state_cpu_alloc", labels, sum.cpus());
+          out.gaugeUnlessZero("account_job_state_mem_alloc", labels, bytes(sum.memoryMiB()));
         });
     eachState(
         "partition",
-        census.jobsByPartition(),
-        (labels, sum) -> out.gauge("partition_job_state_total", labels, sum.records()));
+        census.jobsByPartitionList(),
+        (labels, sum) -> out.gauge("partition_job_state_total", labels, sum.tasks()));
     census
         .pendingByReason()
         .forEach(
             (reason, jobs) ->
-                out.gauge(
-                    "pending_reason_total", Labels.of("reason", reason), jobs.sum().records()));
+                out.gauge("pending_reason_total", Labels.of("reason", reason), jobs.sum().tasks()));
   }
 
   private static void eachState(

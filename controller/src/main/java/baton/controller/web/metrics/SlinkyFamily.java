@@ -29,7 +29,7 @@ final class SlinkyFamily {
         .forEach(
             (name, own) -> {
               Labels labels = Labels.of("partition", name);
-              NodeFigures.Usage cpus = NodeFigures.Usage.sum(own, NodeFigures::cpus);
+              NodeFigures.Usage cpus = NodeFigures.Usage.sum(own, NodeFigures::allCpus);
               out.gauge("partition_nodes_total", labels, own.size());
               out.gauge("partition_nodes_cpus_total", labels, cpus.total());
               out.gauge("partition_nodes_cpus_alloc_total", labels, cpus.allocated());

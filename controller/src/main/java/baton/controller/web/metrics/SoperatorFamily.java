@@ -6,33 +6,46 @@ import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.query.tally.JobGroup;
 import baton.controller.query.tally.NodeFigures;
-import baton.controller.query.tally.NodeStanding;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.JobWords;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.protocol.message.NodeInfo;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** The names of nebius/soperator that its dashboards query: a series for each node and job. */
 final class SoperatorFamily {
   private static final int MOST_JOB_NODES = 50_000;
+  private static final int MOST_TASK_CHARACTERS = 64;
 
   private static final Map<String, NodeFlag> FLAGS_IF_SET =
       new TreeMap<>(
-          Map.of(
-              "state_is_completing", NodeFlag.COMPLETING,
-              "state_is_fail", NodeFlag.FAIL,
-              "state_is_planned", NodeFlag.PLANNED,
-              "state_is_not_responding", NodeFlag.NO_RESPOND,
-              "state_is_invalid", NodeFlag.INVALID_REGISTRATION,
-              "state_is_cloud", NodeFlag.CLOUD,
-              "state_is_power_down", NodeFlag.POWER_DOWN,
-              "state_is_powered_down", NodeFlag.POWERED_DOWN,
-              "state_is_powering_down", NodeFlag.POWERING_DOWN,
-              "state_is_powering_up", NodeFlag.POWERING_UP));
+          Map.ofEntries(
+              Map.entry("state_is_completing", NodeFlag.COMPLETING),
+              Map.entry("state_is_fail", NodeFlag.FAIL),
+              Map.entry("state_is_planned", NodeFlag.PLANNED),
+              Map.entry("state_is_not_responding", NodeFlag.NO_RESPOND),
+              Map.entry("state_is_invalid", NodeFlag.INVALID_REGISTRATION),
+              Map.entry("state_is_cloud", NodeFlag.CLOUD),
+              Map.entry("state_is_power_down", NodeFlag.POWER_DOWN),
+              Map.entry("state_is_power_drain", NodeFlag.POWER_DRAIN),
+              Map.entry("state_is_powered_down", NodeFlag.POWERED_DOWN),
+              Map.entry("state_is_powering_down", NodeFlag.POWERING_DOWN),
+              Map.entry("state_is_powering_up", NodeFlag.POWERING_UP),
+              Map.entry("state_is_power_up", NodeFlag.POWER_UP)));
+
+  private static final List<NodeFlag> POWER_SAVING =
+      List.of(
+          NodeFlag.POWER_DOWN,
+          NodeFlag.POWER_DRAIN,
+          NodeFlag.POWERING_DOWN,
+          NodeFlag.POWERED_DOWN,
+          NodeFlag.POWER_UP,
+          NodeFlag.POWERING_UP);
 
   private SoperatorFamily() {}
 
@@ -90,10 +103,18 @@ final class SoperatorFamily {
         .and("state_is_reserved", node.has(NodeFlag.RESERVED));
   }
 
+  /** A node that power saving switches has not failed, and is not unavailable. */
+  static boolean isSwitched(NodeFigures node) {
+    return POWER_SAVING.stream().anyMatch(node::has);
+  }
+
   static boolean isUnavailable(NodeFigures node) {
+    if (isSwitched(node)) {
+      return false;
+    }
     return node.base() == NodeState.DOWN
         || node.base() == NodeState.UNKNOWN
-        || node.standing() == NodeStanding.DRAINED
+        || (node.base() == NodeState.IDLE && node.has(NodeFlag.DRAIN))
         || node.has(NodeFlag.NO_RESPOND)
         || node.has(NodeFlag.FAIL)
         || node.has(NodeFlag.INVALID_REGISTRATION);
@@ -120,19 +141,27 @@ final class SoperatorFamily {
 
   private static Labels described(Labels id, Job job) {
     JobGroup group = JobGroup.of(job);
-    boolean isTask = JobArrays.isTask(job);
-    return id.and("job_state", group.shownState())
+    String tasks = tasks(job);
+    return id.and("job_state", JobWords.state(job.state()))
         .and("job_state_reason", ReasonText.shownFor(job))
-        .and("slurm_partition", group.partition())
+        .and("slurm_partition", BoundedNames.shortened(group.shownPartitions()))
         .and("job_name", BoundedNames.shortened(job.request().name()))
         .and("user_name", group.user())
         .and("user_id", Long.toString(group.uid().value()))
-        .and("array_job_id", isTask ? Long.toString(job.arrayJobId().value()) : null)
-        .and("array_task_id", isTask ? Long.toString(job.arrayTaskId()) : null)
+        .and("array_job_id", tasks == null ? null : Long.toString(job.arrayJobId().value()))
+        .and("array_task_id", tasks)
         .and("submit_time", seconds(job.submitTime()))
         .and("start_time", group.isPending() ? null : seconds(job.startTime()))
         .and("end_time", group.isPending() ? null : seconds(job.endTime()))
         .and("finished_time", group.isFinished() ? seconds(job.endTime()) : null);
+  }
+
+  /** Null unless the job is part of an array. */
+  private static String tasks(Job job) {
+    if (JobArrays.isUnsplit(job)) {
+      return JobArrays.text(job.arrayPendingTasks().toBitSet(), MOST_TASK_CHARACTERS);
+    }
+    return JobArrays.isTask(job) ? Long.toString(job.arrayTaskId()) : null;
   }
 
   private static String seconds(Instant time) {

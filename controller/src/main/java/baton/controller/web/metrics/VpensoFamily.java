@@ -9,6 +9,7 @@ import baton.controller.query.tally.NodeStanding;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.jobcomp.ReasonText;
 import baton.protocol.message.AssociationShares;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -77,15 +78,9 @@ final class VpensoFamily {
   private void resources() {
     List<NodeFigures> nodes = census.nodes();
     out.gauge("nodes_total", nodes.size());
-    usage("cpus", "alloc", Labels.NONE, NodeFigures.Usage.sum(nodes, NodeFigures::cpus));
-    NodeFigures.Usage gpus = NodeFigures.Usage.sum(nodes, NodeFigures::gpuUsage);
-    // vpenso's exporter calls every GPU idle that is not in use.
-    long free = gpus.idle() + gpus.unavailable();
-    usage(
-        "gpus",
-        "alloc",
-        Labels.NONE,
-        split ? gpus : new NodeFigures.Usage(gpus.allocated(), free, 0));
+    usage("cpus", "alloc", Labels.NONE, NodeFigures.Usage.sum(nodes, NodeFigures::allCpus));
+    NodeFigures.Usage gpus = NodeFigures.Usage.sum(nodes, this::clusterGpus);
+    usage("gpus", "alloc", Labels.NONE, gpus);
     out.gauge(
         "gpus_utilization", Labels.NONE, gpus.allocated() / (double) Math.max(1, gpus.total()));
     Map<String, JobTotals> jobs = census.jobsByPartition();
@@ -94,13 +89,28 @@ final class VpensoFamily {
         .forEach(
             (name, own) -> {
               Labels labels = Labels.of("partition", name);
-              NodeFigures.Usage cpus = NodeFigures.Usage.sum(own, NodeFigures::cpus);
+              NodeFigures.Usage cpus = NodeFigures.Usage.sum(own, NodeFigures::allCpus);
               usage("partition_cpus", "allocated", labels, cpus);
               NodeFigures.Usage devices = NodeFigures.Usage.sum(own, NodeFigures::gpuUsage);
               usage("partition_gpus", "allocated", labels, devices);
               out.gauge("partition_jobs_pending", labels, in(jobs.get(name), "PENDING").tasks());
               out.gauge("partition_jobs_running", labels, in(jobs.get(name), "RUNNING").tasks());
             });
+  }
+
+  /**
+   * vpenso's exporter calls every GPU idle that is not in use. SckyzO's calls all GPUs of a node
+   * "other", even those in use, unless the node is idle, mixed or allocated.
+   */
+  private NodeFigures.Usage clusterGpus(NodeFigures node) {
+    NodeFigures.Usage gpus = node.gpuUsage();
+    if (!split) {
+      return new NodeFigures.Usage(gpus.allocated(), gpus.total() - gpus.allocated(), 0);
+    }
+    return switch (node.standing()) {
+      case IDLE, MIXED, ALLOCATED -> gpus;
+      default -> new NodeFigures.Usage(0, 0, gpus.total());
+    };
   }
 
   private void usage(String name, String allocated, Labels labels, NodeFigures.Usage usage) {
@@ -129,7 +139,8 @@ final class VpensoFamily {
   }
 
   private static String features(NodeFigures node) {
-    return Objects.requireNonNullElse(node.info().activeFeatures(), "null");
+    String features = Objects.requireNonNullElse(node.info().activeFeatures(), "null");
+    return Arrays.stream(features.split(",", -1)).sorted().collect(Collectors.joining(","));
   }
 
   private void nodeStates(Labels labels, List<NodeFigures> nodes) {
@@ -139,8 +150,9 @@ final class VpensoFamily {
   }
 
   private void node(Labels partition, NodeFigures node) {
-    Labels labels = partition.and("node", node.name()).and("status", node.standing().word());
-    usage("node_cpu", "alloc", labels, node.cpus());
+    Labels labels =
+        partition.and("node", node.name()).and("status", node.standing().word() + node.suffix());
+    usage("node_cpu", "alloc", labels, node.allCpus());
     out.gauge("node_mem_alloc", labels, node.info().allocatedMemory());
     out.gauge("node_mem_total", labels, node.info().realMemory());
     out.gauge("node_status", labels, 1);
@@ -150,30 +162,41 @@ final class VpensoFamily {
     Map<String, JobTotals> byState = census.jobs().by(JobGroup::shownState);
     for (String state : JOB_STATES) {
       JobTotals jobs = byState.getOrDefault(state.toUpperCase(Locale.ROOT), JobTotals.NONE);
-      out.gauge("jobs_" + state, jobs.sum().tasks());
+      out.gauge("jobs_" + state, queuedJobs(jobs.sum()));
       if (!split || jobs.rows().isEmpty()) {
         queued(state, Labels.NONE, jobs.sum());
       } else {
-        jobs.by(this::queueLabels).forEach((labels, part) -> queued(state, labels, part.sum()));
+        jobs.byEach(this::queueLabels).forEach((labels, part) -> queued(state, labels, part.sum()));
       }
     }
     JobSum dependent = census.jobs().sum(group -> group.reason() == JobReason.DEPENDENCY);
-    out.gauge("queue_pending_dependency", dependent.tasks());
-    out.gauge("jobs_cores_pending", in(census.jobs(), "PENDING").cpus());
-    out.gauge("jobs_cores_running", in(census.jobs(), "RUNNING").cpus());
+    out.gauge("queue_pending_dependency", queuedJobs(dependent));
+    out.gauge("jobs_cores_pending", queuedCpus(in(census.jobs(), "PENDING")));
+    out.gauge("jobs_cores_running", queuedCpus(in(census.jobs(), "RUNNING")));
   }
 
   private void queued(String state, Labels labels, JobSum sum) {
-    out.gauge("queue_" + state, labels, sum.tasks());
+    out.gauge("queue_" + state, labels, queuedJobs(sum));
     if (state.equals("pending") || state.equals("running")) {
-      out.gauge("cores_" + state, labels, sum.cpus());
+      out.gauge("cores_" + state, labels, queuedCpus(sum));
     }
   }
 
-  private Labels queueLabels(JobGroup group) {
-    return Labels.of("user", census.userLabel(group.user()))
-        .and("partition", group.partition())
-        .and("reason", group.isPending() ? ReasonText.of(group.reason()) : null);
+  /** For the queue alone, SckyzO's exporter runs squeue without -r: a pending array is one line. */
+  private long queuedJobs(JobSum sum) {
+    return split ? sum.records() : sum.tasks();
+  }
+
+  private long queuedCpus(JobSum sum) {
+    return split ? sum.recordCpus() : sum.cpus();
+  }
+
+  private List<Labels> queueLabels(JobGroup group) {
+    Labels user = Labels.of("user", census.userLabel(group.user()));
+    String reason = group.isPending() ? ReasonText.of(group.reason()) : null;
+    return group.partitions().stream()
+        .map(partition -> user.and("partition", partition).and("reason", reason))
+        .toList();
   }
 
   private void owners(String kind, Map<String, JobTotals> parts) {
@@ -181,11 +204,11 @@ final class VpensoFamily {
         (name, jobs) -> {
           Labels labels = Labels.of(kind, name);
           JobSum running = in(jobs, "RUNNING");
-          out.gauge(kind + "_jobs_pending", labels, in(jobs, "PENDING").tasks());
-          out.gauge(kind + "_jobs_running", labels, running.tasks());
-          out.gauge(kind + "_jobs_suspended", labels, in(jobs, "SUSPENDED").tasks());
-          out.gauge(kind + "_cpus_running", labels, running.cpus());
-          out.gauge(kind + "_gpus_running", labels, running.gpus());
+          out.gaugeUnlessZero(kind + "_jobs_pending", labels, in(jobs, "PENDING").tasks());
+          out.gaugeUnlessZero(kind + "_jobs_running", labels, running.tasks());
+          out.gaugeUnlessZero(kind + "_jobs_suspended", labels, in(jobs, "SUSPENDED").tasks());
+          out.gaugeUnlessZero(kind + "_cpus_running", labels, running.cpus());
+          out.gaugeUnlessZero(kind + "_gpus_running", labels, running.gpus());
         });
   }
 

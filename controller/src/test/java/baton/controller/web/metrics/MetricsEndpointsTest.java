@@ -14,10 +14,14 @@ import baton.controller.http.HttpRoutes;
 import baton.controller.journal.ClusterClock;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PrivateDataFlag;
@@ -38,6 +42,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +133,92 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
         "cyclecloud",
         "sinfo_partition_nodes_state{partition=\"main\",state=\"drained\","
             + "reason=\"by hand\",node_list=\"n2\"} 1");
+  }
+
+  @Test
+  void aPendingArrayIsItsTasksOnlyWhereTheExporterExpandsIt() throws IOException {
+    assertHas("rivosinc", "slurm_user_state_total{username=\"alice\",state=\"PENDING\"} 5");
+    assertHas("rivosinc", "slurm_account_job_state_total{account=\"physics\",state=\"PENDING\"} 5");
+    assertHas(
+        "rivosinc", "slurm_partition_job_state_total{partition=\"main\",state=\"PENDING\"} 5");
+    assertMatches("rivosinc", "slurm_pending_reason_total.* 5");
+    assertHas("vpenso", "slurm_cores_pending 5");
+    assertHas("sckyzo", "slurm_jobs_pending 1");
+    assertHas("sckyzo", "slurm_jobs_cores_pending 1");
+    assertHas("sckyzo", "slurm_user_jobs_pending{user=\"alice\"} 5");
+    assertMatches("soperator", "slurm_job_info.*array_job_id=\"2\",array_task_id=\"1-5\".*");
+  }
+
+  @Test
+  void aJobForSeveralPartitionsCountsInEachOrUnderTheirList() throws IOException {
+    Job job = cluster.job(cluster.accepted(Fixture.batch().userName("bob")));
+    List<PartitionName> both = List.of(PartitionName.of("main"), PartitionName.of("gpu"));
+    JobRequest request = job.request().toBuilder().partitions(both).build();
+    cluster.show(state -> state.with(job.toBuilder().request(request).build()));
+
+    for (String name : List.of("queue", "cores")) {
+      assertMatches("sckyzo", "slurm_" + name + "_pending.*bob.*partition=\"main\".* 1");
+      assertMatches("sckyzo", "slurm_" + name + "_pending.*bob.*partition=\"gpu\".* 1");
+    }
+    assertHas("sckyzo", "slurm_jobs_pending 2");
+    for (String family : List.of("rivosinc", "cyclecloud", "jontk", "soperator")) {
+      assertMatches(family, ".*partition=\"main,gpu\".* 1");
+    }
+    assertHas("cyclecloud", "squeue_partition_jobs_state{partition=\"main\",state=\"pending\"} 1");
+  }
+
+  @Test
+  void aNodeThatIsSwitchedOffIsNeitherPlainIdleNorUnavailable() throws IOException {
+    showFlags(
+        "n2", NodeFlag.POWERED_DOWN.bit() | NodeFlag.NO_RESPOND.bit() | NodeFlag.RESERVED.bit());
+
+    assertHas("rivosinc", "slurm_node_count_per_state{state=\"idle~\"} 1");
+    assertHas("vpenso", "slurm_node_status{node=\"n2\",status=\"idle~\"} 1");
+    assertHas("vpenso", "slurm_nodes_idle 1");
+    assertMatches("cyclecloud", ".*state=\"powered_off\".* 1");
+    assertFalse(text(get("soperator")).contains("is_unavailable"));
+  }
+
+  @Test
+  void cycleCloudNamesANodeByTheSuffixThatSinfoShows() throws IOException {
+    showFlags("n2", NodeFlag.REBOOT_REQUESTED.bit());
+
+    assertMatches("cyclecloud", ".*state=\"reboot\".*n2.* 1");
+    assertMatches("cyclecloud", ".*state=\"mixed\",reason=\"none\".* 1");
+  }
+
+  @Test
+  void soperatorGivesTheBaseStateOfAJob() throws IOException {
+    Job job = cluster.job(JobId.of(1));
+    cluster.show(
+        state -> state.with(job.toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).build()));
+
+    assertMatches("soperator", "slurm_job_info.job_id=\"1\",job_state=\"RUNNING\".*");
+  }
+
+  @Test
+  void aUserWhoOnlyWaitsHasNoSeriesOfRunningJobs() throws IOException {
+    cluster.accepted(Fixture.batch().userName("bob"));
+
+    assertHas("sckyzo", "slurm_user_jobs_pending{user=\"bob\"} 1");
+    assertFalse(text(get("sckyzo")).contains("slurm_user_jobs_running{user=\"bob\"}"));
+  }
+
+  @Test
+  void cpusGpusAndFeaturesAreThoseOfSinfo() throws IOException {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.set(1, nodes.get(1).toBuilder().coreSpecCount(1).gres("gpu:2").features("b,a").build());
+    Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
+    cluster.configure(config -> config.nodes(nodes).parameters(List.of(types)));
+    showFlags("n2", NodeFlag.RESERVED.bit());
+
+    assertHas("cluster", "baton_cluster_cpus{state=\"idle\"} 5");
+    assertHas("vpenso", "slurm_cpus_total 8");
+    assertHas("rivosinc", "slurm_cpus_total 8");
+    assertHas("slinky", "slurm_partition_nodes_cpus_total{partition=\"main\"} 8");
+    assertMatches("sckyzo", "slurm_nodes_resv.*active_feature_set=\"a,b\". 1");
+    assertHas("sckyzo", "slurm_gpus_other 2");
+    assertHas("vpenso", "slurm_gpus_idle 2");
   }
 
   @Test
@@ -255,6 +346,11 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
         StatisticsResponse.builder().scheduling(scheduling).build());
   }
 
+  private void showFlags(String name, long flags) {
+    Node node = cluster.state().nodes().require(NodeName.of(name));
+    cluster.show(state -> state.with(node.toBuilder().flags(flags).build()));
+  }
+
   private void set(String key, String value) {
     Parameter parameter = Parameter.builder().name(key).value(value).build();
     cluster.configure(config -> config.parameters(List.of(parameter)));
@@ -273,6 +369,13 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
   private void assertHas(String family, String line) throws IOException {
     String text = text(get(family));
     assertTrue(text.contains("\n" + line + "\n"), () -> line + " is missing in\n" + text);
+  }
+
+  private void assertMatches(String family, String pattern) throws IOException {
+    String text = text(get(family));
+    assertTrue(
+        text.lines().anyMatch(line -> line.matches(pattern)),
+        () -> pattern + " is missing in\n" + text);
   }
 
   private String open() {
