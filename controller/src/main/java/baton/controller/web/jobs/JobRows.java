@@ -6,6 +6,7 @@ import baton.controller.model.JobReason;
 import baton.controller.query.JobView;
 import baton.controller.query.LargestNodes;
 import baton.controller.query.Requester;
+import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.JobWords;
 import baton.controller.rules.job.RunTime;
@@ -69,7 +70,8 @@ final class JobRows {
         text(info.nodeList()),
         info.submitTime(),
         pending ? null : time(info.startTime()),
-        pending ? time(info.startTime()) : null,
+        // for a held job, squeue shows its begin time
+        pending && !Dependencies.isHeldOrHopeless(job) ? time(info.startTime()) : null,
         pending ? null : time(info.endTime()),
         RunTime.seconds(job, WireTimes.seconds(requester.now())),
         info.timeLimit() < NoVal.NO_VAL ? info.timeLimit() * SECONDS_PER_MINUTE : null,

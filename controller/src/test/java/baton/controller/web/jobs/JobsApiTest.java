@@ -36,7 +36,9 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +57,17 @@ class JobsApiTest {
           time,
           new Quarantine(new Failing(), () -> 0),
           (call, id) -> forgotten.stream().filter(job -> job.matches(id)).toList());
+
+  @Test
+  void aHeldJobHasNoExpectedStart() throws IOException {
+    Instant begin = cluster.now().plusSeconds(3600);
+    cluster.accepted(whole("later").beginTime(begin));
+    cluster.accepted(whole("held").beginTime(begin).priorityAsked(0));
+
+    assertEquals(
+        Arrays.asList(begin.getEpochSecond(), null),
+        page(BOB, "").jobs().stream().map(JobRow::expectedStart).toList());
+  }
 
   @Test
   void runningJobsComeFirstThenPendingThenEnded() throws IOException {
