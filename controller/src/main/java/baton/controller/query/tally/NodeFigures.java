@@ -1,9 +1,11 @@
 package baton.controller.query.tally;
 
 import baton.controller.model.Holding;
+import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.NodeTotals;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.resource.Gres;
 import baton.controller.query.NodeAnswers;
 import baton.controller.rules.gres.GresCounts;
 import baton.protocol.message.NodeInfo;
@@ -14,6 +16,8 @@ import java.util.function.Function;
  * One node, as an operator sees it.
  *
  * @param base the base state, with MIXED told apart from ALLOCATED
+ * @param sharedGpus those of which jobs hold shards or MPS shares; Slurm does not call them
+ *     allocated
  */
 public record NodeFigures(
     NodeInfo info,
@@ -21,7 +25,8 @@ public record NodeFigures(
     NodeStanding standing,
     List<String> partitions,
     long gpus,
-    long allocatedGpus) {
+    long allocatedGpus,
+    long sharedGpus) {
 
   static NodeFigures of(NodeInfo info, NodeAnswers.Source source, List<String> partitions) {
     NodeState base = NodeAnswers.baseOf(info);
@@ -30,13 +35,16 @@ public record NodeFigures(
       allocatedGpus += JobSum.gpus(GresCounts.of(holding.held().gres()));
     }
     NodeTotals defined = NodeTotals.of(List.of(source.node().definition()));
+    Gres shared =
+        NodeResources.offeredBy(source.node()).gres().barredBy(Holding.gresOf(source.holdings()));
     return new NodeFigures(
         info,
         base,
         NodeStanding.of(base, info.nodeState()),
         partitions,
         JobSum.gpus(GresCounts.configured(defined)),
-        allocatedGpus);
+        allocatedGpus,
+        JobSum.gpus(GresCounts.of(shared)));
   }
 
   public String name() {
@@ -71,8 +79,13 @@ public record NodeFigures(
     return usage(info.realMemory() - info.memorySpecLimit(), info.allocatedMemory());
   }
 
+  /** As sinfo counts. */
   public Usage gpuUsage() {
     return usage(gpus, allocatedGpus);
+  }
+
+  public Usage gpuUsageWithShares() {
+    return usage(gpus, allocatedGpus + sharedGpus);
   }
 
   private Usage usage(long total, long allocated) {

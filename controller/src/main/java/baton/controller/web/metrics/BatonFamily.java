@@ -61,7 +61,8 @@ final class BatonFamily {
       }
     }
     usage(out, scope + "_cpus", labels, NodeFigures.Usage.sum(nodes, NodeFigures::cpus), 1);
-    usage(out, scope + "_gpus", labels, NodeFigures.Usage.sum(nodes, NodeFigures::gpuUsage), 1);
+    NodeFigures.Usage gpus = NodeFigures.Usage.sum(nodes, NodeFigures::gpuUsageWithShares);
+    usage(out, scope + "_gpus", labels, gpus, 1);
     NodeFigures.Usage memory = NodeFigures.Usage.sum(nodes, NodeFigures::memory);
     usage(out, scope + "_memory_bytes", labels, memory, Census.BYTES_PER_MIB);
   }

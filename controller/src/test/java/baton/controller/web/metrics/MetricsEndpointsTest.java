@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.ShardedNode;
 import baton.controller.clock.TimeSource;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
@@ -237,6 +238,17 @@ final class MetricsEndpointsTest implements MetricsEndpoints.Host {
         text(get("soperator")).lines().filter(line -> line.startsWith("slurm_node_fails")).toList();
     assertEquals(1, fails.size());
     assertTrue(fails.get(0).matches(".*node_name=\"n1\".* 1\\.0"), fails.get(0));
+  }
+
+  @Test
+  void aGpuWithAShardInUseIsAllocatedOnlyInBatonsOwnFigures() throws IOException {
+    ShardedNode.use(cluster, "0x14");
+    cluster.accepted(Fixture.batch().tresPerNode("gres:shard:1"));
+    cluster.schedule();
+
+    assertTrue(open().contains("baton_cluster_gpus{state=\"allocated\"} 1\n"), open());
+    assertTrue(open().contains("baton_cluster_gpus{state=\"idle\"} 1\n"), open());
+    assertHas("vpenso", "slurm_gpus_idle 2");
   }
 
   @Test
