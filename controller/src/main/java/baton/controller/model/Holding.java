@@ -85,22 +85,25 @@ public record Holding(
     return JobFlag.COMPLETING.isIn(job.stateFlags());
   }
 
+  /** What a job was given on one of its nodes. */
+  public static Holding of(Job job, NodeAllocation share) {
+    return new Holding(
+        job.id(),
+        share.node(),
+        job.partition(),
+        job.request().userId(),
+        job.request().mcsLabel(),
+        NodeResources.heldBy(share),
+        job.allocation().get(0).wholeNode(),
+        lendsCores(job));
+  }
+
   /** What a job was given on some of its nodes. */
   private static List<Holding> on(Job job, Predicate<NodeName> nodes) {
-    Allocation allocation = job.allocation().get(0);
     List<Holding> held = new ArrayList<>();
-    for (NodeAllocation share : allocation.nodes()) {
+    for (NodeAllocation share : job.allocation().get(0).nodes()) {
       if (nodes.test(share.node())) {
-        held.add(
-            new Holding(
-                job.id(),
-                share.node(),
-                job.partition(),
-                job.request().userId(),
-                job.request().mcsLabel(),
-                NodeResources.heldBy(share),
-                allocation.wholeNode(),
-                lendsCores(job)));
+        held.add(of(job, share));
       }
     }
     return held;

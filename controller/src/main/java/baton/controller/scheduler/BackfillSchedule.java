@@ -112,6 +112,11 @@ final class BackfillSchedule {
     return new BackfillSchedule(this, pool.withoutJobs(jobs));
   }
 
+  /** A view of this schedule without the nodes that preemptors have cleared. */
+  BackfillSchedule withoutClearedRooms() {
+    return new BackfillSchedule(this, pool.withoutClearedRooms());
+  }
+
   /** Notes that a job was started by the plan itself. */
   void started(Job job, Partition partition, Allocation allocation) {
     keep(job, partition, allocation, now);
@@ -318,6 +323,12 @@ final class BackfillSchedule {
     return pool.next(job, partition, now, now, RequestShape.time(job, partition), changes) != null;
   }
 
+  /** True if a job could start at once, were it not for what begins later. */
+  boolean hasRoomAtThisMoment(Job job, Partition partition) {
+    tried++;
+    return NodeSelector.find(pool.during(now, now), job, partition) != null;
+  }
+
   /** What a job can have at once, without some nodes; null for nothing. */
   Allocation findNow(Job job, Partition partition, BitSet closed) {
     return find(job, partition, now, closed);
@@ -336,7 +347,7 @@ final class BackfillSchedule {
     }
     tried++;
     Instant end = start.plus(RequestShape.time(job, partition));
-    return NodeSelector.find(pool.during(start, end).without(closed), job, partition);
+    return NodeSelector.find(pool.during(start, end).alsoWithout(closed), job, partition);
   }
 
   /** As {@link #findNow}, as a place. */

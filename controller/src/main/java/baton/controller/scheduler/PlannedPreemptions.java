@@ -19,6 +19,7 @@ import baton.controller.model.resource.Licenses;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeExclusivity.Tenant;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.preemption.PreemptionPolicy.Rank;
@@ -37,6 +38,7 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,7 +48,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,7 +78,7 @@ final class PlannedPreemptions {
   private final Map<JobId, Integer> claims = new HashMap<>();
   private final Set<Demand> failed = new HashSet<>();
   private final Map<RequestShape, BitSet> promising = new HashMap<>();
-  private final Map<Set<Rank>, BackfillSchedule> outlooks = new HashMap<>();
+  private final Map<Set<Reach>, Outlook> outlooks = new HashMap<>();
   private long searchesLeft;
   private boolean hasVictims;
 
@@ -86,6 +87,17 @@ final class PlannedPreemptions {
 
   private record Demand(
       RequestShape shape, Rank rank, AssociationId association, QosId qos, String licenses) {}
+
+  /** Equal for jobs that may take the nodes of the same victims. */
+  private record Reach(Rank rank, Tenant tenant) {}
+
+  private record Turn(Job job, Partition partition) {}
+
+  /**
+   * @param besideRooms for jobs that have cleared no room. Others may preempt jobs that these must
+   *     spare, and a slot that moved into such a room would make its victims die in vain.
+   */
+  private record Outlook(BackfillSchedule whole, BackfillSchedule besideRooms) {}
 
   PlannedPreemptions(
       ClusterState snapshot,
@@ -448,25 +460,38 @@ final class PlannedPreemptions {
 
   /** The same without the jobs that each of these may preempt in each of its partitions. */
   Optional<BackfillSchedule> outlook(List<Job> jobs, Function<Job, List<Partition>> partitions) {
-    Map<Rank, Predicate<Job>> prevails = new HashMap<>();
+    Map<Reach, Turn> turns = new HashMap<>();
     for (Job job : jobs) {
       for (Partition partition : partitions.apply(job)) {
-        prevails.put(
-            policy.rankOf(job, partition), victim -> policy.prevails(job, partition, victim));
+        turns.put(
+            new Reach(policy.rankOf(job, partition), running().tenantOf(job, partition)),
+            new Turn(job, partition));
       }
     }
-    Set<Rank> ranks = prevails.keySet();
-    if (!outlooks.containsKey(ranks) && outlooks.size() < MAX_OUTLOOKS) {
-      Set<JobId> below =
-          running()
-              .remaining()
-              .filter(one -> prevails.values().stream().allMatch(rank -> rank.test(one.job)))
-              .flatMap(one -> one.components.stream())
-              .map(Job::id)
-              .collect(Collectors.toSet());
-      outlooks.put(ranks, schedule.withoutJobs(id -> below.contains(id) || running.isLeaving(id)));
+    if (!outlooks.containsKey(turns.keySet()) && outlooks.size() < MAX_OUTLOOKS) {
+      outlooks.put(turns.keySet(), outlookOf(turns.values()));
     }
-    return Optional.ofNullable(outlooks.get(ranks));
+    boolean hasRoom = jobs.stream().anyMatch(job -> !job.clearedRooms().isEmpty());
+    return Optional.ofNullable(outlooks.get(turns.keySet()))
+        .map(outlook -> hasRoom ? outlook.whole() : outlook.besideRooms());
+  }
+
+  private Outlook outlookOf(Collection<Turn> turns) {
+    Set<JobId> below = new HashSet<>();
+    boolean sparesSome = false;
+    for (Candidate one : running().remaining().toList()) {
+      if (turns.stream().allMatch(turn -> policy.prevails(turn.job(), turn.partition(), one.job))) {
+        if (turns.stream()
+            .anyMatch(turn -> running.isShielded(one, turn.job(), turn.partition()))) {
+          sparesSome = true;
+        } else {
+          one.components.forEach(component -> below.add(component.id()));
+        }
+      }
+    }
+    BackfillSchedule whole =
+        schedule.withoutJobs(id -> below.contains(id) || running.isLeaving(id));
+    return new Outlook(whole, sparesSome ? whole.withoutClearedRooms() : whole);
   }
 
   private PreemptableJobs running() {

@@ -1,12 +1,15 @@
 package baton.controller.scheduler;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.rules.PreemptType;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeExclusivity;
+import baton.controller.rules.node.NodeExclusivity.Tenant;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.type.JobId;
@@ -29,6 +32,7 @@ final class PreemptableJobs {
   private final ClusterState snapshot;
   private final Instant now;
   private final PreemptionPolicy policy;
+  private final NodeExclusivity exclusivity;
   private final List<Candidate> candidates = new ArrayList<>();
 
   /** The preemptable jobs of mode SUSPEND, in order; empty unless the first candidate decides. */
@@ -37,6 +41,7 @@ final class PreemptableJobs {
   private final Set<JobId> leaving = new HashSet<>();
   private final List<Job> leavingWithLicenses = new ArrayList<>();
   private final BitSet vacatedNodes = new BitSet();
+  private final boolean hasOwners;
   private Instant nextChange = Instant.MAX;
 
   /** A job, or a heterogeneous job with all its components. */
@@ -79,6 +84,12 @@ final class PreemptableJobs {
     Comparator<Candidate> order = Comparator.comparing(one -> one.job, policy.victimOrder());
     candidates.sort(order);
     suspendable.sort(order);
+    this.exclusivity = new NodeExclusivity(snapshot);
+    this.hasOwners =
+        candidates.stream()
+            .flatMap(one -> one.components.stream())
+            .flatMap(one -> Holding.heldBy(one).stream())
+            .anyMatch(exclusivity::ownsNode);
   }
 
   private void classify(Job job) {
@@ -133,6 +144,18 @@ final class PreemptableJobs {
     return candidate.components.stream()
         .flatMap(one -> one.allocation().get(0).nodes().stream())
         .anyMatch(share -> snapshot.has(partition.name(), share.node()));
+  }
+
+  /** True if the preemptor may not take the candidate's nodes, which are another tenant's. */
+  boolean isShielded(Candidate candidate, Job preemptor, Partition partition) {
+    return candidate.components.stream()
+        .allMatch(one -> exclusivity.shields(one, preemptor.request(), partition));
+  }
+
+  /** Equal for preemptors from which the same candidates are shielded. */
+  Tenant tenantOf(Job preemptor, Partition partition) {
+    Tenant own = exclusivity.tenantOf(preemptor.request(), partition);
+    return hasOwners || own.ownsNode() ? own : new Tenant(null, own.label(), false);
   }
 
   /** The candidates that this plan has not preempted yet, in order. */

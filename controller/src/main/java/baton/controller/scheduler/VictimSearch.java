@@ -169,7 +169,9 @@ final class VictimSearch {
     int before = removed.size();
     while (removed.size() < before + count && order.hasNext()) {
       Candidate next = order.next();
-      if (clearance.wantsAny(next.places) || holdsLacking(next)) {
+      boolean isInTheWay =
+          clearance.wantsAny(next.places) && !running.isShielded(next, job, partition);
+      if (isInTheWay || holdsLacking(next)) {
         usableNodes.put(next, clearance.remove(next.components, next.places));
         removed.add(next);
       }

@@ -21,7 +21,9 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.tres.TresOption;
@@ -81,6 +83,23 @@ class ReservationPartsTest {
     Partition whole = cluster.state().config().partitions().get(0).toBuilder().maxShare(0).build();
     cluster.configure(config -> config.partitions(List.of(whole)));
     assertEquals("n1:0-7", make(wish("r").nodes("n1").coreCount(1), null));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, " + ShareMode.UNSET,
+    "false, " + ShareMode.FOR_USER,
+    "false, " + ShareMode.FOR_LABEL
+  })
+  void freeCoresOfAUsersOrALabelsNodeAreReserved(boolean exclusiveUser, int shareMode) {
+    configure("24.11");
+    Partition main = cluster.state().config().partitions().get(0);
+    int flag = exclusiveUser ? PartitionFlag.EXCLUSIVE_USER.bit() : 0;
+    Partition changed = main.toBuilder().flags(main.flags() | flag).build();
+    cluster.configure(config -> config.partitions(List.of(changed)).mcsPlugin("mcs/label"));
+    cluster.accepted(batch().requiredNodes("n1").memoryMiB(1).shareMode(shareMode).mcsLabel("a"));
+    cluster.schedule();
+    assertEquals("n1:1", make(wish("r").nodes("n1").coreCount(1), null));
   }
 
   @Test

@@ -35,11 +35,13 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -127,6 +129,57 @@ class PreemptionTest {
 
   private JobState stateOf(JobId id) {
     return cluster.job(id).state();
+  }
+
+  @Test
+  void theNodeOfAnotherLabelIsSpared() {
+    cancelling("MCSParameters=enforced,select");
+    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    planned(job("low", 4).mcsLabel("other"));
+    JobId own = planned(job("mid", 4).mcsLabel("own"));
+    planned(job("high", 4).mcsLabel("own"));
+    assertEquals(List.of(own), preempted());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    ShareMode.FOR_USER + ", " + ShareMode.UNSET + ", false",
+    ShareMode.UNSET + ", " + ShareMode.FOR_USER + ", false",
+    ShareMode.ALONE + ", " + ShareMode.FOR_USER + ", true",
+    ShareMode.UNSET + ", " + ShareMode.UNSET + ", true"
+  })
+  void aNodeForOneUserIsTakenOnlyFromAnExclusiveJob(int victim, int preemptor, boolean preempts) {
+    cancelling();
+    JobId low = planned(job("low", 8).shareMode(victim));
+    JobRequest request = job("high", 4).shareMode(preemptor).userId(Uid.of(2002)).build();
+    cluster.apply(
+        SubmitJob.builder().time(cluster.now()).caller(Fixture.ROOT).request(request).build());
+    cluster.schedule();
+    assertEquals(preempts ? List.of(low) : List.of(), preempted());
+  }
+
+  @Test
+  void aPreemptorIsPlannedAfterTheJobOfAnotherLabel() {
+    cancelling("MCSParameters=enforced,select");
+    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    JobId low = planned(job("low", 8).mcsLabel("other"));
+    JobId high = planned(job("high", 4).mcsLabel("own"));
+    assertEquals(cluster.job(low).startTime().plusSeconds(3600), cluster.job(high).expectedStart());
+  }
+
+  @Test
+  void aSlotDoesNotMoveIntoRoomThatAnotherLabelHasCleared() {
+    cluster = Fixture.withNodes(3);
+    cancelling("MCSParameters=enforced,select");
+    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    JobId victim = planned(job("low", 4).mcsLabel("b").timeLimitMinutes(600));
+    planned(job("low", 4).mcsLabel("c").timeLimitMinutes(30));
+    planned(job("low", 4).mcsLabel("c").timeLimitMinutes(100));
+    planned(job("high", 8).mcsLabel("a"));
+    JobId preemptor = planned(job("high", 4).mcsLabel("b"));
+    assertEquals(List.of(victim), preempted());
+    cleanUp(victim);
+    assertEquals(JobState.RUNNING, stateOf(preemptor));
   }
 
   @Test

@@ -18,6 +18,7 @@ import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.gres.GresFlag;
+import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -198,6 +199,26 @@ class RandomPreemptionTest {
     return job.partition().value().equals("high");
   }
 
+  private boolean isShielded(Job low) {
+    ClusterState state = cluster.state();
+    NodeExclusivity exclusivity = new NodeExclusivity(state);
+    return !low.allocation().isEmpty()
+        && state.jobs().values().stream()
+            .filter(RandomPreemptionTest::isHigh)
+            .anyMatch(
+                high ->
+                    exclusivity.shields(
+                        low, high.request(), state.partitions().require(high.partition())));
+  }
+
+  private boolean hasLostItsRoom(Job preemptor) {
+    return preemptor.clearedRooms().stream()
+        .flatMap(room -> room.nodes().stream())
+        .flatMap(share -> cluster.state().holdingsOn(share.node()).stream())
+        .map(held -> cluster.job(held.jobId()))
+        .anyMatch(job -> isHigh(job) && job.priority() > preemptor.priority());
+  }
+
   /** What went wrong; null for nothing. */
   private String run(int preemptors) {
     for (int i = 0; i < 14; i++) {
@@ -209,7 +230,7 @@ class RandomPreemptionTest {
     }
     ClusterState idle = cluster.state();
     for (Job job : cluster.state().jobs().values()) {
-      idle = isHigh(job) ? idle : idle.without(job.id());
+      idle = isHigh(job) || isShielded(job) ? idle : idle.without(job.id());
     }
     boolean fits = !Scheduler.starts(idle, cluster.now(), Budget.unlimited()).isEmpty();
     Plan plan = cluster.schedule();
@@ -230,6 +251,12 @@ class RandomPreemptionTest {
     if (cluster.state().jobs().values().stream()
         .noneMatch(job -> isHigh(job) && !job.allocation().isEmpty())) {
       return !site.victims().isEmpty() ? "victims in vain" : fits ? "no preemption" : null;
+    }
+    if (features.contains(Feature.MCS) || features.contains(Feature.EXCLUSIVE_USER)) {
+      // a job in front may start in room that it could not have cleared itself
+      if (first.stream().anyMatch(this::hasLostItsRoom)) {
+        return null;
+      }
     }
     for (Job before : first) {
       Job after = cluster.job(before.id());

@@ -1,14 +1,17 @@
 package baton.controller.rules.node;
 
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.setting.Settings;
+import baton.protocol.type.Uid;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -21,6 +24,9 @@ import java.util.Set;
 public final class NodeExclusivity {
   private final Set<PartitionName> userPartitions = new HashSet<>();
   private final ClusterConfig config;
+
+  /** All that decides from which jobs a request is separated. */
+  public record Tenant(Uid user, String label, boolean ownsNode) {}
 
   public NodeExclusivity(ClusterState state) {
     this.config = state.config();
@@ -52,6 +58,25 @@ public final class NodeExclusivity {
       return null;
     }
     return shareMode == ShareMode.FOR_LABEL || Settings.MCS_SELECT.in(config) ? label : null;
+  }
+
+  public Tenant tenantOf(JobRequest request, Partition partition) {
+    return new Tenant(
+        request.userId(),
+        nodeLabel(request.mcsLabel(), request.shareMode()),
+        ownsNode(request, partition));
+  }
+
+  /**
+   * True if the request may not preempt a running job for its nodes. slurmctld closes the nodes of
+   * other users and labels before it looks for victims, and reopens only those of unshared jobs.
+   */
+  public boolean shields(Job running, JobRequest request, Partition partition) {
+    Allocation held = running.allocation().get(0);
+    boolean unshared =
+        (held.wholeNode() == 1 || running.request().shareMode() == ShareMode.APART)
+            && !held.oversubscribed();
+    return !unshared && separates(Holding.of(running, held.nodes().get(0)), request, partition);
   }
 
   /** True if the request may not run on one node with the other job. */

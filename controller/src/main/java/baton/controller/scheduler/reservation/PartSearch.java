@@ -215,7 +215,7 @@ public final class PartSearch {
   }
 
   private NodePool pool(ClusterState seen) {
-    return new NodePool(seen, now).during(draft.start(), draft.end());
+    return NodePool.forReservation(seen, now).during(draft.start(), draft.end());
   }
 
   /**

@@ -58,11 +58,16 @@ final class ClearedRooms {
     return anywhere.get();
   }
 
-  private BitSet clearedForOthers(Job job, Partition partition, Allocation own) {
+  /** The nodes of all rooms, as a copy. */
+  BitSet all() {
     if (cleared == null) {
       collect();
     }
-    BitSet others = (BitSet) cleared.clone();
+    return (BitSet) cleared.clone();
+  }
+
+  private BitSet clearedForOthers(Job job, Partition partition, Allocation own) {
+    BitSet others = all();
     others.andNot(withExclusiveBlocks(job, partition, nodes.placesOf(own)));
     others.or(shared);
     return withExclusiveBlocks(job, partition, others);

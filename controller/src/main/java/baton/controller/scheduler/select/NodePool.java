@@ -89,6 +89,13 @@ public final class NodePool {
     return pool.during(now, now);
   }
 
+  /** The pool for a reservation's cores, in which no node belongs to a user or an MCS label. */
+  public static NodePool forReservation(ClusterState snapshot, Instant now) {
+    NodePool pool = new NodePool(snapshot, now);
+    pool.nodes.ignoreOwners();
+    return pool;
+  }
+
   /** A pool that examines every node at every time. Tests hold the shortcuts against it. */
   public static NodePool exhaustive(ClusterState snapshot, Instant now) {
     return new NodePool(
@@ -207,6 +214,18 @@ public final class NodePool {
   public NodePool withoutJobs(Predicate<JobId> jobs) {
     return new NodePool(
         new NodePool(nodes, from, until, heldAt, closed, new AbsentJobs(jobs)), overlap, room);
+  }
+
+  /** The same without the nodes that preemptors have cleared. */
+  public NodePool withoutClearedRooms() {
+    return alsoWithout(nodes.clearedRooms.all());
+  }
+
+  /** As {@link #without}, but the nodes that are closed already stay so. */
+  public NodePool alsoWithout(BitSet places) {
+    BitSet all = (BitSet) places.clone();
+    all.or(closed);
+    return without(all);
   }
 
   /** The same without the jobs that preemptors wait for. */
