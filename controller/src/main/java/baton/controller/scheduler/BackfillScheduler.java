@@ -21,6 +21,7 @@ import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -221,8 +222,14 @@ final class BackfillScheduler {
     }
   }
 
-  /** Starts a job that arrived during the cycle, if it delays no planned job. */
-  void startIfReady(JobQueue.Entry entry) {
+  /**
+   * Starts a job that arrived during the cycle, if it delays no planned job. If only a slot has
+   * kept it from an earlier choice, the next plan decides: {@link MainScheduler} knows no slots,
+   * and may give it that MAGNETIC reservation, partition or preferred feature.
+   *
+   * @param missed the job's earlier turns that have found no place; this one is added
+   */
+  void startIfReady(JobQueue.Entry entry, List<JobQueue.Entry> missed) {
     Job job = entry.job();
     boolean ready =
         !HetGroups.isComponent(job)
@@ -232,8 +239,11 @@ final class BackfillScheduler {
             && Eligibility.reason(config, job, now) == null
             && partitionFilter.of(job, entry.partition()) == null
             && limits.refusal(entry) == null;
-    if (ready) {
+    if (ready
+        && missed.stream()
+            .noneMatch(turn -> schedule.hasRoomAtThisMoment(turn.asked(), turn.partition()))) {
       startAmongOthers(job, entry);
+      missed.add(entry);
     }
   }
 

@@ -9,9 +9,12 @@ import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.select.NodePool;
 import baton.protocol.type.JobId;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -190,9 +193,12 @@ final class SchedulingCycle implements Plan.Sequel {
         SlotPolicy.hasBackfill(cycle.config)
             && !isBackfillOver
             && !SlotPolicy.plansHeldJobs(cycle.config);
+    Map<JobId, List<JobQueue.Entry>> missed = new HashMap<>();
     for (JobQueue.Entry entry :
         JobQueue.of(current, mayStart ? jobs : List.of(), cycle.now, cycle.failures)) {
-      attempt(entry, backfill::startIfReady);
+      List<JobQueue.Entry> earlier =
+          missed.computeIfAbsent(entry.job().id(), id -> new ArrayList<>());
+      attempt(entry, turn -> backfill.startIfReady(turn, earlier));
     }
     return new Plan(
         List.of(),

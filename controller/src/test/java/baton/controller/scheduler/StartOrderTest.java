@@ -100,6 +100,31 @@ final class StartOrderTest {
     assertEquals("n1", cluster.job(second).batchHost().value());
   }
 
+  @Test
+  void aSlotDoesNotDivertAnArrivalFromAMagneticReservation() {
+    reserveFirstNode(0);
+    JobId outsider =
+        cluster.accepted(Fixture.batch().userName("bob").excludedNodes("n2").timeLimitMinutes(10));
+    Plan last = cluster.schedule();
+    assertEquals(cluster.now().plusSeconds(600 * 60), cluster.job(outsider).expectedStart());
+
+    JobId late = cluster.accepted(Fixture.batch().userName("alice"));
+    assertEquals(List.of(), last.sequel().add(cluster.state(), List.of(late)).starts());
+    cluster.schedule();
+    assertEquals("n1", cluster.job(late).batchHost().value());
+  }
+
+  @Test
+  void anArrivalStartsOutsideAFullMagneticReservation() {
+    reserveFirstNode(0);
+    JobRequest.Builder whole = Fixture.batch().userName("alice").minCpus(4).timeLimitMinutes(10);
+    cluster.accepted(whole);
+    Plan last = cluster.schedule();
+    JobId late = cluster.accepted(whole);
+    cluster.apply(last.sequel().add(cluster.state(), List.of(late)).toCommand(cluster.now()));
+    assertEquals("n2", cluster.job(late).batchHost().value());
+  }
+
   private void reserveFirstNode(long inSeconds) {
     ReservationChanges magnetic =
         ReservationChanges.builder()
