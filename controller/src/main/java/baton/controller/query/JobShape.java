@@ -223,7 +223,10 @@ final class JobShape {
     JobTres held = JobTres.held(state, job);
     info.tresAllocated(TresText.of(held)).billableTres(held.billing());
     Allocation allocation = job.allocation().get(0);
-    if (allocation.wholeNode() == 1 && SelectPlugin.isLinear(state.config())) {
+    // a resize makes slurmctld drop every kind of which the job has none
+    if (allocation.wholeNode() == 1
+        && SelectPlugin.isLinear(state.config())
+        && job.resizeTime() == null) {
       allocation = GresText.withUnheld(allocation, gresOfNodes());
     }
     info.gresTotal(GresText.total(allocation));

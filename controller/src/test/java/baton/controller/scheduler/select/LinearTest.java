@@ -2,10 +2,12 @@ package baton.controller.scheduler.select;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
 import baton.controller.model.Format;
 import baton.controller.model.GresGroup;
 import baton.controller.model.Job;
@@ -120,6 +122,16 @@ final class LinearTest extends SelectionScene {
     assertEquals(
         Arrays.asList("gpu:a100:0(IDX:)", "gpu:t4:0(IDX:)", null), detail(whole).gresDetail());
     assertEquals(List.of(), detail(sharing).gresDetail());
+  }
+
+  @Test
+  void aShrunkJobShowsNoGpusThatItLacks() {
+    Job whole = started(in("main").minNodes(2).maxNodes(2).minCpus(2));
+    addGpus("n1", "a100");
+    cluster.update(whole.id(), JobChanges.builder().minNodes(1));
+    Job shrunk = cluster.job(whole.id());
+    assertEquals(1, shrunk.allocation().get(0).nodes().size());
+    assertNull(detail(shrunk).gresTotal());
   }
 
   private Job started(JobRequest.Builder request) {
