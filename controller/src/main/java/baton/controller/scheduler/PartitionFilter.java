@@ -14,6 +14,7 @@ import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.partition.PartitionLimits;
 import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
@@ -270,6 +271,16 @@ final class PartitionFilter {
     return isBarred ? JobReason.RESERVATION : unfit;
   }
 
+  /** If slurmctld has judged a job that is too large at its submission, the text of that stays. */
+  private boolean staysToldOfGroups(
+      Job job, Partition partition, PartitionAdmission.Denial denial) {
+    return partition != null
+        && denial.reason() == job.reason()
+        && job.stateDescription() != null
+        && !Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(EmulatedRelease.of(snapshot.config()))
+        && job.stateDescription().equals(PartitionLimits.allowGroupsText(job.request(), partition));
+  }
+
   /** A job that waits, with what is to be said of those of its partitions that do not take it. */
   PendingJob waiting(Job job) {
     PendingJob pending = new PendingJob(job);
@@ -283,6 +294,8 @@ final class PartitionFilter {
       PartitionAdmission.Denial denial = admission.denial(candidate, partition);
       if (denial != null && partition != null && admission.isBarredByLists(candidate, partition)) {
         pending.denied(JobReason.PARTITION_CONFIG, null);
+      } else if (denial != null && staysToldOfGroups(job, partition, denial)) {
+        pending.denied(denial.reason(), job.stateDescription());
       } else if (denial != null) {
         pending.denied(denial.reason(), admission.text(denial, candidate, partition));
       } else if (pending.reason() != null && GONE_WITH_THE_NEXT.contains(pending.reason())) {

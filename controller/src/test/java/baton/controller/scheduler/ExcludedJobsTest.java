@@ -82,6 +82,20 @@ final class ExcludedJobsTest {
     assertEquals(expected, cluster.job(behind).state());
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.11, true", "26.05, false"})
+  void aJobWithTooManyCpusLearnsOfAllowGroupsOnlyAtItsSubmission(String release, boolean learns) {
+    cluster.configure(config -> config.release(release));
+    JobId id = cluster.accepted(everything());
+    limited.partition(
+        main -> main.allowGroups("staff").nodes("n1").members(List.of(NodeName.of("n1"))));
+    assertEquals(JobReason.PARTITION_CONFIG, reason(id));
+    assertNull(cluster.job(id).stateDescription());
+
+    JobId later = scheduled(everything());
+    assertEquals(learns, cluster.job(later).stateDescription() != null);
+  }
+
   @Test
   void behindOthersOnlyANewJobLearnsOfItsAccount() {
     cluster.configure(config -> config.release("22.05").accountingStorageEnforce(0));

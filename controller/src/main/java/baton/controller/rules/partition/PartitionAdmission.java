@@ -346,7 +346,8 @@ public final class PartitionAdmission {
       case QOS_NOT_ALLOWED -> AllowedAccounts.qosText(state, partition, job.whose());
       case ACCOUNT_NOT_ALLOWED -> AllowedAccounts.accountText(state, partition, job.whose());
       case PARTITION_CONFIG ->
-          explainsAllowGroups && !denial.isForOthers()
+          explainsAllowGroups
+                  && denial.error() == SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP
               ? PartitionLimits.allowGroupsText(job.request(), partition)
               : null;
       default -> null;
