@@ -223,7 +223,7 @@ public final class NodeAnswers {
       Job job = state.jobs().require(holding.jobId());
       running |= JobLifecycle.isRunning(job);
       completing |= !JobLifecycle.isActive(job);
-      used = JobLifecycle.isActive(job) ? used.plus(holding.taken()) : used;
+      used = JobLifecycle.isActive(job) ? used.plus(usedBy(holding, node)) : used;
     }
     long shown =
         shownState(node, running, completing)
@@ -418,7 +418,7 @@ public final class NodeAnswers {
       running |= job.state() == JobState.RUNNING;
       completing |= !holds;
       if (holds) {
-        used = used.plus(holding.taken());
+        used = used.plus(usedBy(holding, node));
         owner = exclusivity.ownsNode(holding) ? holding.userId() : owner;
         mcsLabel = mcsLabel == null ? exclusivity.nodeLabel(holding) : mcsLabel;
       }
@@ -441,6 +441,13 @@ public final class NodeAnswers {
       // select/linear counts all of a node as allocated
       info.allocatedCpus(node.definition().cpus()).allocatedTres(info.tres());
     }
+  }
+
+  /** An exclusive job also keeps others from the cores that it lacks, as with --core-spec. */
+  private static Resources usedBy(Holding holding, Node node) {
+    return holding.wholeNode() == 1 && !holding.suspended()
+        ? holding.taken().withCores(NodeResources.offeredBy(node.definition()).cores())
+        : holding.taken();
   }
 
   /** A core counts once and with all its threads, however many jobs use however few of them. */

@@ -636,6 +636,23 @@ class AnswersTest {
     assertEquals("cpu=2", node.allocatedTres());
   }
 
+  @ParameterizedTest
+  @CsvSource({"RUNNING, 1, 8", "RUNNING, 2, 2", "SUSPENDED, 1, 0"})
+  void anExclusiveJobUsesEvenTheCoresThatItLacks(JobState jobState, int wholeNode, int cpus) {
+    NodeAllocation core =
+        NodeResources.share(NodeName.of("n2"), new Resources(BitString.ofIndices(4, 0), 2, 0))
+            .build();
+    Allocation held = Allocation.builder().nodes(List.of(core)).wholeNode(wholeNode).build();
+    add(running().toBuilder().state(jobState).allocation(List.of(held)));
+    ClusterState state = state();
+    NodeInfo node =
+        NodeAnswers.single(state, asker(Release.V26_05, 0), "n2", new Failures()).nodes().get(0);
+    assertEquals(cpus, node.allocatedCpus());
+    assertEquals(
+        NodeAnswers.baseOf(node).value(),
+        NodeAnswers.stateOf(state, state.nodes().require(NodeName.of("n2"))));
+  }
+
   @Test
   void hiddenNodesAreBlankUpTo2405AndLeftOutSince() {
     jobs.clear();
