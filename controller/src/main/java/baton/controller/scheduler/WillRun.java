@@ -31,6 +31,7 @@ import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -99,14 +100,27 @@ public final class WillRun {
    * @return empty if none of the times that are tried suits
    */
   public static Optional<Expectation> of(ClusterState snapshot, Job wanted, Instant now) {
+    return estimates(snapshot, wanted, now)
+        .filter(estimate -> estimate.floatingObstacle().isEmpty())
+        .flatMap(estimate -> estimate.opening().flatMap(estimate::predict).stream())
+        .findFirst();
+  }
+
+  /** What a client is told if {@link #of} finds no start. */
+  public static SlurmError refusal(ClusterState snapshot, Job wanted, Instant now) {
+    return estimates(snapshot, wanted, now)
+        .flatMap(estimate -> estimate.floatingObstacle().stream())
+        .findFirst()
+        .orElse(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE);
+  }
+
+  private static Stream<WillRun> estimates(ClusterState snapshot, Job wanted, Instant now) {
     Partition first = JobQueue.partition(snapshot, wanted, wanted.partition());
     return JobQueue.byTier(snapshot, wanted).stream()
         .filter(partition -> PartitionStateFlag.SUBMIT.isIn(partition.stateUp()))
         .map(
             partition ->
-                new WillRun(snapshot, wanted, asEstimated(snapshot, partition, first), now))
-        .flatMap(estimate -> estimate.opening().flatMap(estimate::predict).stream())
-        .findFirst();
+                new WillRun(snapshot, wanted, asEstimated(snapshot, partition, first), now));
   }
 
   /** Each partition gives its nodes, but the first one gives some of the settings. */
@@ -166,9 +180,22 @@ public final class WillRun {
     return places;
   }
 
-  private Optional<Opening> opening() {
+  private Instant begin() {
     Instant asked = job.request().beginTime();
-    Instant begin = asked != null && asked.isAfter(now) ? asked : now;
+    return asked != null && asked.isAfter(now) ? asked : now;
+  }
+
+  /** The error for a job that would wait for a reservation whose end never comes nearer. */
+  private Optional<SlurmError> floatingObstacle() {
+    ReservedNodes reserved = ReservedNodes.besidesFloating(state, job, partition, now, begin());
+    if (reserved.hindrance() != null) {
+      return Optional.of(SlurmError.ESLURM_RESERVATION_MAINT);
+    }
+    return awaitsNode(reserved) ? Optional.of(SlurmError.ESLURM_NODES_BUSY) : Optional.empty();
+  }
+
+  private Optional<Opening> opening() {
+    Instant begin = begin();
     Stream<Instant> changes =
         state.reservations().values().stream()
             .map(one -> Reservations.span(one, begin))
@@ -179,15 +206,17 @@ public final class WillRun {
   /** A job waits for a reservation only if that takes the partition, or a whole node it names. */
   private Optional<Opening> openingAt(Instant time) {
     ReservedNodes reserved = ReservedNodes.forTimeLimit(state, job, partition, now, time);
-    boolean awaitsNode =
-        job.request().shareMode() == 0
-            && job.request().reservation() == null
-            && RequiredNodes.of(job.request()).all().hosts().stream()
-                .map(NodeName::of)
-                .anyMatch(node -> !reserved.isOpen(node) || !reserved.closedPart(node).isNothing());
-    return reserved.hindrance() != null || awaitsNode
+    return reserved.hindrance() != null || awaitsNode(reserved)
         ? Optional.empty()
         : Optional.of(new Opening(time, reserved));
+  }
+
+  private boolean awaitsNode(ReservedNodes reserved) {
+    return job.request().shareMode() == 0
+        && job.request().reservation() == null
+        && RequiredNodes.of(job.request()).all().hosts().stream()
+            .map(NodeName::of)
+            .anyMatch(node -> !reserved.isOpen(node) || !reserved.closedPart(node).isNothing());
   }
 
   private Optional<Expectation> predict(Opening opening) {

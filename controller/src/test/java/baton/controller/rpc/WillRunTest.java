@@ -10,6 +10,7 @@ import baton.controller.command.UpdateReservation;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobWillRunResponse;
@@ -68,21 +69,41 @@ final class WillRunTest {
   private Instant reserveTomorrow() {
     // The handler reads the system's clock.
     Instant start = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 86_400);
+    reserve(ReservationChanges.builder().nodes("n1").start(start));
+    return start;
+  }
+
+  private void reserve(ReservationChanges.Builder where) {
     controller.apply(
         UpdateReservation.builder()
             .time(controller.now())
             .caller(Fixture.ROOT)
             .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name("later")
-                    .users("-bob")
-                    .nodes("n1")
-                    .start(start)
-                    .durationMinutes(60)
-                    .build())
+            .changes(where.name("later").users("-bob").durationMinutes(60).build())
             .build());
-    return start;
+  }
+
+  private void reserveAlwaysIn25Minutes(String nodes) {
+    reserve(
+        ReservationChanges.builder()
+            .nodes(nodes)
+            .start(controller.now().plusSeconds(1500))
+            .flags(ReservationFlag.FLOATING.bit()));
+  }
+
+  @Test
+  void noJobStartsAfterAFloatingReservationOfAllNodes() {
+    reserveAlwaysIn25Minutes("ALL");
+    assertEquals(Message.returnCode(SlurmError.ESLURM_RESERVATION_MAINT), ask(job().timeLimit(30)));
+    starts(ask(job().timeLimit(10)));
+  }
+
+  @Test
+  void noExclusiveJobStartsAfterAFloatingReservationOfItsNode() {
+    reserveAlwaysIn25Minutes("n1");
+    JobDescription.Builder job = job().requiredNodes("n1").shared(0);
+    assertEquals(Message.returnCode(SlurmError.ESLURM_NODES_BUSY), ask(job.timeLimit(30)));
+    starts(ask(job.timeLimit(10)));
   }
 
   @Test

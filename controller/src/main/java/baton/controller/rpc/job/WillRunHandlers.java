@@ -100,11 +100,12 @@ public final class WillRunHandlers {
     return recorded(outcome.reply())
         .flatMap(outcome.next().jobs()::get)
         .map(job -> inFirstOf(asked, job))
-        .flatMap(job -> WillRun.of(open, job, free.time()))
         .map(
-            start ->
-                Answer.of(
-                    MessageType.RESPONSE_JOB_WILL_RUN, WillRunAnswers.of(state, start, release)))
+            job ->
+                WillRun.of(open, job, free.time())
+                    .map(start -> WillRunAnswers.of(state, start, release))
+                    .map(start -> Answer.of(MessageType.RESPONSE_JOB_WILL_RUN, start))
+                    .orElseGet(() -> Answer.returnCode(WillRun.refusal(open, job, free.time()))))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
   }
 

@@ -84,11 +84,21 @@ public final class ReservedNodes {
   /** The same for the job's time limit, or MaxTime. A later DefaultTime does not count here. */
   public static ReservedNodes forTimeLimit(
       ClusterState state, Job job, Partition partition, Instant now, Instant from) {
-    long minutes =
+    return of(state, job, partition, now, from, from.plus(timeLimit(job, partition)));
+  }
+
+  /** The same for only those reservations whose end floats, so that waiting does not help. */
+  public static ReservedNodes besidesFloating(
+      ClusterState state, Job job, Partition partition, Instant now, Instant from) {
+    return outside(
+        floating(state, job), partition, now, from, from.plus(timeLimit(job, partition)));
+  }
+
+  private static Duration timeLimit(Job job, Partition partition) {
+    return Duration.ofMinutes(
         job.timeLimitMinutes() == NoVal.NO_VAL
             ? partition.maxTimeMinutes()
-            : job.timeLimitMinutes();
-    return of(state, job, partition, now, from, from.plus(Duration.ofMinutes(minutes)));
+            : job.timeLimitMinutes());
   }
 
   /** With changeable features, a node must have time to reboot before its reservation begins. */
@@ -222,12 +232,18 @@ public final class ReservedNodes {
    */
   public static boolean floatsInTheWay(
       ClusterState state, Job job, Partition partition, Instant now, Duration time) {
-    return job.request().reservation() == null
-        && closedTo(state, job).stream()
-            .filter(one -> Reservations.has(one, ReservationFlag.FLOATING))
-            .filter(one -> one.durationMinutes() != 0 && one.durationMinutes() != NoVal.NO_VAL)
-            .filter(one -> !one.nodes().isEmpty() && takesAll(one, partition))
-            .anyMatch(one -> Reservations.span(one, now).overlaps(now, now.plus(time)));
+    return outside(floating(state, job), partition, now, now, now.plus(time)).hindrance != null;
+  }
+
+  /** The reservations whose end floats, and which keep out a job that names none. */
+  private static List<Reservation> floating(ClusterState state, Job job) {
+    if (job.request().reservation() != null) {
+      return List.of();
+    }
+    return closedTo(state, job).stream()
+        .filter(one -> Reservations.has(one, ReservationFlag.FLOATING))
+        .filter(one -> one.durationMinutes() != 0 && one.durationMinutes() != NoVal.NO_VAL)
+        .toList();
   }
 
   /**
