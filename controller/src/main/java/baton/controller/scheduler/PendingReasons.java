@@ -165,7 +165,9 @@ final class PendingReasons {
         return PRIORITY;
       }
       boolean general = soFar == exclusion.reason() || soFar == JobReason.RESOURCES;
-      return general && !stays && !isToldBehindOthers(entry, exclusion, backfill) ? PRIORITY : null;
+      return general && !stays && !isToldBehindOthers(entry, exclusion, backfill)
+          ? beforeSelection(entry, stage)
+          : null;
     }
     if (stage == Stage.TOO_FEW_NODES) {
       return stays ? null : nodesNotLeft(partition);

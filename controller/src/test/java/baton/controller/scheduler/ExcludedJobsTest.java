@@ -96,6 +96,22 @@ final class ExcludedJobsTest {
     assertEquals(learns, cluster.job(later).stateDescription() != null);
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.11", "26.05"})
+  void behindOthersAnExcludedJobStillNamesItsMissingNode(String release) {
+    cluster.configure(
+        config ->
+            config.release(release).schedulerType("sched/builtin").accountingStorageEnforce(0));
+    cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    scheduledForRoot(everything());
+    JobId id = scheduled(Fixture.batch().requiredNodes("n1"));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, reason(id));
+    String text = cluster.job(id).stateDescription();
+    limited.partition(main -> main.allowGroups("staff"));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, reason(id));
+    assertEquals(text, cluster.job(id).stateDescription());
+  }
+
   @Test
   void behindOthersOnlyANewJobLearnsOfItsAccount() {
     cluster.configure(config -> config.release("22.05").accountingStorageEnforce(0));
