@@ -78,6 +78,7 @@ public final class NodeWatch implements Worker {
   /** What is known of one node beside the state. */
   private static final class Sight {
     private boolean underWay;
+    private boolean owed;
     private long askNanos;
     private long pingNanos;
     private int failures;
@@ -300,6 +301,11 @@ public final class NodeWatch implements Worker {
         (node.registrationOwed() && !returnsUnasked)
             || LostReboots.isInDoubt(state, node)
             || node.baseState() == NodeState.UNKNOWN;
+    if (owed && !sight.owed) {
+      // the wait after earlier requests must not keep a resumed node from jobs
+      sight.askNanos = now;
+    }
+    sight.owed = owed;
     if (wanted || (owed && sight.askNanos - now <= 0)) {
       if (mayBeStartingScript(state, node.name()) && sight.postponed < MOST_POSTPONED) {
         sight.postponed++;

@@ -139,6 +139,26 @@ final class NodeWatchTest {
   }
 
   @Test
+  void aResumedNodeIsAskedAtOnceHoweverLongItWasSilent() {
+    for (int i = 0; i < 5; i++) {
+      for (int before = asked(); asked() == before; ) {
+        pass(1);
+      }
+      channel.last(MessageType.REQUEST_NODE_REGISTRATION_STATUS).fail(SendFailure.Reason.TIMEOUT);
+    }
+    Node silent = log.state().nodes().require(N1).toBuilder().registrationOwed(true).build();
+    log.show(state -> state.with(silent.toBuilder().baseState(NodeState.DOWN).build()));
+    pass(2);
+    assertEquals(5, asked());
+    log.show(state -> state.with(silent.toBuilder().baseState(NodeState.IDLE).build()));
+    pass(2);
+    assertEquals(6, asked());
+    channel.last(MessageType.REQUEST_NODE_REGISTRATION_STATUS).fail(SendFailure.Reason.TIMEOUT);
+    pass(10);
+    assertEquals(6, asked());
+  }
+
+  @Test
   void whoFollowsAsksNobodyOfItself() {
     log.lead(false);
     pass(600);
