@@ -46,6 +46,11 @@ final class PendingJob {
     return tried != null && job.request().partitions().size() > 1 ? tried.name() : null;
   }
 
+  /** A turn in a partition whose access lists exclude the job. It counts as a try. */
+  void excluded(JobQueue.Entry entry) {
+    tried = entry;
+  }
+
   /** A partition that does not take the job whatever is free. */
   void denied(JobReason why, String detail) {
     reason = why;

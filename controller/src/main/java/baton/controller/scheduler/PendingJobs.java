@@ -62,6 +62,7 @@ final class PendingJobs {
 
   /** The turn of a job in a partition whose access lists exclude it. It keeps no place. */
   void showExcluded(PendingJob known, JobQueue.Entry entry, Stage stage) {
+    known.excluded(entry);
     PendingReasons.Shown shown =
         tellsReasons ? reasons.ofDenied(entry, stage, known.reason(), backfill) : null;
     if (shown != null) {

@@ -169,8 +169,8 @@ final class PendingReasons {
           ? beforeSelection(entry, stage)
           : null;
     }
-    if (stage == Stage.TOO_FEW_NODES) {
-      return stays ? null : nodesNotLeft(partition);
+    if (stage == Stage.TOO_FEW_NODES && !stays) {
+      return nodesNotLeft(partition);
     }
     return exclusion.text() == null ? null : new Shown(exclusion.reason(), exclusion.text());
   }

@@ -146,6 +146,47 @@ final class ExcludedJobsTest {
     assertEquals(expected, reason(id));
   }
 
+  @Test
+  void theQosIsNamedIfAnEarlierTurnHasLeftThePartitionNoNodes() {
+    Partition open =
+        cluster.state().config().partitions().get(0).toBuilder().priorityTier(5).build();
+    Partition closed =
+        open.toBuilder()
+            .name(PartitionName.of("closed"))
+            .flags(0)
+            .priorityTier(0)
+            .denyQos("normal")
+            .build();
+    cluster.configure(config -> config.release("24.11").partitions(List.of(open, closed)));
+    scheduled(everything());
+    JobId id = scheduled(Fixture.batch().partitions(List.of(open.name(), closed.name())));
+    assertEquals(JobReason.QOS_NOT_ALLOWED, reason(id));
+  }
+
+  /** A job without --time shows the MaxTime of this partition. */
+  @ParameterizedTest
+  @CsvSource({"22.05, 0, closed", "24.11, 0, closed", "26.05, 0, closed", "24.11, 9, open"})
+  void aTurnInAnExcludingPartitionCountsAsTheLastTry(String release, int tier, String expected) {
+    Partition all = cluster.state().config().partitions().get(0);
+    Partition open = all.toBuilder().name(PartitionName.of("open")).priorityTier(5).build();
+    Partition closed =
+        all.toBuilder()
+            .name(PartitionName.of("closed"))
+            .flags(0)
+            .priorityTier(tier)
+            .denyQos("normal")
+            .build();
+    cluster.configure(config -> config.release(release).partitions(List.of(open, closed)));
+    JobId blocker = scheduled(everything());
+    JobId id = scheduled(Fixture.batch().partitions(List.of(open.name(), closed.name())));
+    assertEquals(PartitionName.of(expected), cluster.job(id).partition());
+
+    cluster.end(blocker, 0);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    assertEquals(open.name(), cluster.job(id).partition());
+  }
+
   @ParameterizedTest
   @CsvSource({"22.05, 0", "22.05, 9", "24.11, 0", "24.11, 9"})
   void behindOthersANewJobIgnoresItsAccountIfAnotherPartitionAdmitsIt(String release, int tier) {
