@@ -42,7 +42,7 @@ public final class AcceptedDifferences {
    */
   private record Row(
       String text,
-      Predicate<List<String>> commands,
+      Predicate<SessionLines> commands,
       Pattern line,
       Optional<Predicate<Pair>> ours,
       boolean always,
@@ -51,7 +51,7 @@ public final class AcceptedDifferences {
       return ours.filter(pattern -> pattern.test(pair)).isPresent();
     }
 
-    boolean applies(List<String> session, String printed) {
+    boolean applies(SessionLines session, String printed) {
       return line.matcher(printed).find() && commands.test(session);
     }
   }
@@ -135,19 +135,19 @@ public final class AcceptedDifferences {
   }
 
   /** Whether a row accepts the line after any of these lines of a session. Thread-safe. */
-  public boolean acceptsAfter(List<String> session, String line) {
+  public boolean acceptsAfter(SessionLines session, String line) {
     return rows.stream()
         .anyMatch(row -> !row.ends() && row.ours().isEmpty() && row.applies(session, line));
   }
 
   /** Whether a row accepts Baton's line in place of slurmctld's. Thread-safe. */
-  public boolean acceptsInstead(List<String> session, Pair pair) {
+  public boolean acceptsInstead(SessionLines session, Pair pair) {
     return rows.stream()
         .anyMatch(row -> !row.ends() && row.applies(session, pair.theirs()) && row.expects(pair));
   }
 
   /** Whether a row about order accepts that the two sides print these lines first. Thread-safe. */
-  public boolean acceptsOrder(List<String> session, Pair pair) {
+  public boolean acceptsOrder(SessionLines session, Pair pair) {
     return rows.stream()
         .filter(row -> row.line().pattern().startsWith("^first "))
         .anyMatch(row -> row.applies(session, pair.theirs()) && row.expects(pair));
@@ -155,7 +155,7 @@ public final class AcceptedDifferences {
 
   /** Whether this line, which only slurmctld's side printed, ends the session. Thread-safe. */
   public boolean endsSession(
-      List<String> session, String line, List<String> ours, Function<String, Pair> beside) {
+      SessionLines session, String line, List<String> ours, Function<String, Pair> beside) {
     return rows.stream()
         .filter(row -> row.ends() && row.applies(session, line))
         .anyMatch(row -> row.ours().isEmpty() || ours.stream().map(beside).anyMatch(row::expects));
@@ -169,7 +169,7 @@ public final class AcceptedDifferences {
   private boolean covers(String command, String line) {
     boolean found = false;
     for (Row row : rows) {
-      if (row.applies(List.of(command), line)) {
+      if (row.applies(SessionLines.of(command), line)) {
         used.add(row);
         found = true;
       }

@@ -73,7 +73,7 @@ class AcceptedDifferencesTest {
     Files.writeString(file, heading + "| all | `*` | `up` | it is so | ");
     assertTrue(
         AcceptedDifferences.readForRandomSessions(file, "22.05")
-            .acceptsAfter(List.of("bob sinfo"), "up"));
+            .acceptsAfter(SessionLines.of("bob sinfo"), "up"));
 
     Files.writeString(file, heading + "| 22.05, 24.11 | `*` | `up` | it is so |");
     assertThrows(IOException.class, () -> AcceptedDifferences.readForRandomSessions(file, "22.05"));

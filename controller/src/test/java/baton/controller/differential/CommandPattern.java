@@ -18,9 +18,11 @@ final class CommandPattern {
 
   private static final Pattern TOKEN = Pattern.compile(CHOICE.pattern() + "| \\*$|\\p{Punct}");
 
+  private static final String ANY = "ANY ";
+
   private CommandPattern() {}
 
-  static Predicate<List<String>> parse(String text) {
+  static Predicate<SessionLines> parse(String text) {
     Matcher unreadable = ANY_CHOICE.matcher(CHOICE.matcher(text).replaceAll(""));
     if (unreadable.find()) {
       // Taken literally, it would match no command, and its row would never apply.
@@ -36,8 +38,17 @@ final class CommandPattern {
       }
     }
     return Stream.of(text.split(" && "))
-        .map(part -> part.startsWith("!") ? sequence(part.substring(1)).negate() : sequence(part))
+        .map(CommandPattern::condition)
         .reduce(session -> true, Predicate::and);
+  }
+
+  private static Predicate<SessionLines> condition(String text) {
+    if (text.startsWith("!")) {
+      return condition(text.substring(1)).negate();
+    }
+    boolean anyJob = text.startsWith(ANY);
+    Predicate<List<String>> lines = sequence(anyJob ? text.substring(ANY.length()) : text);
+    return session -> lines.test(anyJob ? session.all() : session.own());
   }
 
   private static Predicate<List<String>> sequence(String text) {

@@ -5,6 +5,7 @@ import baton.controller.differential.Difference;
 import baton.controller.differential.PairPattern;
 import baton.controller.differential.PairPattern.Pair;
 import baton.controller.differential.Played;
+import baton.controller.differential.SessionLines;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,7 +36,7 @@ final class Comparison {
   private final Session played;
   private final Session context;
   private final List<String> output;
-  private final Map<Set<String>, List<String>> linesByJobs = new HashMap<>();
+  private final Map<Set<String>, SessionLines> linesByJobs = new HashMap<>();
 
   /**
    * @param context the steps of {@code played} that may make a row apply
@@ -190,11 +191,12 @@ final class Comparison {
   }
 
   /** A message, or the record of an array task, belongs to the job of its command. */
-  private List<String> linesFor(String field) {
+  private SessionLines linesFor(String field) {
     Set<String> jobs = Step.jobsIn(field);
     if (jobs.isEmpty()) {
       jobs = played.last().label().map(Set::of).orElse(played.last().jobs());
     }
-    return linesByJobs.computeIfAbsent(jobs, context::linesAbout);
+    return linesByJobs.computeIfAbsent(
+        jobs, own -> new SessionLines(context.linesAbout(own), context.lines()));
   }
 }

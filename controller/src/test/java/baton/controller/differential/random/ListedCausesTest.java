@@ -518,6 +518,62 @@ final class ListedCausesTest {
     assertFalse(running.passAfter(steps.formatted("stay", "Comment=one")));
   }
 
+  @Test
+  void onlyAnEndedJobUnderBasicPriorityExcusesSpentRunMinutes() throws IOException {
+    String steps =
+        "conf AccountingStorageEnforce=limits;conf PriorityType=priority/%s"
+            + ";root scontrol update PartitionName=main QOS=shared"
+            + ";root sacctmgr -i modify qos %s set GrpTRESRunMins=cpu=100"
+            + ";a = bob sbatch x;b = bob sbatch x;root squeue";
+    String waits = ";{b}|PENDING||QOSGrpCPURunMinutesLimit";
+    String runs = ";{b}|RUNNING|n1|None";
+    String ended = STATES + "COMPLETED|n1|None";
+    String running = STATES + "RUNNING|n1|None";
+    Results start = new Results("24.11", ended + waits, ended + runs);
+    assertTrue(start.passAfter(steps.formatted("basic", "shared")));
+    assertFalse(start.passAfter(steps.formatted("multifactor", "shared")));
+    assertFalse(start.passAfter(steps.formatted("basic", "normal")));
+    assertFalse(
+        new Results("24.11", running + waits, running + runs)
+            .passAfter(steps.formatted("basic", "shared")));
+  }
+
+  @Test
+  void aCutToTimeMinExcusesOnlyTheOwnersDecrease() throws IOException {
+    Results accepted =
+        new Results(
+            "24.11", "stderr: Access/permission denied for job {a};exit code 1", "exit code 0");
+    String steps = "a = bob sbatch %s x;%s scontrol update JobId={a} TimeLimit=%d";
+    assertTrue(accepted.passAfter(steps.formatted("--time-min=10 --time=30", "bob", 20)));
+    assertTrue(accepted.passAfter(steps.formatted("--time-min=40 --time=90", "bob", 60)));
+    assertFalse(accepted.passAfter(steps.formatted("--time-min=10 --time=30", "bob", 31)));
+    assertFalse(accepted.passAfter(steps.formatted("--time-min=10 --time=20", "bob", 30)));
+    assertFalse(accepted.passAfter(steps.formatted("--time-min=10 --time=30", "alice", 20)));
+    assertFalse(accepted.passAfter(steps.formatted("--time=30", "bob", 20)));
+  }
+
+  @Test
+  void aRemovedQosExcusesOnlyTheTimeOfAJobThatWasStillHeld() throws IOException {
+    String times = "JOBID|STATE|TIME_LIMIT;{a}|RUNNING|";
+    Results longer = new Results("24.11", times + "30:00", times + "UNLIMITED");
+    String steps =
+        "conf AccountingStorageEnforce=limits;root scontrol update PartitionName=main QOS=shared"
+            + ";root sacctmgr -i modify qos shared set MaxWall=30;a = bob sbatch --hold x;%s;%s";
+    String release = "root scontrol release {a}";
+    assertTrue(longer.passAfter(steps.formatted("event reconfigure", release)));
+    assertFalse(longer.passAfter(steps.formatted(release, "event reconfigure")));
+  }
+
+  @Test
+  void onlyAHeterogeneousJobExcusesAReleasedJobWithoutAReason() throws IOException {
+    String job = "JobId={b} JobName=x;   JobState=PENDING Reason=";
+    Results named = new Results("24.11", job + "None", job + "Priority");
+    String steps =
+        "a = bob sbatch %s x;b = bob sbatch x;root scontrol release {b};root scontrol show job {b}";
+    assertTrue(named.passAfter(steps.formatted("-n1 : -n1")));
+    assertFalse(named.passAfter(steps.formatted("-n1")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
