@@ -37,12 +37,22 @@ final class Controllers {
   private static final class Miss extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** Something listens there that does not speak Baton's API. */
-    private final boolean isForeign;
+    enum Kind {
+      UNAVAILABLE,
+      /** Something listens there that does not speak Baton's API. */
+      FOREIGN,
+      TLS_FAILED
+    }
 
-    Miss(String why, boolean isForeign) {
+    private final Kind kind;
+
+    Miss(String why, Kind kind) {
       super(why, null, false, false);
-      this.isForeign = isForeign;
+      this.kind = kind;
+    }
+
+    Miss(String why) {
+      this(why, Kind.UNAVAILABLE);
     }
   }
 
@@ -77,8 +87,13 @@ final class Controllers {
           misses.put(addresses.get(index), miss);
         }
       }
+      if (misses.values().stream().allMatch(miss -> miss.kind == Miss.Kind.TLS_FAILED)) {
+        throw ApiFailure.misconfigured(
+            listed(misses)
+                + "If a certificate is the site's own, add it to those that this host trusts.");
+      }
       // Once, it can be a controller that was stopping.
-      boolean isForeign = misses.values().stream().anyMatch(miss -> miss.isForeign);
+      boolean isForeign = misses.values().stream().anyMatch(miss -> miss.kind == Miss.Kind.FOREIGN);
       if ((isForeign && wasForeign) || System.nanoTime() - end > 0) {
         throw ApiFailure.unanswered(report(misses, isForeign));
       }
@@ -123,7 +138,9 @@ final class Controllers {
                     controller.getAuthority(), why(lost), onSlurmPort ? "\n" + NOT_BATON : ""));
       }
       boolean hungUp = !answered && !(lost instanceof SocketTimeoutException);
-      throw new Miss(hungUp ? "closed the connection" : why(lost), hungUp && onSlurmPort);
+      throw new Miss(
+          hungUp ? "closed the connection" : why(lost),
+          hungUp && onSlurmPort ? Miss.Kind.FOREIGN : Miss.Kind.UNAVAILABLE);
     }
   }
 
@@ -133,31 +150,29 @@ final class Controllers {
     try {
       return new Exchange(controller, request, headers, silence);
     } catch (SSLException e) {
-      throw ApiFailure.misconfigured(
-          "TLS with %s failed: %s\n".formatted(controller, e.getMessage())
-              + "If its certificate is the site's own, add it to those that this host trusts.");
+      throw new Miss("TLS failed: " + e.getMessage(), Miss.Kind.TLS_FAILED);
     } catch (IOException e) {
-      throw new Miss(why(e), false);
+      throw new Miss(why(e));
     }
   }
 
   private void check(URI controller, Exchange exchange, int status, RequestBinding request)
       throws Miss, ApiFailure {
     if (status < 0 || (onSlurmPort && !exchange.isFromBaton())) {
-      throw new Miss("answers, but is not Baton", true);
+      throw new Miss("answers, but is not Baton", Miss.Kind.FOREIGN);
     }
     if (status / 100 == 2) {
       return;
     }
     Optional<String> sentence = exchange.refusal();
     if (status == HttpAnswer.UNAVAILABLE) {
-      throw new Miss(sentence.orElse("is not ready"), false);
+      throw new Miss(sentence.orElse("is not ready"));
     }
     if (sentence.isEmpty() && status == HttpAnswer.NOT_FOUND) {
-      throw new Miss("does not serve this request: it is starting, or of an older version", false);
+      throw new Miss("does not serve this request: it is starting, or of an older version");
     }
     if (sentence.isEmpty() && status > HttpAnswer.FAULT && request.method().equals("GET")) {
-      throw new Miss("a proxy answers with status " + status, false);
+      throw new Miss("a proxy answers with status " + status);
     }
     throw ApiFailure.refused(
         status,
@@ -175,11 +190,16 @@ final class Controllers {
     return failure instanceof SocketTimeoutException ? "timed out" : failure.getMessage();
   }
 
-  private String report(Map<URI, Miss> misses, boolean isForeign) {
+  private static String listed(Map<URI, Miss> misses) {
     StringBuilder text = new StringBuilder("No Baton controller answers:\n");
     misses.forEach(
         (address, miss) ->
             text.append("  " + address.getAuthority() + ": " + miss.getMessage() + "\n"));
+    return text.toString();
+  }
+
+  private String report(Map<URI, Miss> misses, boolean isForeign) {
+    String text = listed(misses);
     if (!onSlurmPort) {
       return text + "Check --url or BATON_URL.";
     }

@@ -12,6 +12,8 @@ import baton.controller.web.ApiJson;
 import baton.dist.console.ExitCode;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,6 +158,33 @@ final class ApiClientTest {
     assertEquals("none", ApiClient.ofUrls(url, Map.of()).get("/x", Said.class).text());
     assertFails("one token", () -> ApiClient.ofUrls(url, Map.of("SLURM_JWT", "a\nb")));
     assertFails("addresses such as", () -> ApiClient.ofUrls(List.of("ctl:6820"), both));
+  }
+
+  @Test
+  void aControllerWhoseTlsFailsIsPassedOver() throws IOException {
+    TestPort healthy = controller(request -> saying("second"));
+    try (ServerSocket plain = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
+      new Thread(() -> answerWithoutTls(plain), "without-tls").start();
+      String broken = "https://127.0.0.1:" + plain.getLocalPort();
+
+      ApiClient both =
+          ApiClient.ofUrls(List.of(broken, "http://127.0.0.1:" + healthy.port()), Map.of());
+      assertEquals("second", both.get("/x", Said.class).text());
+
+      ApiClient alone = ApiClient.ofUrls(List.of(broken), Map.of());
+      assertEquals(ExitCode.USAGE, assertFails("TLS failed", () -> alone.get("/x")).exitCode());
+    }
+  }
+
+  private static void answerWithoutTls(ServerSocket server) {
+    while (!server.isClosed()) {
+      try (Socket client = server.accept()) {
+        client.getOutputStream().write("This is not TLS.\n".getBytes(UTF_8));
+        client.getInputStream().readAllBytes();
+      } catch (IOException closed) {
+        // by the client, or by the test
+      }
+    }
   }
 
   @Test
