@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -25,8 +26,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and changes group membership. The leader makes one change at a time; Ratis adds a member
@@ -35,6 +39,7 @@ import org.apache.ratis.server.RaftServer;
  * <p>Thread-safe; changes block.
  */
 public final class GroupControl {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupControl.class);
   private static final long LATE_MILLIS = 1000;
   private static final long LOOK_MILLIS = 10;
 
@@ -44,6 +49,7 @@ public final class GroupControl {
   private final RaftServer server;
   private final RaftServer.Division division;
   private final Supplier<Leadership> lead;
+  private final AtomicInteger transfers = new AtomicInteger();
   private volatile Runnable beforeTransfer = () -> {};
 
   GroupControl(
@@ -138,15 +144,19 @@ public final class GroupControl {
   }
 
   private void change(List<RaftPeer> peers) throws IOException {
-    SetConfigurationRequest.Arguments arguments =
-        SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(peers).build();
+    settle(
+        configure(
+            SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(peers).build()));
+  }
+
+  private RaftClientReply configure(SetConfigurationRequest.Arguments arguments)
+      throws IOException {
     try {
-      settle(
-          server
-              .setConfigurationAsync(
-                  new SetConfigurationRequest(
-                      clientId, self, groupId, CallId.getAndIncrement(), arguments))
-              .get());
+      return server
+          .setConfigurationAsync(
+              new SetConfigurationRequest(
+                  clientId, self, groupId, CallId.getAndIncrement(), arguments))
+          .get();
     } catch (ExecutionException e) {
       throw new IOException(FailureText.of(e.getCause()), e.getCause());
     } catch (InterruptedException e) {
@@ -167,24 +177,20 @@ public final class GroupControl {
    */
   public void transfer(String name, Duration atMost) throws IOException {
     beforeTransfer.run();
-    TransferLeadershipRequest request =
-        new TransferLeadershipRequest(
-            clientId,
-            self,
-            groupId,
-            CallId.getAndIncrement(),
-            RaftPeerId.valueOf(name),
-            atMost.toMillis());
     Exception failure;
+    transfers.incrementAndGet();
     try {
-      RaftClientReply reply = server.transferLeadership(request);
+      RaftClientReply reply = askForTransfer(RaftPeerId.valueOf(name), atMost);
       if (reply.isSuccess()) {
         return;
       }
       failure = reply.getException();
     } catch (IOException e) {
       failure = e;
+    } finally {
+      transfers.decrementAndGet();
     }
+    endAbandonedTransfer();
     if (!comesToLead(name)) {
       RaftPeerId leader = lead.get().leader();
       throw new IOException(
@@ -193,6 +199,40 @@ public final class GroupControl {
               + (leader == null ? "none" : leader)
               + ")",
           failure);
+    }
+  }
+
+  RaftClientReply askForTransfer(RaftPeerId to, Duration atMost) throws IOException {
+    return server.transferLeadership(
+        new TransferLeadershipRequest(
+            clientId, self, groupId, CallId.getAndIncrement(), to, atMost.toMillis()));
+  }
+
+  /**
+   * Ratis tells only by how it refuses a write. This one expects an empty group, so never applies.
+   */
+  boolean isSteppingDown() {
+    SetConfigurationRequest.Arguments probe =
+        SetConfigurationRequest.Arguments.newBuilder()
+            .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+            .setServersInCurrentConf(List.of())
+            .setServersInNewConf(current())
+            .build();
+    try {
+      return configure(probe).getException() instanceof LeaderSteppingDownException;
+    } catch (IOException refusedOtherwise) {
+      return false;
+    }
+  }
+
+  /**
+   * If a transfer fails at once, Ratis 3.3.0 sets no timeout for it, and refuses every write until
+   * the next election.
+   */
+  private void endAbandonedTransfer() throws IOException {
+    if (transfers.get() == 0 && isSteppingDown()) {
+      LOG.warn("a failed leadership transfer blocks all changes: starting an election");
+      StepDown.now(server, division);
     }
   }
 

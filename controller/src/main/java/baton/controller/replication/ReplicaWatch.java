@@ -10,12 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,7 +162,7 @@ final class ReplicaWatch implements AutoCloseable {
         ended
             ? "the election failed: the term could not be written to disk. Retrying"
             : "the leader is not responding and no election has started. Starting one");
-    followInLaterTerm();
+    StepDown.now(server, division);
   }
 
   /**
@@ -188,7 +183,7 @@ final class ReplicaWatch implements AutoCloseable {
     lastFlushed = flushed;
     if (overtakenLooks >= OVERTAKEN_LOOKS) {
       LOG.warn("log writes are stalled on this disk but not on a follower's: giving up leadership");
-      followInLaterTerm();
+      StepDown.now(server, division);
     }
   }
 
@@ -197,23 +192,6 @@ final class ReplicaWatch implements AutoCloseable {
         && division.getInfo().isLeaderReady()
         && division.getRaftConf().getLogEntryIndex()
             <= division.getRaftLog().getLastCommittedIndex();
-  }
-
-  /** The request names this member, with a log that gets no vote. */
-  private void followInLaterTerm() throws IOException {
-    ByteString self = division.getId().toByteString();
-    server.requestVote(
-        RequestVoteRequestProto.newBuilder()
-            .setServerRequest(
-                RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(self)
-                    .setReplyId(self)
-                    .setRaftGroupId(
-                        RaftGroupIdProto.newBuilder()
-                            .setId(division.getGroup().getGroupId().toByteString())))
-            .setCandidateTerm(division.getInfo().getCurrentTerm() + 1)
-            .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(0).setIndex(-1))
-            .build());
   }
 
   /**

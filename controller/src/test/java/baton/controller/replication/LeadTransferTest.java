@@ -11,6 +11,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,12 +73,34 @@ final class LeadTransferTest {
     assertEquals(leader, answer.get(ControlField.ID), answer::toString);
   }
 
+  /** Ratis leaves a transfer open only in a race, so one with a long timeout stands in for it. */
+  @Test
+  void aTransferThatRatisLeavesOpenEndsInAnElection() throws Exception {
+    String away = group.follower();
+    String name = group.name(away);
+    GroupControl control = group.member(group.leader()).replicator().group();
+    group.end(away);
+    group.append();
+    assertFalse(control.isSteppingDown());
+    FutureTask<RaftClientReply> open =
+        new FutureTask<>(
+            () -> control.askForTransfer(RaftPeerId.valueOf(name), Duration.ofMinutes(10)));
+    new Thread(open, "open-transfer").start();
+    group.await("the leader refuses changes", control::isSteppingDown);
+
+    assertThrows(IOException.class, () -> control.transfer("unknown", TOO_SHORT));
+
+    assertFalse(open.get(1, TimeUnit.MINUTES).isSuccess());
+    group.append();
+  }
+
   @Test
   void whoLeadsStillIsNamed() throws Exception {
     String leader = group.leader();
     String away = group.follower();
     String name = group.name(away);
     group.end(away);
+    group.append(); // so that Ratis waits for it to catch up, and no election follows
     IOException failure =
         assertThrows(
             IOException.class,
