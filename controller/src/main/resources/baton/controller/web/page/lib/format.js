@@ -6,6 +6,9 @@ const NUMBERS = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 const TIME = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' };
 const TIMES = new Intl.DateTimeFormat('en', TIME);
 const DATES = new Intl.DateTimeFormat('en', { month: 'short', day: 'numeric', ...TIME });
+const YEARS = new Intl.DateTimeFormat('en', { year: 'numeric', month: 'short', day: 'numeric', ...TIME });
+/** Beyond this, a date without its year could be in the past or in the future. */
+const OBVIOUS_YEAR = 150 * DAY;
 
 /** Stands for a value that does not apply. */
 export const NONE = '–';
@@ -48,6 +51,7 @@ export function duration(seconds) {
 /** @param {number} time epoch seconds. Shown in the browser's zone, with the date unless today */
 export function dateTime(time) {
   const date = new Date(time * 1000);
+  if (Math.abs(time - Date.now() / 1000) > OBVIOUS_YEAR) return YEARS.format(date);
   return (date.toDateString() === new Date().toDateString() ? TIMES : DATES).format(date);
 }
 

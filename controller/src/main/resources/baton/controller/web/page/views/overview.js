@@ -35,12 +35,13 @@ const waited = (jobs, now) => jobs.waiting_since && duration(now - jobs.waiting_
 
 function Totals({ nodes, jobs, time }) {
   const out = OUT_OF_SERVICE.reduce((sum, state) => sum + (nodes?.states[state] ?? 0), 0);
+  const inService = nodes?.states.draining ? `${count(nodes.states.draining)} draining` : 'all in service';
   return html`<div class="stats">
     <${FreeStat} label="Free CPUs" of=${nodes?.cpus} />
     <${FreeStat} label="Free GPUs" of=${nodes?.gpus} />
     <${FreeStat} label="Free memory" of=${nodes?.memory_mib} format=${memory} />
     ${nodes && html`<${Stat} label="Idle nodes" value=${count(nodes.states.idle ?? 0)}
-      detail=${out ? `${count(out)} out of service` : 'all in service'} />`}
+      detail=${out ? `${count(out)} out of service` : inService} />`}
     <${Stat} label="Running jobs" value=${count(jobs.running)} />
     <${Stat} label="Pending jobs" value=${count(jobs.pending)}
       detail=${waited(jobs, time) && `oldest ${waited(jobs, time)}`} />
