@@ -47,7 +47,8 @@ final class JobRows {
   private JobRow row(String id, Job job, Map<String, Long> tasks) {
     JobInfo info = JobView.of(state, job, requester, largestNodes);
     boolean pending = JobLifecycle.isPending(job);
-    boolean exited = JobLifecycle.isFinished(job) && job.exitCode() < NoVal.NO_VAL;
+    // a cancelled job has exit code 0 until its script has ended
+    boolean exited = JobLifecycle.isCompleted(job) && job.exitCode() < NoVal.NO_VAL;
     return new JobRow(
         id,
         Objects.requireNonNullElse(info.jobName(), ""),

@@ -59,6 +59,19 @@ class JobsApiTest {
           (call, id) -> forgotten.stream().filter(job -> job.matches(id)).toList());
 
   @Test
+  void aJobThatIsCompletingHasNoExitCodeYet() throws IOException {
+    JobId id = cluster.accepted(whole("cancelled"));
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    cluster.apply(
+        SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).signal(9).build());
+
+    JobRow row = page(BOB, "").jobs().get(0);
+    assertEquals("COMPLETING", row.state());
+    assertNull(row.exitCode());
+  }
+
+  @Test
   void aHeldJobHasNoExpectedStart() throws IOException {
     Instant begin = cluster.now().plusSeconds(3600);
     cluster.accepted(whole("later").beginTime(begin));
