@@ -23,6 +23,8 @@ enum Advice {
   EXCEEDS_LIMIT_ALONE(
       "It exceeds the limit by itself. Ask for less, or use another " + ACCOUNT_OR_QOS + "."),
   SET_TIME_LIMIT("Give it a time limit: scontrol update JobId=" + JOB + " TimeLimit=TIME"),
+  SHORTEN_FOR_DEADLINE(
+      "Shorten it before it fails: scontrol update JobId=" + JOB + " TimeLimit=TIME"),
   LIMIT_OF_ZERO(
       "The limit is 0, so no such job can start. Use another "
           + ACCOUNT_OR_QOS

@@ -210,13 +210,15 @@ public final class Explainer {
             : Character.toLowerCase(main.text().charAt(0)) + main.text().substring(1);
     int end = cause.indexOf(". ");
     String others = conditions.size() == 1 ? "" : " (1 of " + conditions.size() + " conditions)";
+    boolean isTooLate =
+        conditions.stream().anyMatch(one -> one.reason().equals(ReasonText.of(JobReason.DEADLINE)));
     return "%s %s: %s%s.%s"
         .formatted(
             subject,
             verdict,
             cause.substring(0, end < 0 ? cause.length() - 1 : end),
             others,
-            outlook == Outlook.NEVER ? "" : timeLeft());
+            isTooLate ? "" : timeLeft());
   }
 
   /** Other jobs may end early, so nobody can tell whether this time is enough. */

@@ -39,7 +39,7 @@ final class OwnConditions {
       found.add(beginTime());
     }
     if (StartDeadline.isMissed(job, inquiry.now)) {
-      found.add(condition(JobReason.DEADLINE));
+      found.add(condition(JobReason.DEADLINE).with(Advice.SHORTEN_FOR_DEADLINE));
     }
     if (new ArrayRun(state).isFull(job)) {
       String tasks = Words.count(job.arrayThrottle(), "task");

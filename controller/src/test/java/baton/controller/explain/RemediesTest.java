@@ -67,6 +67,16 @@ class RemediesTest {
   }
 
   @Test
+  void aHeldJobIsToldOfItsDeadlineAndCanStillBeShortened() {
+    JobId id = cluster.accepted(job().priorityAsked(0).deadline(cluster.now().plusSeconds(4800)));
+    assertTrue(explain(id).summary().endsWith("start within 20 min."), explain(id).summary());
+
+    cluster.pass(1800);
+    assertFalse(explain(id).summary().contains("within"), explain(id).summary());
+    assertTrue(remedies(id).contains("Shorten it before it fails"), remedies(id));
+  }
+
+  @Test
   void aScrontabJobIsNotSentToScontrol() {
     JobId id = cluster.accepted(job().beginTime(cluster.now().plusSeconds(600)));
     JobRequest request =
