@@ -4,6 +4,7 @@ import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.Accounting;
+import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
@@ -18,6 +19,7 @@ import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -127,9 +129,14 @@ final class McsLabels {
     return next == null ? null : Objects.requireNonNullElse(next.mcsLabel(), "");
   }
 
-  /** The one that it names, or else its owner's default. */
+  /** A job that names no account of its owner runs under the default one, if there is any. */
   private String account(JobRequest job) {
-    return job.account() == null ? accounting.defaultAccount(job.userId()) : job.account();
+    return accounting.of(job.userId()).stream()
+        .map(Association::account)
+        .filter(own -> own.equalsIgnoreCase(job.account()))
+        .findFirst()
+        .or(() -> Optional.ofNullable(accounting.defaultAccount(job.userId())))
+        .orElse(job.account());
   }
 
   private static List<String> known(String name) {

@@ -41,6 +41,15 @@ final class McsLabelsTest {
   }
 
   @Test
+  void aJobCannotHaveTheLabelOfAnAccountThatIsNotItsOwners() {
+    McsLabels labels = labels("mcs/account", "enforced");
+    JobRequest.Builder job = job().userId(Fixture.ALICE.uid());
+    assertEquals("lab", label(labels, job.account("LAB")));
+    assertEquals("lab", label(labels, job.account("arts")));
+    assertNull(labels.labelled(job.mcsLabel("arts").build()));
+  }
+
+  @Test
   void withoutPluginALabelIsAnyText() {
     assertEquals("top", label(labels(null, ""), job().mcsLabel("top")));
   }
