@@ -62,7 +62,14 @@ public record Holding(
         : on(job, node -> true);
   }
 
-  /** The same for a job that may overlap all but these cores. */
+  /** For what is the same on all nodes of a job, such as its owner. Empty if it holds nothing. */
+  public static Optional<Holding> onFirstNode(Job job) {
+    return holds(job)
+        ? job.allocation().get(0).nodes().stream().findFirst().map(share -> of(job, share))
+        : Optional.empty();
+  }
+
+  /** This holding, for a job that may overlap all but these cores. */
   public Holding keepingCores(BitString cores) {
     BitString kept = held.cores().and(cores);
     Resources rest = kept.isEmpty() ? held : held.withCores(kept);

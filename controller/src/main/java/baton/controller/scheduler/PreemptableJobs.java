@@ -88,7 +88,7 @@ final class PreemptableJobs {
     this.hasOwners =
         candidates.stream()
             .flatMap(one -> one.components.stream())
-            .flatMap(one -> Holding.heldBy(one).stream())
+            .flatMap(one -> Holding.onFirstNode(one).stream())
             .anyMatch(exclusivity::ownsNode);
   }
 
