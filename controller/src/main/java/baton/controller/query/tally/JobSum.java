@@ -49,7 +49,7 @@ public record JobSum(
         0);
   }
 
-  static long gpus(Map<GresKind, Long> counts) {
+  public static long gpus(Map<GresKind, Long> counts) {
     long gpus = 0;
     for (Map.Entry<GresKind, Long> one : counts.entrySet()) {
       gpus += GresKind.isGpu(one.getKey().name()) ? one.getValue() : 0;

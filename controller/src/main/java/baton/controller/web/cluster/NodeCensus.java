@@ -10,6 +10,7 @@ import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresKind;
 import baton.controller.model.resource.Resources;
 import baton.controller.query.Requester;
+import baton.controller.query.tally.JobSum;
 import baton.controller.query.tally.NodeCache;
 import baton.controller.rules.gres.GresCounts;
 import baton.controller.rules.node.NodeLifecycle;
@@ -17,7 +18,6 @@ import baton.protocol.message.NodeInfo;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** The rows of all nodes in one state, as an operator sees them. Immutable. */
 final class NodeCensus {
@@ -76,9 +76,6 @@ final class NodeCensus {
   }
 
   static long gpus(Gres gres) {
-    return GresCounts.of(gres).entrySet().stream()
-        .filter(count -> GresKind.isGpu(count.getKey().name()))
-        .mapToLong(Map.Entry::getValue)
-        .sum();
+    return JobSum.gpus(GresCounts.of(gres));
   }
 }
