@@ -6,8 +6,7 @@ import baton.controller.http.HttpHandler;
 import baton.controller.http.HttpRequest;
 import baton.controller.http.HttpRoutes;
 import baton.controller.report.SystemdNotifier;
-import baton.protocol.type.Bytes;
-import java.nio.charset.StandardCharsets;
+import baton.controller.web.ApiError;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,13 +24,8 @@ public final class ControllerPages {
   /** Until the meters are there; the sum over all controllers says whether one leads. */
   private static final String NO_METERS = "# TYPE baton_leader gauge\nbaton_leader 0\n";
 
-  private static final HttpAnswer NOT_SERVING =
-      HttpAnswer.of(
-          HttpAnswer.UNAVAILABLE,
-          "application/json",
-          Bytes.of(
-              "{\"error\":\"This controller is not ready. Try again, or ask another one.\"}"
-                  .getBytes(StandardCharsets.UTF_8)));
+  private static final String NOT_SERVING =
+      "This controller is not ready. Try again, or ask another one.";
 
   /** Others may come a moment later: until then a start that waits for them is not done. */
   private static final long OTHERS_COME_NANOS = Duration.ofSeconds(5).toNanos();
@@ -127,7 +121,8 @@ public final class ControllerPages {
   public HttpHandler onceServing(HttpRoutes routes) {
     return request ->
         serving == null && !routes.knows(request)
-            ? CompletableFuture.completedStage(NOT_SERVING)
+            ? CompletableFuture.completedStage(
+                new ApiError(HttpAnswer.UNAVAILABLE, NOT_SERVING).answer())
             : routes.handle(request);
   }
 
