@@ -42,7 +42,7 @@ public final class NodeResources {
   public static BitSet listedCores(NodeDefinition node) {
     int count = coreCount(node);
     BitSet own = new BitSet(count);
-    int each = Math.max(1, node.threadsPerCore());
+    int each = cpusOfKeptCore(node);
     Matcher range = RANGE.matcher(node.cpuSpecList());
     while (range.find()) {
       int first = Integer.parseInt(range.group(1)) / each;

@@ -76,10 +76,10 @@ public record SystemCores(boolean askedByJobs, boolean fromFirst) {
     return !ofThreads || cpus + threads <= node.cpus() ? cpus : Math.max(0, cpus - threads);
   }
 
-  /** The CPUs that a node keeps itself, as CpuSpecList; null for none. */
+  /** All CPUs of the cores that a node keeps itself, as CpuSpecList; null for none. */
   public String cpuListOf(NodeDefinition node) {
-    if (node.cpuSpecList() != null || node.coreSpecCount() == 0) {
-      return node.cpuSpecList();
+    if (node.cpuSpecList() == null && node.coreSpecCount() == 0) {
+      return null;
     }
     int count = NodeResources.coreCount(node);
     int each = NodeResources.cpusOfKeptCore(node);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeResources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,6 +47,23 @@ class SystemCoresTest {
             .cpuSpecList(list)
             .build();
     assertEquals(kept, new SystemCores(allowed, first).keptFrom(job(asked), node).ranges());
+  }
+
+  /** Four cores of two threads. With four CPUs, a number of the list names a core. */
+  @ParameterizedTest
+  @CsvSource({"8, 0, 0, 0-1, 6", "8, '3,6', '1,3', '2-3,6-7', 4", "4, 2-3, 2-3, 2-3, 2"})
+  void aListKeepsWholeCores(int cpus, String list, String cores, String shown, int left) {
+    NodeDefinition node =
+        NodeDefinition.builder()
+            .cpus(cpus)
+            .coresPerSocket(4)
+            .threadsPerCore(2)
+            .cpuSpecList(list)
+            .build();
+    SystemCores system = new SystemCores(false, false);
+    assertEquals(cores, system.keptBy(node).ranges());
+    assertEquals(shown, system.cpuListOf(node));
+    assertEquals(left, NodeResources.effectiveCpus(node));
   }
 
   /** Where a core has two threads, these are taken off the CPUs. */
