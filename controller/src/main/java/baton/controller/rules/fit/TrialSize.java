@@ -2,6 +2,7 @@ package baton.controller.rules.fit;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
@@ -9,6 +10,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.topology.BlockLayout;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.topology.Topologies;
 import java.util.List;
@@ -64,14 +66,40 @@ public final class TrialSize {
       return least;
     }
     JobRequest tried = takesMost ? request.toBuilder().minNodes(most).build() : request;
+    Predicate<NodeName> isOpen = available.get().orElse(node -> true);
+    List<NodeName> among = candidates(state, request, partition);
     long found =
         new Feasibility(state)
             .nodesNeeded(
                 tried,
                 partition,
-                candidates(state, request, partition),
-                available.get().orElse(node -> true));
+                ofOneAlternative(state, request, partition, among, isOpen),
+                isOpen);
     return Math.max(least, Math.min(most, found));
+  }
+
+  /** Under {@code [a|b]}, the nodes of the first alternative that suffices. Otherwise all. */
+  private static List<NodeName> ofOneAlternative(
+      ClusterState state,
+      JobRequest request,
+      Partition partition,
+      List<NodeName> among,
+      Predicate<NodeName> isOpen) {
+    Constraints wanted = Constraints.of(request.features());
+    for (int i = 0; wanted.wantsOneOfAll() && i < wanted.alternatives(); i++) {
+      int alternative = i;
+      List<NodeName> alike =
+          among.stream()
+              .flatMap(name -> state.nodes().get(name).stream())
+              .filter(node -> wanted.isOf(alternative, NodeLifecycle.activeFeatures(node)))
+              .map(Node::name)
+              .filter(isOpen)
+              .toList();
+      if (new Feasibility(state).check(request, partition, alike) == null) {
+        return alike;
+      }
+    }
+    return among;
   }
 
   /** The partition's nodes, or those of them in a reservation that confines the job. */

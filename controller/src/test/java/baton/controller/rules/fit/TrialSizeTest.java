@@ -52,6 +52,25 @@ final class TrialSizeTest {
   }
 
   @Test
+  void aRangeIsFilledFromTheFirstAlternativeThatSuffices() {
+    List<NodeDefinition> nodes =
+        List.of(
+            node("n1", 2).toBuilder().features("fast").build(),
+            node("n2", 2).toBuilder().features("fast").build(),
+            node("n3", 2).toBuilder().features("slow").build());
+    cluster.configure(config -> config.nodes(nodes));
+    assertEquals(2, shownUpToThree(2, "[fast|slow]"));
+    assertEquals(1, shownUpToThree(1, "[slow|fast]"));
+    assertEquals(2, shownUpToThree(2, "[slow|fast]"));
+    assertEquals(3, shownUpToThree(2, "fast|slow"));
+  }
+
+  private long shownUpToThree(int least, String features) {
+    JobId id = cluster.accepted(Fixture.batch().minNodes(least).maxNodes(3).features(features));
+    return cluster.job(id).trialNodes();
+  }
+
+  @Test
   void nodesOfExclusiveJobsCountOnlyAtTheHeadOfTheQueue() {
     cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2).shareMode(0));
     cluster.accepted(Fixture.batch().taskCount(4).minCpus(4));
