@@ -344,14 +344,17 @@ final class MainScheduler {
       preemptions.claim(entry, blocked.awaited());
     }
     // a job with several partitions also shows Resources in one that it never fits
-    if (shown.reason() == JobReason.RESOURCES
-        && !partitionFilter.neverFits(entry.asked(), entry.partition())
-        && !(entry.prefers() && preferringHoldsNobodyUp)) {
+    boolean blocks =
+        shown.reason() == JobReason.RESOURCES
+            && !partitionFilter.neverFits(entry.asked(), entry.partition())
+            && !(entry.prefers() && preferringHoldsNobodyUp);
+    // slurmctld counts whole cores and nodes even while they are busy, and then blames the limit
+    JobReason limit = blocks && backfill ? limits.likelyLimit(entry).orElse(null) : null;
+    if (limit != null) {
+      waiting.of(job).refused(entry, limit, null);
+    }
+    if (blocks && (limit == null || SlotPolicy.allowsSlotDespite(config, limit))) {
       block(entry);
-      if (backfill) {
-        // slurmctld's backfill counts whole cores even for a start beyond its window
-        limits.likelyLimit(entry).ifPresent(limit -> waiting.of(job).refused(entry, limit, null));
-      }
     } else if (backfill) {
       keepNamedNodes(entry);
       if (awaitsRoom) {

@@ -559,6 +559,21 @@ class StartLimitsTest {
     assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(whole).reason());
   }
 
+  @ParameterizedTest
+  @CsvSource({"bf_continue, RESOURCES", "assoc_limit_stop, PRIORITY"})
+  void aJobWhoseWholeNodeExceedsALimitBlocksOnlyWithAssocLimitStop(String option, JobReason next) {
+    cluster.configure(config -> config.schedulerParameters(option));
+    int nodes = cluster.state().nodes().size();
+    cluster.accepted(Fixture.batch().minNodes(nodes).minCpus(nodes).shareMode(ShareMode.ALONE));
+    cluster.schedule();
+    limited.alice(one -> one.maxTresPerJob(ONE));
+    JobId whole = cluster.accepted(Fixture.batch().shareMode(ShareMode.ALONE));
+    JobId later = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(whole).reason());
+    assertEquals(next, cluster.job(later).reason());
+  }
+
   /** srun --immediate failed on idle nodes. */
   @Test
   void aJobThatWaitsForALimitDoesNotGoFirst() {
