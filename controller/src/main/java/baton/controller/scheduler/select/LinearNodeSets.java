@@ -28,10 +28,14 @@ final class LinearNodeSets {
 
   /** Makes all nodes one step, whatever their weights. */
   void merge() {
+    steps.put(false, oneStep());
+    steps.put(true, oneStep());
+  }
+
+  List<BitSet> oneStep() {
     BitSet all = new BitSet();
     all.set(0, nodes.count());
-    steps.put(false, List.of(all));
-    steps.put(true, List.of(all));
+    return List.of(all);
   }
 
   /**

@@ -25,7 +25,8 @@ import java.util.function.Predicate;
 
 /**
  * select/linear widens the candidates until a fit succeeds: set by set from the lowest weight, and
- * within those sets from idle nodes to the most shared ones.
+ * within those sets from idle nodes to the most shared ones. A slot is chosen among all sets at
+ * once.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/node_scheduler.c,
  * src/plugins/select/linear.
@@ -81,15 +82,9 @@ record LinearStrategy(NodePool pool, Partition partition, SelectionStrategy fit)
 
   /** Tries ever more of the offered nodes. True as soon as the job fits. */
   private boolean widen(Tally tally, BitSet offered, Predicate<BitSet> fits) {
-    // sharing, switches and preemption need a wide choice, so sets of one weight come together
-    boolean wholeWeights =
-        shares(tally)
-            || Topologies.of(pool.nodes().snapshot()).leaves().size() > 1
-            || pool.nodes().snapshot().config().preemptMode() != 0;
-    boolean joins = Behaviour.LINEAR_JOINS_EQUAL_WEIGHTS.in(pool.nodes().placement.release());
     BitSet open = new BitSet();
     tally.required().forEach(open::set);
-    for (BitSet step : pool.nodes().linearSets.steps(wholeWeights && joins)) {
+    for (BitSet step : steps(tally)) {
       if (step.intersects(offered)) {
         open.or(step);
         open.and(offered);
@@ -100,6 +95,19 @@ record LinearStrategy(NodePool pool, Partition partition, SelectionStrategy fit)
       }
     }
     return false;
+  }
+
+  private List<BitSet> steps(Tally tally) {
+    if (pool.beginsLater()) {
+      return pool.nodes().linearSets.oneStep(); // slurmctld's backfill knows no sets or weights
+    }
+    // sharing, switches and preemption need a wide choice, so sets of one weight come together
+    boolean wholeWeights =
+        shares(tally)
+            || Topologies.of(pool.nodes().snapshot()).leaves().size() > 1
+            || pool.nodes().snapshot().config().preemptMode() != 0;
+    boolean joins = Behaviour.LINEAR_JOINS_EQUAL_WEIGHTS.in(pool.nodes().placement.release());
+    return pool.nodes().linearSets.steps(wholeWeights && joins);
   }
 
   private boolean shares(Tally tally) {

@@ -206,6 +206,10 @@ public final class NodePool {
         : new NodePool(nodes, from, until.plus(time), heldAt, closed, absent);
   }
 
+  boolean beginsLater() {
+    return from.isAfter(nodes.now());
+  }
+
   boolean beginsBefore(Instant moment) {
     return from.isBefore(moment);
   }

@@ -210,4 +210,13 @@ final class LinearTest extends SelectionScene {
     assertEquals("n1", nodesOf(in("force")));
     assertEquals(second, nodesOf(in("force")));
   }
+
+  @Test
+  void aSlotIsChosenAmongAllKindsOfNodes() {
+    shrinkFirstNode();
+    JobRequest.Builder busy = in("main").requiredNodes("n[2-4]").minNodes(3).minCpus(3);
+    assertEquals("n2,n3,n4", nodesOf(busy.timeLimitMinutes(10)));
+    assertEquals("", nodesOf(onTwoNodes(2).requiredNodes("n2")));
+    assertEquals("n1", nodesOf(in("main")));
+  }
 }
