@@ -4,6 +4,7 @@ import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Reservation;
+import baton.controller.rules.reservation.Reservations;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -40,10 +41,7 @@ public final class ReservedAssociations {
     Set<String> accounts = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     accounts.addAll(names(reservation.accounts()));
     Set<String> users = names(reservation.users());
-    // root and SlurmUser are let in beside a group's members, and are not charged
-    reservation.memberIds().stream()
-        .filter(id -> id != 0 && id != state.config().slurmUserUid().value())
-        .forEach(id -> users.add(Long.toString(id)));
+    Reservations.members(reservation, state.config()).forEach(id -> users.add(id.toString()));
     Predicate<Association> ofUser =
         one ->
             one.user() != null

@@ -92,8 +92,8 @@ public final class ReservationAccess {
   private static boolean membersHave(
       ClusterState state, Reservation reservation, List<String> accounts) {
     return reservation.groups() == null
-        || reservation.memberIds().stream()
-            .mapToObj(id -> state.accounting().of(Uid.of(id)))
+        || Reservations.members(reservation, state.config()).stream()
+            .map(id -> state.accounting().of(id))
             .allMatch(
                 own -> accounts.stream().allMatch(one -> own.stream().anyMatch(is(one, null))));
   }

@@ -309,6 +309,17 @@ public final class Reservations {
         && isAnyAmong(reservation.accounts(), accounts);
   }
 
+  /**
+   * The members of its groups. Root and SlurmUser are left out: they are let in beside the members,
+   * need no association and are not charged.
+   */
+  public static List<Uid> members(Reservation reservation, ClusterConfig config) {
+    return reservation.memberIds().stream()
+        .mapToObj(Uid::of)
+        .filter(id -> !id.equals(Uid.ROOT) && !id.equals(config.slurmUserUid()))
+        .toList();
+  }
+
   /** True if it is for some users in some accounts, not for all in an account. */
   static boolean isForUsersInAccounts(Reservation reservation) {
     boolean ofUsers =

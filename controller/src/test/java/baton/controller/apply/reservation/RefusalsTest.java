@@ -18,6 +18,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Longs;
+import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,5 +240,16 @@ class RefusalsTest {
         site.make(site.wish("r").accounts("lab").groups("g").memberIds(Longs.of(2001, 9999))));
     assertEquals(
         refusedIf(comparesCase, invalid), site.make(site.wish("r").accounts("LAB").users("2001")));
+  }
+
+  @Test
+  void rootAndSlurmUserNeedNotBeInTheAccountsOfAGroup() {
+    Reserving site = new Reserving(new LimitedCluster().cluster, "26.05");
+    site.cluster.configure(config -> config.slurmUserUid(Uid.of(64030)));
+    Longs members = Longs.of(0, 2001, 64030);
+    assertNull(site.make(site.wish("r").groups("g").memberIds(members)));
+    assertNull(site.update(changeOf("r").accounts("+lab")));
+    assertNull(
+        site.make(site.wish("s").nodes("n2").accounts("lab").groups("g").memberIds(members)));
   }
 }
