@@ -163,12 +163,7 @@ public final class StepAnswers {
     return Step.builder()
         .jobId(job.id())
         .stepId(stepId)
-        .request(
-            StepRequest.builder()
-                .cpuFrequencyMin(0)
-                .cpuFrequencyMax(0)
-                .cpuFrequencyGovernor(0)
-                .build())
+        .request(nothingAsked().build())
         .state(JobState.RUNNING)
         .name(name)
         .startTime(job.startTime())
@@ -176,6 +171,23 @@ public final class StepAnswers {
         .shares(shares)
         .taskCount(shares.size())
         .protocolVersion(job.request().submitProtocolVersion())
+        .build();
+  }
+
+  private static StepRequest.Builder nothingAsked() {
+    return StepRequest.builder().cpuFrequencyMin(0).cpuFrequencyMax(0).cpuFrequencyGovernor(0);
+  }
+
+  /** All that slurmctld keeps of a pending step's request: srun sends the rest again. */
+  private static StepRequest ofClient(StepRequest asked) {
+    return nothingAsked()
+        .host(asked.host())
+        .srunPid(asked.srunPid())
+        .submitLine(asked.submitLine())
+        .workDir(asked.workDir())
+        .standardError(asked.standardError())
+        .standardInput(asked.standardInput())
+        .standardOutput(asked.standardOutput())
         .build();
   }
 
@@ -189,12 +201,12 @@ public final class StepAnswers {
   }
 
   private static JobStepInfo info(ClusterState state, Requester requester, Job job, Step step) {
-    StepRequest asked = step.request();
     boolean waits = step.state() == JobState.PENDING;
+    StepRequest asked = waits ? ofClient(step.request()) : step.request();
     // the script and the extern step have all of the job, and have asked for nothing
     boolean follows = step.stepId() == BATCH || step.stepId() == EXTERN;
     // a numbered step has inherited at its creation, unless it asked for --gres=none
-    boolean settled = follows || step.stepId() < NoVal.NO_VAL - 4;
+    boolean settled = waits || follows || step.stepId() < NoVal.NO_VAL - 4;
     StepRequest tres = settled ? asked : StepTres.inForce(job.request(), asked);
     List<NodeName> nodes =
         waits

@@ -25,6 +25,8 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Step;
+import baton.controller.model.StepRequest;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.LiftedLimit;
@@ -32,6 +34,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Resources;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.JobResources;
+import baton.protocol.message.JobStepInfo;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.NodeResourceLayout;
@@ -43,6 +46,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import baton.protocol.type.StepId;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -579,6 +583,33 @@ class AnswersTest {
             .steps()
             .get(0)
             .container());
+  }
+
+  @Test
+  void aPendingStepShowsItsClientAndNoResources() {
+    Job job = running();
+    add(job.toBuilder().request(job.request().toBuilder().tresPerJob("gres/gpu:2").build()));
+    StepRequest asked =
+        StepRequest.builder().host("login").tresPerTask("cpu=1").cpusPerTres("gres/gpu:2").build();
+    long id = StepId.PENDING.value();
+    ClusterState state =
+        state()
+            .with(
+                Step.builder()
+                    .jobId(job.id())
+                    .stepId(id)
+                    .state(JobState.PENDING)
+                    .request(asked)
+                    .build());
+    JobStepInfo shown =
+        StepAnswers.of(state, asker(Release.V24_11, 0), job.id(), id, new Failures())
+            .orElseThrow()
+            .steps()
+            .get(0);
+    assertEquals("login", shown.srunHost());
+    assertNull(shown.tresPerStep());
+    assertNull(shown.tresPerTask());
+    assertNull(shown.cpusPerTres());
   }
 
   private long batchSteps(JobId asked) {
