@@ -574,6 +574,27 @@ final class ListedCausesTest {
     assertFalse(named.passAfter(steps.formatted("-n1")));
   }
 
+  @Test
+  void onlyARefusedComponentExcusesAnExtraJob() throws IOException {
+    Results extra = new Results("26.05", "JOBID|PARTITION;j...|main", "JOBID|PARTITION");
+    String steps =
+        "conf AccountingStorageEnforce=limits;root sacctmgr -i modify qos low set MaxJobs=0"
+            + ";a = bob srun %s;root squeue";
+    assertTrue(extra.passAfter(steps.formatted("-n1 : -n1 x (refused)")));
+    assertFalse(extra.passAfter(steps.formatted("-n1 : -n1 x")));
+    assertFalse(extra.passAfter(steps.formatted("-n1 x (refused)")));
+  }
+
+  @Test
+  void gpusPerSocketExcuseAStartOnlyForSeveralTasks() throws IOException {
+    Results start = earlyStart("26.05", "Resources");
+    String steps =
+        "conf NodeName=n1 Port=6821 Sockets=2 Gres=gpu:a100:2"
+            + ";a = bob sbatch --ntasks=%d --gpus-per-socket=2 x";
+    assertTrue(start.passAfter(steps.formatted(2)));
+    assertFalse(start.passAfter(steps.formatted(1)));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
