@@ -13,6 +13,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -23,6 +24,7 @@ import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -70,6 +72,25 @@ final class PartitionQueueTest {
     assertRuns("lazy", "n2", second);
     assertEquals(50, cluster.job(second).priority());
     assertEquals(names("lazy", "urgent"), cluster.job(second).request().partitions());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, RESOURCES, PRIORITY", "1500, NODE_NOT_AVAILABLE, RESOURCES"})
+  void aBusyNodeHidesThoseOfAJobInFrontOnlyIfItIsLargeEnough(
+      long memoryMiB, JobReason reason, JobReason behind) {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.set(0, nodes.get(0).toBuilder().realMemoryMiB(2000).build());
+    cluster.configure(config -> config.nodes(nodes));
+    cluster.register(NodeName.of("n1"), node -> node.realMemoryMiB(2000));
+    fill();
+    cluster.accepted(asking(20, "urgent"));
+    JobId waits =
+        cluster.accepted(asking(20, "main").shareMode(0).memoryPerCpu(false).memoryMiB(memoryMiB));
+    JobId later = cluster.accepted(asking(20, "main"));
+    cluster.schedule();
+    assertEquals(reason, cluster.job(waits).reason());
+    assertNotNull(cluster.job(waits).expectedStart());
+    assertEquals(behind, cluster.job(later).reason());
   }
 
   @Test

@@ -22,6 +22,7 @@ import baton.controller.model.resource.Resources;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.fit.PartitionMemory;
@@ -240,13 +241,16 @@ public final class NodeSelector {
 
   /**
    * True if another job has one of the open nodes, and either of the two does not share nodes.
-   * slurmctld then says {@code Resources}, even if the open nodes can never be enough.
+   * slurmctld then says {@code Resources}, even if the open nodes can never be enough. It does not
+   * look at nodes that are too small for the job.
    */
   private boolean findsBusyNodes(ReservedNodes kept) {
     return required.isEmpty()
         && pool.nodes().region(request, partition).nodes().stream()
             .filter(place -> pool.isOpen(place) && kept.isOpen(pool.nodes().at(place).name()))
             .filter(place -> !losesWholeNode(kept, pool.nodes().at(place).name()))
+            .filter(
+                place -> Feasibility.isLargeEnough(request, pool.nodes().at(place).definition()))
             .anyMatch(place -> pool.isTakenNow(place, exclusive));
   }
 
