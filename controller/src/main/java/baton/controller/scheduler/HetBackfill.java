@@ -1,5 +1,6 @@
 package baton.controller.scheduler;
 
+import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -210,18 +212,24 @@ final class HetBackfill {
 
   /**
    * The limit that a component's own place exceeds; null for none. slurmctld's backfill checks that
-   * for each component, whatever holds the others.
+   * for each component, whatever holds the others. The last partition that has a place decides.
    */
   private JobReason limitOfPlace(Job component) {
     if (!AccountingSettings.enforcesLimits(run.config()) || !SlotPolicy.hasBackfill(run.config())) {
       return null;
     }
-    Partition partition = lastPartition(component);
-    return reasons
-        .placeAlone(component, partition)
-        .map(nodes -> limits.refusal(component, partition, nodes))
-        .filter(StartLimits::isOnTres)
-        .orElse(null);
+    List<Partition> partitions = run.partitionsOf(component);
+    for (int i = partitions.size() - 1; i >= 0; i--) {
+      Partition partition = partitions.get(i);
+      Optional<Allocation> place = reasons.placeAlone(component, partition);
+      if (place.isPresent()) {
+        return place
+            .map(nodes -> limits.refusal(component, partition, nodes))
+            .filter(StartLimits::isOnTres)
+            .orElse(null);
+      }
+    }
+    return null;
   }
 
   private void tellLimit(List<HetPlacement.ComponentStart> found, JobReason limit) {

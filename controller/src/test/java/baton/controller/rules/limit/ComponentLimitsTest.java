@@ -7,7 +7,11 @@ import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,6 +37,21 @@ final class ComponentLimitsTest {
     assertEquals(
         List.of(JobReason.QOS_MAX_CPU_PER_JOB, JobReason.QOS_MAX_CPU_PER_JOB),
         reasons(1, job().shareMode(0), job().minCpus(2)));
+  }
+
+  @Test
+  void aLastPartitionWithoutAPlaceDoesNotHideTheLimit() {
+    Partition main = cluster.state().config().partitions().get(0);
+    NodeName drained = NodeName.of("n2");
+    Partition last =
+        Partition.builder().name(PartitionName.of("last")).members(List.of(drained)).build();
+    limited.configure(config -> config.partitions(List.of(main, last)));
+    limited.qos(qos -> qos.maxTresPerJob(TresAmounts.of("1=1")));
+    cluster.setNode(drained, NodeFlag.DRAIN.bit());
+    JobRequest.Builder whole = job().shareMode(0).partitions(List.of(main.name(), last.name()));
+    assertEquals(
+        List.of(JobReason.QOS_MAX_CPU_PER_JOB, JobReason.QOS_MAX_CPU_PER_JOB),
+        reasons(1, whole, job().minCpus(2)));
   }
 
   @Test
