@@ -178,7 +178,7 @@ final class MainScheduler {
   /** Neither limits nor access lists keep a component from leaving later jobs to backfill. */
   private void blockPartitionsOf(Job component) {
     for (Partition partition : JobQueue.byTier(snapshot, component)) {
-      if (!blocked.has(partition) && isQueuedIn(component, partition)) {
+      if (!blocked.has(partition) && partitionFilter.isQueuedIn(component, partition)) {
         blocked.block(partition);
       }
     }
@@ -206,7 +206,7 @@ final class MainScheduler {
     waiting.of(job).refused(entry, JobReason.RESERVATION, null);
     if (!backfill
         || MagneticReservations.of(job.request()) == null
-        || !isQueuedIn(job, entry.partition())
+        || !partitionFilter.isQueuedIn(job, entry.partition())
         || limits.refusal(entry) != null
         || limits.nodeLimit(entry) != null) {
       return;
@@ -217,12 +217,6 @@ final class MainScheduler {
     } else if (stage == Stage.SELECTION && partitionFilter.of(job, entry.partition()) == null) {
       blocked.blockReservedNodes(job.request());
     }
-  }
-
-  /** True if the partition admits the job, or only its access lists exclude it. */
-  private boolean isQueuedIn(Job job, Partition partition) {
-    return partitionFilter.of(job, partition) == null
-        || partitionFilter.exclusion(job, partition) != null;
   }
 
   /** Starts a job, or as many tasks of an array as can be. */
@@ -464,7 +458,7 @@ final class MainScheduler {
   private void waitForLimit(JobQueue.Entry entry, JobReason limit) {
     boolean comesLate = limit == JobReason.LICENSES || StartLimits.isOnTres(limit);
     if (!comesLate || partitionFilter.of(entry.job(), entry.partition()) != null) {
-      waiting.showLimit(entry.job(), limit);
+      waiting.showLimit(entry, limit);
       stayInLine(entry, limit, null);
       return;
     }
@@ -480,7 +474,7 @@ final class MainScheduler {
   /** A limit forbids what the selection has found, and so it does for all jobs like this one. */
   private void holdBack(JobQueue.Entry entry, JobReason limit) {
     heldBack.put(Held.of(entry), limit);
-    waiting.showLimit(entry.job(), limit);
+    waiting.showLimit(entry, limit);
     stayInLine(entry, limit, null);
     keepNamedNodes(entry);
   }

@@ -93,6 +93,11 @@ final class PartitionFilter {
         : new Exclusion(denial.reason(), admission.text(denial, candidate, partition));
   }
 
+  /** True if the partition admits the job, or only its access lists exclude it. */
+  boolean isQueuedIn(Job job, Partition partition) {
+    return of(job, partition) == null || exclusion(job, partition) != null;
+  }
+
   /**
    * Whether the job shows its partitions' reason instead of this one. slurmctld checks a partition
    * before accounting limits and licenses. Only an {@link Exclusion} comes later: after limits on

@@ -43,7 +43,11 @@ final class PendingJob {
 
   /** Of several partitions the one that was tried last; null if the job has only one. */
   PartitionName tried() {
-    return tried != null && job.request().partitions().size() > 1 ? tried.name() : null;
+    return tried != null && hasSeveralPartitions(job) ? tried.name() : null;
+  }
+
+  static boolean hasSeveralPartitions(Job job) {
+    return job.request().partitions().size() > 1;
   }
 
   /** A turn in a partition whose access lists exclude the job. It counts as a try. */

@@ -76,8 +76,12 @@ final class PendingJobs {
     of(entry.job()).refused(entry, shown.reason(), shown.text());
   }
 
-  void showLimit(Job job, JobReason limit) {
-    pendingReport.put(job, limit, null);
+  /** A turn that ends at a limit counts as a try, unless the partition does not queue the job. */
+  void showLimit(JobQueue.Entry entry, JobReason limit) {
+    Job job = entry.job();
+    boolean counts =
+        PendingJob.hasSeveralPartitions(job) && partitionFilter.isQueuedIn(job, entry.partition());
+    pendingReport.put(job, limit, null, null, null, counts ? entry.name() : null);
     PendingJob known = waiting.get(job.id());
     if (known != null && known.reason() == JobReason.RESERVATION) {
       known.denied(null, null); // from its turn in a MAGNETIC reservation that has not begun
@@ -88,7 +92,7 @@ final class PendingJobs {
    * Shows a limit, and returns what shows instead unless backfill confirms it; null for nothing.
    */
   PendingReasons.Shown showUnconfirmed(JobQueue.Entry entry, Stage stage, JobReason limit) {
-    showLimit(entry.job(), limit);
+    showLimit(entry, limit);
     PendingReasons.Shown otherwise = tellsReasons ? reasons.insteadOf(entry, stage, limit) : null;
     if (otherwise != null) {
       unconfirmed.add(new Limited(entry, limit, otherwise));
@@ -140,7 +144,7 @@ final class PendingJobs {
     if (later == null && arrays.isFull(job) && !preemptions.hasClaim(job)) {
       pendingReport.put(job, JobReason.ARRAY_TASK_LIMIT, null);
     } else if (later == null && behind.limit() != null) {
-      pendingReport.put(job, behind.limit(), null);
+      pendingReport.put(job, behind.limit(), null, null, null, behind.tried());
     } else {
       Instant start = later == null ? null : later.start();
       String nodes = later == null ? null : PendingReport.nodes(later.allocation());

@@ -52,14 +52,21 @@ public final class PendingReport {
   }
 
   /**
-   * A job that waits; what was told of it before is forgotten.
+   * A job that waits; this replaces what was told of it before.
    *
    * @param start when it is expected to start, or null
    * @param nodes where, or null
-   * @param tried which of its partitions was tried last, or null
+   * @param partition which of its partitions was tried last; null to keep the one told before
    */
   public void put(
-      Job job, JobReason reason, String text, Instant start, String nodes, PartitionName tried) {
+      Job job,
+      JobReason reason,
+      String text,
+      Instant start,
+      String nodes,
+      PartitionName partition) {
+    JobWait before = partition == null ? told.get(job.id()) : null;
+    PartitionName tried = before == null ? partition : before.partition();
     boolean same =
         job.reason() == reason
             && Objects.equals(job.stateDescription(), text)
