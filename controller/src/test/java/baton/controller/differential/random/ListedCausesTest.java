@@ -595,6 +595,55 @@ final class ListedCausesTest {
     assertFalse(start.passAfter(steps.formatted(1)));
   }
 
+  @Test
+  void onlyTheFullSizeFactorShowsAnOverflow() throws IOException {
+    String size = "JOBID|JOBSIZE;{a}|";
+    String steps = "conf PriorityFavorSmall=%s;conf PriorityWeightJobSize=%d;a = bob sbatch x";
+    Results smaller = new Results("24.11", size + "1000", size + "167");
+    assertTrue(smaller.passAfter(steps.formatted("YES", 1000)));
+    assertFalse(smaller.passAfter(steps.formatted("YES", 10000)));
+    assertFalse(smaller.passAfter(steps.formatted("NO", 1000)));
+  }
+
+  @Test
+  void onlyAnOversizedJobInFrontExcusesAnotherRefusalOfImmediate() throws IOException {
+    String error = "stderr: srun: error: Unable to allocate resources: ";
+    Results refusals =
+        new Results(
+            "24.11",
+            error + "Immediate execution impossible, insufficient priority",
+            error + "Requested partition configuration not available now");
+    String steps =
+        "conf PriorityFavorSmall=YES;conf PriorityWeightJobSize=1000"
+            + ";a = bob sbatch --ntasks=%d x;bob srun --immediate x";
+    assertTrue(refusals.passAfter(steps.formatted(16)));
+    assertFalse(refusals.passAfter(steps.formatted(2)));
+  }
+
+  @Test
+  void newGpusExcuseFewerNodesOnlyAfterAnotherUpdate() throws IOException {
+    String ours = STATES + "RUNNING|n[1-2]|None";
+    String theirs = STATES + "RUNNING|n1|None";
+    String steps =
+        "a = bob sbatch --ntasks=3 --gpus-per-task=1 x;root scontrol update JobId={a} Gres=gpu:2";
+    String released = steps + ";bob scontrol release {a}";
+    assertTrue(new Results("24.11", theirs, ours).passAfter(released));
+    assertFalse(new Results("24.11", theirs, ours).passAfter(steps));
+    assertFalse(new Results("26.05", theirs, ours).passAfter(released));
+  }
+
+  @Test
+  void onlyABarredUpdateExcusesMoreNodesAfterARestart() throws IOException {
+    String job = "JobId={a} JobName=x;   JobState=PENDING NumNodes=";
+    Results fewer = new Results("24.11", job + "3", job + "2-2");
+    String restart = ";event restart controller";
+    String barred = refused("NumNodes=2", "Requested partition configuration not available now");
+    assertTrue(fewer.passAfter(barred + restart));
+    assertFalse(fewer.passAfter(barred));
+    assertFalse(
+        fewer.passAfter("a = bob sbatch x;bob scontrol update JobId={a} NumNodes=2" + restart));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
