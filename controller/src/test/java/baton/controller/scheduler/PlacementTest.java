@@ -137,6 +137,27 @@ final class PlacementTest {
     assertEquals("n[1-4]", placed(id));
   }
 
+  /** Such a start ignores the tree, so the search must not give up on the job's switches. */
+  @Test
+  void busyNodesGiveALaterStartAfterAnyNumberOfFailedTries() {
+    use("24.11", TREE);
+    cluster.configure(config -> config.schedulerParameters("bf_busy_nodes"));
+    for (int minutes = 10; minutes <= 200; minutes += 10) {
+      JobId unused = cluster.accepted(nodes(1).timeLimitMinutes(minutes));
+    }
+    cluster.schedule();
+    Job job =
+        cluster.job(
+            cluster.accepted(nodes(12).minCpus(48).nodeSwitches(1).waitForSwitchesSeconds(60)));
+    Partition main = cluster.state().config().partitions().get(0);
+    NodePool triesEachEnd = NodePool.exhaustive(cluster.state(), cluster.now());
+    BackfillSchedule.PlannedStart place =
+        new BackfillSchedule(cluster.state(), triesEachEnd, cluster.now(), Duration.ofDays(1))
+            .place(job, main, RequestShape.of(job, main), true);
+    assertNotNull(place);
+    assertEquals(200, Duration.between(cluster.now(), place.start()).toMinutes());
+  }
+
   @Test
   void aHeldJobsWaitBeginsAtItsRelease() {
     use("24.11", TREE);

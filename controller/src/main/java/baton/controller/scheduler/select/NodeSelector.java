@@ -40,6 +40,7 @@ import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.placement.Misfit;
 import baton.controller.rules.placement.NodeCounts;
+import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.Topologies;
@@ -190,9 +191,15 @@ public final class NodeSelector {
     return new Selected(null, JobReason.RESOURCES, explains ? misfit.text() : null);
   }
 
-  /** True if not even an idle partition meets the job's {@code --switches}, for which it waits. */
+  /**
+   * True if not even an idle partition meets the job's {@code --switches}, for which it waits. That
+   * says nothing about a later start by another method, as under bf_busy_nodes.
+   */
   public static boolean needsMoreSwitches(NodePool pool, Job job, Partition partition) {
+    PlacementPolicy policy = pool.nodes().placement;
     return job.request().nodeSwitches() > 0
+        && policy.method(job.request(), partition, true)
+            == policy.method(job.request(), partition, false)
         && Topologies.of(pool.nodes().snapshot(), partition) instanceof SwitchTree
         && !SwitchWait.isOver(job, pool.nodes().now())
         && find(pool.idle(), asked(pool, job, partition), partition, ReservedNodes.NONE) == null;
