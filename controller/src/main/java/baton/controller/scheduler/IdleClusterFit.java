@@ -9,6 +9,7 @@ import baton.controller.rules.limit.StartLimits;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,9 +18,16 @@ import java.util.Optional;
 final class IdleClusterFit implements StartLimits.Prospect {
   private final NodePool idle;
   private final Map<Key, Optional<Allocation>> known = new HashMap<>();
+  private final Map<Without, Optional<Allocation>> knownWithout = new HashMap<>();
 
   /** Limits narrow a range of nodes, so equal requests may get different allocations. */
-  private record Key(RequestShape shape, AssociationId association, QosId qos) {}
+  private record Key(RequestShape shape, AssociationId association, QosId qos) {
+    static Key of(Job job, Partition partition) {
+      return new Key(RequestShape.of(job, partition), job.associationId(), job.qosId());
+    }
+  }
+
+  private record Without(Key key, BitSet awaited) {}
 
   IdleClusterFit(NodePool pool) {
     this.idle = pool.idle();
@@ -28,7 +36,20 @@ final class IdleClusterFit implements StartLimits.Prospect {
   @Override
   public Optional<Allocation> of(Job job, Partition partition) {
     return known.computeIfAbsent(
-        new Key(RequestShape.of(job, partition), job.associationId(), job.qosId()),
+        Key.of(job, partition),
         key -> Optional.ofNullable(NodeSelector.find(idle, job, partition)));
+  }
+
+  /**
+   * The same without the nodes that jobs in front await, and within what reservations leave.
+   *
+   * @param fromNow the pool for the job's time, if it started now
+   */
+  Optional<Allocation> without(BitSet awaited, NodePool fromNow, Job job, Partition partition) {
+    return knownWithout.computeIfAbsent(
+        new Without(Key.of(job, partition), awaited),
+        key ->
+            Optional.ofNullable(
+                NodeSelector.findOnceFree(fromNow.without(awaited), job, partition)));
   }
 }

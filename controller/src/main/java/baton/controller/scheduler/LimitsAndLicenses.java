@@ -20,6 +20,7 @@ import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,9 +98,19 @@ final class LimitsAndLicenses {
     return licenses.grant(job, now.plus(RequestShape.time(job, partition)));
   }
 
-  /** The limit that will probably hold the job once nodes are free. */
-  Optional<JobReason> likelyLimit(JobQueue.Entry entry) {
-    return limits.ofProspect(entry.job(), entry.partition());
+  /**
+   * The limit that will probably hold the job once nodes are free. Awaited and reserved nodes count
+   * only if the others can never be enough.
+   */
+  Optional<JobReason> likelyLimit(JobQueue.Entry entry, NodePool fromNow, BitSet awaited) {
+    Job job = entry.job();
+    Partition partition = entry.partition();
+    Optional<JobReason> limit = limits.ofProspect(job, partition);
+    if (limit.isEmpty() || (awaited.isEmpty() && snapshot.reservations().isEmpty())) {
+      return limit;
+    }
+    Allocation open = idle.without(awaited, fromNow, job, partition).orElse(null);
+    return open == null || limits.of(job, partition, open) != null ? limit : Optional.empty();
   }
 
   /**

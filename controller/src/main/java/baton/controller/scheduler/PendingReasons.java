@@ -236,13 +236,12 @@ final class PendingReasons {
                     || schedule.place(entry.asked(), entry.partition(), shape, true) != null);
   }
 
-  /** The nodes that backfill would find for a component by itself. Nothing is kept for it. */
-  Optional<Allocation> placeAlone(Job component, Partition partition) {
+  /** The nodes that backfill would find for a job by itself. Nothing is kept for it. */
+  Optional<Allocation> placeAlone(Job job, Partition partition) {
     return ownPlaces.computeIfAbsent(
-        RequestShape.of(component, partition),
+        RequestShape.of(job, partition),
         shape ->
-            Optional.ofNullable(
-                    maySearch() ? schedule.place(component, partition, shape, true) : null)
+            Optional.ofNullable(maySearch() ? schedule.place(job, partition, shape, true) : null)
                 .map(BackfillSchedule.PlannedStart::allocation));
   }
 

@@ -206,8 +206,9 @@ public final class NodePool {
         : new NodePool(nodes, from, until.plus(time), heldAt, closed, absent);
   }
 
+  /** True for a slot. An idle pool stands for a start instead. */
   boolean beginsLater() {
-    return from.isAfter(nodes.now());
+    return from.isAfter(nodes.now()) && !isIdle();
   }
 
   boolean beginsBefore(Instant moment) {

@@ -325,7 +325,12 @@ public final class NodeSelector {
     return find(pool, job, partition, pool.reserved(job, partition));
   }
 
-  /** The same within what reservations leave at another time. */
+  /** The same if no job ran. Unlike in an idle pool, closed and reserved nodes stay so. */
+  public static Allocation findOnceFree(NodePool pool, Job job, Partition partition) {
+    return find(pool.idle().without(pool.closed()), job, partition, pool.reserved(job, partition));
+  }
+
+  /** What a job can have within what reservations leave at another time. */
   public static Allocation find(
       NodePool pool, Job job, Partition partition, ReservedNodes reserved) {
     NodeSelector selector =

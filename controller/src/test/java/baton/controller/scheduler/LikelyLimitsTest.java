@@ -1,0 +1,101 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.limit.LimitedCluster;
+import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A limit that only the large node n1 exceeds must not hold a job that would get n2. */
+final class LikelyLimitsTest {
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"reserved", "awaited", "confined", "busy"})
+  void aJobThatCannotGetTheLargeNodeKeepsItsTurn(String how) {
+    enlargeFirstNode(0);
+    switch (how) {
+      case "reserved" -> reserve("n1");
+      case "confined" -> reserve("n2");
+      case "busy" -> cluster.accepted(fillingFirstNode().timeLimitMinutes(300));
+      default -> {
+        cluster.accepted(fillingFirstNode().timeLimitMinutes(5));
+        cluster.accepted(fillingFirstNode());
+      }
+    }
+    String reservation = how.equals("confined") ? "one" : null;
+    cluster.accepted(job().requiredNodes("n2").reservation(reservation));
+    cluster.schedule();
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=4")));
+    JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE).reservation(reservation));
+    JobId later = cluster.accepted(job().timeLimitMinutes(600).reservation(reservation));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(JobState.PENDING, cluster.job(later).state());
+      assertEquals(JobReason.RESOURCES, cluster.job(whole).reason());
+    }
+  }
+
+  @Test
+  void selectLinearJudgesTheNodeOfTheLowestWeight() {
+    enlargeFirstNode(100);
+    cluster.configure(
+        config ->
+            config
+                .selectType("select/linear")
+                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("2=1500")));
+    JobId id = cluster.accepted(job().memoryPerCpu(false).memoryMiB(0));
+    cluster.schedule();
+    assertEquals(JobReason.NONE, cluster.job(id).reason());
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  private static JobRequest.Builder job() {
+    return Fixture.batch().timeLimitMinutes(10);
+  }
+
+  private static JobRequest.Builder fillingFirstNode() {
+    return job().requiredNodes("n1").memoryPerCpu(false).memoryMiB(2000);
+  }
+
+  private void enlargeFirstNode(long weight) {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    NodeDefinition first = nodes.get(0);
+    int cores = first.coresPerSocket() * 2;
+    nodes.set(
+        0,
+        first.toBuilder().cpus(8).coresPerSocket(cores).realMemoryMiB(2000).weight(weight).build());
+    cluster.configure(config -> config.nodes(nodes));
+    cluster.register(
+        NodeName.of("n1"), node -> node.cpus(8).coresPerSocket(cores).realMemoryMiB(2000));
+  }
+
+  private void reserve(String nodes) {
+    ReservationChanges.Builder one =
+        ReservationChanges.builder()
+            .name("one")
+            .users("alice")
+            .nodes(nodes)
+            .start(cluster.now())
+            .durationMinutes(6000);
+    UpdateReservation.Builder create = UpdateReservation.builder().create(true);
+    cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(one.build()).build());
+  }
+}
