@@ -203,12 +203,12 @@ final class MainScheduler {
    */
   private void awaitReservation(JobQueue.Entry entry) {
     Job job = entry.job();
+    boolean isDrawn = MagneticReservations.of(job.request()) != null;
+    if (isDrawn && !partitionFilter.isQueuedIn(job, entry.partition())) {
+      return; // a reservation draws in only queued jobs, so the partition's reason stays
+    }
     waiting.of(job).refused(entry, JobReason.RESERVATION, null);
-    if (!backfill
-        || MagneticReservations.of(job.request()) == null
-        || !partitionFilter.isQueuedIn(job, entry.partition())
-        || limits.refusal(entry) != null
-        || limits.nodeLimit(entry) != null) {
+    if (!backfill || !isDrawn || limits.refusal(entry) != null || limits.nodeLimit(entry) != null) {
       return;
     }
     Stage stage = enter(entry);

@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.command.RequeueJob;
@@ -12,7 +13,10 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.ReservationFlag;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -89,6 +93,23 @@ final class StartOrderTest {
     assertEquals(node, cluster.job(id).batchHost().value());
   }
 
+  @ParameterizedTest
+  @CsvSource({"sched/builtin, true", "sched/backfill, false"})
+  void inOrderOfSubmissionTheLastPartitionJudgesAnUpdate(String scheduler, boolean warns) {
+    Partition open = cluster.state().config().partitions().get(0);
+    Partition closed = open.toBuilder().name(PartitionName.of("closed")).allowGroups("bob").build();
+    cluster.configure(
+        config ->
+            config.release("22.05").schedulerType(scheduler).partitions(List.of(open, closed)));
+    JobId id = cluster.accepted(Fixture.batch().partitions(List.of(open.name(), closed.name())));
+    assertEquals(
+        warns
+            ? new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE)
+            : Reply.ACCEPTED,
+        cluster.update(id, JobChanges.builder().comment("x")));
+    assertEquals("x", cluster.job(id).request().comment());
+  }
+
   @Test
   void onlyBackfillUsesTheNodesOfAFutureMagneticReservation() {
     reserveFirstNode(3600);
@@ -98,6 +119,20 @@ final class StartOrderTest {
     assertEquals(1, cluster.schedule().backfilled());
     assertEquals("n2", cluster.job(first).batchHost().value());
     assertEquals("n1", cluster.job(second).batchHost().value());
+  }
+
+  @Test
+  void aFutureMagneticReservationDoesNotHideAPartitionsLimit() {
+    reserveFirstNode(3600);
+    JobId id = cluster.accepted(everything().maxNodes(2).userName("alice").timeLimitMinutes(10));
+    cluster.configure(
+        config ->
+            config.partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().maxNodes(1).build())
+                    .toList()));
+    cluster.schedule();
+    assertEquals(JobReason.PARTITION_NODE_LIMIT, cluster.job(id).reason());
   }
 
   @Test

@@ -24,6 +24,7 @@ import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.partition.TierOrder;
+import baton.controller.rules.priority.FifoOrder;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -169,7 +170,7 @@ final class NewPartitions {
 
   /**
    * slurmctld checks an update only against the partition that it last visited for the job. Its
-   * schedulers visit all in which the job is queued.
+   * schedulers visit all in which the job is queued, and under {@link FifoOrder} the others too.
    */
   private static PartitionName judging(Change change, Job before, Job job) {
     List<PartitionName> names = TierOrder.tried(job);
@@ -182,8 +183,9 @@ final class NewPartitions {
     if (names.size() < 2 || !isQueued || !names.equals(TierOrder.tried(before))) {
       return job.partition();
     }
+    boolean visitsAll = FifoOrder.applies(change.state());
     return names.stream()
-        .filter(name -> isQueuedIn(change, before, name))
+        .filter(name -> visitsAll || isQueuedIn(change, before, name))
         .reduce((earlier, later) -> later)
         .orElse(names.get(names.size() - 1));
   }

@@ -1,14 +1,12 @@
 package baton.controller.scheduler.queue;
 
 import baton.controller.fault.Failures;
-import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.ExpeditedRequeue;
@@ -17,11 +15,11 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.TierOrder;
+import baton.controller.rules.priority.FifoOrder;
 import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.select.ExpectedTimes;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,7 +112,7 @@ public final class JobQueue {
       ClusterState snapshot, Collection<Job> jobs, Instant now, Failures failures) {
     Multifactor factors =
         Multifactor.isConfigured(snapshot.config()) ? Multifactor.of(snapshot) : null;
-    boolean fifo = isFifo(snapshot);
+    boolean fifo = FifoOrder.applies(snapshot);
     MagneticReservations magnetic = fifo ? null : MagneticReservations.of(snapshot);
     ExtraFilter extra = new ExtraFilter(snapshot);
     List<Entry> waiting = new ArrayList<>();
@@ -132,16 +130,6 @@ public final class JobQueue {
     }
     waiting.sort(fifo ? oldestFirst(snapshot) : JobQueue::compare);
     return PreemptorsFirst.order(snapshot, waiting, now);
-  }
-
-  /** True if slurmctld goes through its job list unsorted, ignoring priorities and MAGNETIC. */
-  private static boolean isFifo(ClusterState snapshot) {
-    ClusterConfig config = snapshot.config();
-    return config.schedulerType().endsWith("builtin")
-        && !Multifactor.isConfigured(config)
-        && Behaviour.BUILTIN_SCHEDULER_MAY_BE_FIFO.in(EmulatedRelease.of(config))
-        && snapshot.partitions().values().stream().map(Partition::priorityTier).distinct().count()
-            == 1;
   }
 
   /** Ids above the next one were given out before the ids wrapped. */

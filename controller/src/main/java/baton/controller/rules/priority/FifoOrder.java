@@ -1,0 +1,26 @@
+package baton.controller.rules.priority;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Partition;
+import baton.controller.rules.EmulatedRelease;
+import baton.protocol.type.Behaviour;
+
+/**
+ * The mode in which slurmctld's scheduler builds no queue. It goes through its job list unsorted,
+ * and through all partitions of each job, ignoring priorities and MAGNETIC.
+ *
+ * <p>Source of the behaviour: 22.05 src/slurmctld/job_scheduler.c.
+ */
+public final class FifoOrder {
+  private FifoOrder() {}
+
+  public static boolean applies(ClusterState state) {
+    ClusterConfig config = state.config();
+    return config.schedulerType().endsWith("builtin")
+        && !Multifactor.isConfigured(config)
+        && Behaviour.BUILTIN_SCHEDULER_MAY_BE_FIFO.in(EmulatedRelease.of(config))
+        && state.partitions().values().stream().map(Partition::priorityTier).distinct().count()
+            == 1;
+  }
+}
