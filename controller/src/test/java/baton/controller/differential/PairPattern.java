@@ -11,6 +11,9 @@ public final class PairPattern {
   /** Stands for a field that one side did not print. */
   public static final String ABSENT = "ABSENT";
 
+  /** Stands for a field that slurmctld printed in fewer records of one name than Baton. */
+  public static final String NO_MORE = "NO_MORE";
+
   private static final String ANY = "ANY ";
   private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
 

@@ -141,10 +141,11 @@ final class Comparison {
     List<String> equated = new ArrayList<>();
     for (String field : ours) {
       Deque<String> partners = unpaired.get(Fields.nameOf(field));
-      if (partners != null) {
-        String partner = partners.isEmpty() ? field : partners.remove();
+      String missing = partners == null ? PairPattern.ABSENT : PairPattern.NO_MORE;
+      if (partners != null && !partners.isEmpty()) {
+        String partner = partners.remove();
         equated.add(partner.equals(field) || accepts(partner, field, agreed) ? partner : field);
-      } else if (!accepts(PairPattern.ABSENT, field, agreed)) {
+      } else if (!accepts(missing, field, agreed)) {
         equated.add(field);
       }
     }
@@ -152,7 +153,8 @@ final class Comparison {
   }
 
   private boolean accepts(String theirs, String ours, Map<String, List<String>> agreed) {
-    String field = theirs.equals(PairPattern.ABSENT) ? ours : theirs;
+    boolean isMissing = theirs.equals(PairPattern.ABSENT) || theirs.equals(PairPattern.NO_MORE);
+    String field = isMissing ? ours : theirs;
     return accepted.acceptsInstead(
         linesFor(field),
         new Pair(theirs, ours, agreed.getOrDefault(Fields.recordOf(field), List.of()), output));

@@ -54,6 +54,16 @@ final class ComparisonTest {
   }
 
   @Test
+  void aRowMayAcceptAFurtherRecordOfOneName() throws IOException {
+    row("*", "NO_MORE => State=RUNNING");
+    String requeued = "Id|State;{a}|REQUEUED";
+    assertTrue(accepts(requeued, requeued + ";{a}|RUNNING"));
+    assertFalse(accepts(requeued, "Id|State;{a}|RUNNING;{a}|REQUEUED"));
+    assertFalse(accepts(requeued, requeued + ";{b}|RUNNING"));
+    assertFalse(accepts(requeued + ";{a}|RUNNING", requeued));
+  }
+
+  @Test
   void onlyARowAboutOrderAcceptsAnotherOrder() throws IOException {
     String sorted = "Id|State;{a}_1|PENDING;{a}_2|PENDING";
     String reversed = "Id|State;{a}_2|PENDING;{a}_1|PENDING";

@@ -66,6 +66,38 @@ final class ListedCausesTest {
   }
 
   @Test
+  void anUnrecordedRunExcusesNoEarlierRecordThatStaysOpen() throws IOException {
+    String steps =
+        "a = bob sbatch --nodes=2 x;root scontrol update JobId={a} NumNodes=1"
+            + ";bob scontrol requeue {a};%sroot sacct -P %s-X";
+    String start = "root scontrol update JobId={a} StartTime=now;";
+    String resized = "JobID|State;{a}|RESIZING";
+    String theirs = resized + ";{a}|REQUEUED";
+    Results further = new Results("22.05", theirs, theirs + ";{a}|RUNNING");
+    Results instead = new Results("22.05", theirs, resized + ";{a}|RUNNING");
+    assertTrue(further.passAfter(steps.formatted(start, "-D ")));
+    assertFalse(further.passAfter(steps.formatted("", "-D ")));
+    assertTrue(instead.passAfter(steps.formatted(start, "")));
+    assertFalse(instead.passAfter(steps.formatted("", "")));
+    assertFalse(instead.passAfter(steps.formatted(start, "-D ")));
+  }
+
+  @Test
+  void aNewWallLimitExcusesOnlyTheRecordOfTheLastRun() throws IOException {
+    String steps =
+        "conf AccountingStorageEnforce=limits;%s;%s;root scontrol requeue {a};root sacct -P -D -X";
+    String job = "a = bob sbatch x";
+    String limit = "root sacctmgr -i modify user bob set MaxWall=10";
+    String runs = "JobID|State|Timelimit;{a}|REQUEUED|%s:00;{a}|PENDING|%s:00";
+    String theirs = runs.formatted("00:10", "00:10");
+    Results last = new Results("24.11", theirs, runs.formatted("01:00", "00:10"));
+    Results both = new Results("24.11", theirs, runs.formatted("01:00", "01:00"));
+    assertTrue(last.passAfter(steps.formatted(job, limit)));
+    assertFalse(last.passAfter(steps.formatted(limit, job)));
+    assertFalse(both.passAfter(steps.formatted(job, limit)));
+  }
+
+  @Test
   void socketMemoryExcusesAStartOnlyOnSeveralSockets() throws IOException {
     Results start = earlyStart("24.11", "Resources");
     String steps =
