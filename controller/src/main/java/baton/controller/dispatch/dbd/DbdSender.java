@@ -9,7 +9,10 @@ import baton.controller.journal.ClusterLog;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.accounting.PackedMessages;
+import baton.protocol.message.AccountedJob;
+import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobId;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdJobSuspend;
@@ -141,10 +144,40 @@ final class DbdSender {
         suspensions.answered();
       }
     } else if (next.size() == 1) {
-      answers.take(first, session.call(packed(first)));
+      answers.take(first, sendAlone(first));
     } else {
       together(next, answers);
     }
+  }
+
+  /**
+   * Without an index, slurmdbd looks for the record that a resize ends under the time of that
+   * resize, and leaves the right one open for ever. The index is missing if the job was resized
+   * before slurmdbd had answered its start.
+   */
+  private Bytes sendAlone(DbdMessage message) throws IOException {
+    DbdJobComplete end = resizeWithoutIndex(message);
+    if (end == null) {
+      return session.call(packed(message));
+    }
+    long index =
+        StoredRecords.find(
+                session, log.state().config().clusterName(), end.jobId(), end.submitTime())
+            .map(AccountedJob::databaseIndex)
+            .orElse(0L);
+    Message indexed =
+        new Message(MessageType.DBD_JOB_COMPLETE, end.toBuilder().databaseIndex(index).build());
+    return session.call(PersistentMessage.encode(indexed, session.release()));
+  }
+
+  private DbdJobComplete resizeWithoutIndex(DbdMessage message) {
+    boolean isEnd = PackedMessages.type(message).orElse(null) == MessageType.DBD_JOB_COMPLETE;
+    return isEnd
+            && body(message) instanceof DbdJobComplete end
+            && end.databaseIndex() == 0
+            && end.jobState() == JobFlag.RESIZING.bit()
+        ? end
+        : null;
   }
 
   private void commit(Answers answers) throws IOException {
@@ -164,12 +197,12 @@ final class DbdSender {
     }
   }
 
-  /** As many as go together; one that suspends a job or lets it go on goes alone. */
+  /** As many as go together; one that may need a query first goes alone. */
   private List<DbdMessage> next(ClusterState state) {
     List<DbdMessage> next = new ArrayList<>();
     long bytes = 0;
     for (DbdMessage message : state.dbdMessages().values()) {
-      boolean alone = isSuspension(message);
+      boolean alone = isSuspension(message) || resizeWithoutIndex(message) != null;
       bytes += message.message().length();
       if (next.size() == most || (!next.isEmpty() && (alone || bytes > MOST_BYTES))) {
         break;
@@ -267,7 +300,7 @@ final class DbdSender {
         if (!isHopeless(message, "error " + code, code) || !takesAnother(message)) {
           return false;
         }
-        code = code(message, session.call(packed(message)));
+        code = code(message, sendAlone(message));
         refusals = 0;
       }
       if (code != 0 && takesWithoutCommandLine(message)) {

@@ -1,15 +1,9 @@
 package baton.controller.dispatch.dbd;
 
 import baton.protocol.message.AccountedJob;
-import baton.protocol.message.DbdJobList;
 import baton.protocol.message.DbdJobSuspend;
-import baton.protocol.message.JobCondition;
-import baton.protocol.message.MessageType;
-import baton.protocol.message.SelectedStep;
-import baton.protocol.message.StepId;
-import baton.protocol.net.frame.Message;
 import java.io.IOException;
-import java.util.List;
+import java.util.Optional;
 
 /**
  * Ensures that a suspend or resume is reported once: slurmdbd subtracts successive times, so a
@@ -34,20 +28,9 @@ final class DbdSuspensions {
     if (certain) {
       return false;
     }
-    SelectedStep job =
-        SelectedStep.builder().stepId(StepId.builder().jobId(message.jobId()).build()).build();
-    JobCondition condition =
-        JobCondition.builder().clusters(List.of(cluster)).steps(List.of(job)).build();
-    Message answer = session.call(new Message(MessageType.DBD_GET_JOBS_COND, condition));
-    if (!(answer.body() instanceof DbdJobList told) || told.jobs() == null) {
-      throw DbdSession.refusal("the query for job " + message.jobId(), answer);
-    }
+    Optional<AccountedJob> record =
+        StoredRecords.find(session, cluster, message.jobId(), message.submitTime());
     certain = true;
-    for (AccountedJob record : told.jobs()) {
-      if (record.submitTime() == message.submitTime()) {
-        return record.state() == message.jobState();
-      }
-    }
-    return false;
+    return record.isPresent() && record.get().state() == message.jobState();
   }
 }

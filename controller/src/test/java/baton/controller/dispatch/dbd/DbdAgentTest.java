@@ -36,13 +36,17 @@ import baton.controller.model.TresKind;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.message.AccountedJob;
 import baton.protocol.message.AccountingUpdate;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.CoordinatorRecord;
+import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobHeavy;
+import baton.protocol.message.DbdJobList;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdStepStart;
 import baton.protocol.message.MessageType;
@@ -283,6 +287,28 @@ class DbdAgentTest {
                     told.body() instanceof DbdStepStart one
                         && "large".equals(one.name())
                         && one.submitLine() == null));
+  }
+
+  @Test
+  void aResizeBeforeSlurmdbdsAnswerEndsTheRightRecord() {
+    JobId job = submit();
+    cancel(job);
+    DbdJobComplete resize =
+        DbdJobComplete.builder().jobId(job).jobState(JobFlag.RESIZING.bit()).submitTime(50).build();
+    DbdMessage end =
+        packed(log.state().facts().lastDbdMessage(), MessageType.DBD_JOB_COMPLETE, resize);
+    log.show(state -> state.dbdMessages().contains(end.id()) ? state.with(end) : state);
+    AccountedJob earlier =
+        AccountedJob.builder().jobId(job).submitTime(40).databaseIndex(6).build();
+    AccountedJob open = earlier.toBuilder().submitTime(50).databaseIndex(7).build();
+    slurmdbd.jobs = DbdJobList.builder().jobs(List.of(earlier, open)).build();
+    work();
+    List<MessageType> types = slurmdbd.told.stream().map(Message::type).toList();
+    assertEquals(
+        resize.toBuilder().databaseIndex(7).build(),
+        slurmdbd.told.get(types.indexOf(MessageType.DBD_JOB_COMPLETE)).body());
+    assertTrue(
+        types.indexOf(MessageType.DBD_JOB_START) < types.indexOf(MessageType.DBD_GET_JOBS_COND));
   }
 
   private static DbdMessage packed(DbdMessageId id, MessageType type, Object body) {
