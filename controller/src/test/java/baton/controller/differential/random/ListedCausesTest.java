@@ -676,6 +676,31 @@ final class ListedCausesTest {
         fewer.passAfter("a = bob sbatch x;bob scontrol update JobId={a} NumNodes=2" + restart));
   }
 
+  @Test
+  void onlyAJobWithAnExcludedAccountExcusesAnotherNode() throws IOException {
+    String jobs = STATES + "PENDING||%s;{b}|RUNNING|%s|None";
+    String steps =
+        "conf PartitionName=short DenyAccounts=arts;a = bob sbatch -p short x;b = bob sbatch x";
+    String excluded = "Job's account not permitted to use this partition";
+    assertTrue(
+        new Results("22.05", jobs.formatted(excluded, "n2"), jobs.formatted(excluded, "n1"))
+            .passAfter(steps));
+    assertFalse(
+        new Results("22.05", jobs.formatted("Resources", "n2"), jobs.formatted("Resources", "n1"))
+            .passAfter(steps));
+  }
+
+  @Test
+  void aNodeMayLackItsOwnerOnlyFromAnUpdateUntilARestart() throws IOException {
+    String node = "NodeName=n1 Arch=x86_64;   CPUAlloc=1 Owner=";
+    Results owner = new Results("22.05", node + "N/A", node + "alice(2001)");
+    String job = "a = alice sbatch x";
+    String update = "root scontrol update PartitionName=main ExclusiveUser=YES";
+    assertTrue(owner.passAfter(job + ";" + update));
+    assertFalse(owner.passAfter(update + ";" + job));
+    assertFalse(owner.passAfter(job + ";" + update + ";event restart controller"));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
