@@ -618,6 +618,45 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aRefusedComponentExcusesNoOtherLostJob() throws IOException {
+    String limit = "root sacctmgr -i modify qos normal set MaxTRESPerJob=mem=1000;";
+    String refused = "c = alice programs/in-background srun --hold -n1 : -n2 x (refused);";
+    String steps = "conf AccountingStorageEnforce=limits;%sbob srun --jobid={a} x;root squeue";
+    Results pending = new Results("26.05", "JOBID|STATE;j...|PENDING", "JOBID|STATE");
+    assertTrue(pending.passAfter(steps.formatted(limit + refused)));
+    assertFalse(pending.passAfter(steps.formatted(refused + limit)));
+    assertFalse(pending.passAfter(steps.formatted(limit + refused + "bob sbatch x;")));
+    Results running = new Results("26.05", "JOBID|STATE;j...|RUNNING", "JOBID|STATE");
+    assertFalse(running.passAfter(steps.formatted(limit + refused)));
+  }
+
+  @Test
+  void aForgottenMaxMemPerCpuExcusesMoreCpusOnlyForMuchMemory() throws IOException {
+    String job = "JobId={a} JobName=x;   MinCPUsNode=";
+    Results more = new Results("22.05", job + "1", job + "4");
+    String steps =
+        "conf DefMemPerCPU=%s;root scontrol update PartitionName=main MaxMemPerCPU=500"
+            + ";event restart controller;a = alice sbatch %s x;b = bob sbatch --mem=1G x";
+    assertTrue(more.passAfter(steps.formatted("100", "--mem=1G")));
+    assertTrue(more.passAfter(steps.formatted("", "--time=60")));
+    assertFalse(more.passAfter(steps.formatted("100", "--time=60")));
+    assertFalse(more.passAfter(steps.formatted(";conf DefMemPerNode=500", "--time=60")));
+  }
+
+  @Test
+  void aRebootExcusesAnotherOrderOnlyOfAWideJobAndALaterOne() throws IOException {
+    String header = "ARRAY_JOB_ID|PARTITION;";
+    Results order =
+        new Results("24.11", header + "{c}|main;{d}|main", header + "{d}|main;{c}|main");
+    String steps =
+        "b = bob sbatch --nodes=2 x;c = bob sbatch %s x;d = bob sbatch %s x"
+            + ";event reboot n1;root squeue";
+    assertTrue(order.passAfter(steps.formatted("--nodes=2", "--kill-on-invalid-dep=yes")));
+    assertFalse(order.passAfter(steps.formatted("--nodes=1", "--time=5")));
+    assertFalse(order.passAfter(steps.formatted("--nodes=2", "--begin=now+1hour")));
+  }
+
+  @Test
   void gpusPerSocketExcuseAStartOnlyForSeveralTasks() throws IOException {
     Results start = earlyStart("26.05", "Resources");
     String steps =
