@@ -26,6 +26,9 @@ final class StoredRecords {
     if (!(answer.body() instanceof DbdJobList told) || told.jobs() == null) {
       throw DbdSession.refusal("the query for job " + id, answer);
     }
-    return told.jobs().stream().filter(record -> record.submitTime() == submitted).findFirst();
+    // the id of an array or of a heterogeneous job also selects its other tasks or components
+    return told.jobs().stream()
+        .filter(record -> record.jobId().equals(id) && record.submitTime() == submitted)
+        .findFirst();
   }
 }

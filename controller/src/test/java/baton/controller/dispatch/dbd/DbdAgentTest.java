@@ -301,7 +301,9 @@ class DbdAgentTest {
     AccountedJob earlier =
         AccountedJob.builder().jobId(job).submitTime(40).databaseIndex(6).build();
     AccountedJob open = earlier.toBuilder().submitTime(50).databaseIndex(7).build();
-    slurmdbd.jobs = DbdJobList.builder().jobs(List.of(earlier, open)).build();
+    AccountedJob otherTask =
+        open.toBuilder().jobId(JobId.of(job.value() + 1)).databaseIndex(8).build();
+    slurmdbd.jobs = DbdJobList.builder().jobs(List.of(otherTask, earlier, open)).build();
     work();
     List<MessageType> types = slurmdbd.told.stream().map(Message::type).toList();
     assertEquals(
