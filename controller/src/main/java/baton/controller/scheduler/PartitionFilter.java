@@ -95,7 +95,8 @@ final class PartitionFilter {
 
   /** True if the partition admits the job, or only its access lists exclude it. */
   boolean isQueuedIn(Job job, Partition partition) {
-    return of(job, partition) == null || exclusion(job, partition) != null;
+    PartitionAdmission.Denial denial = admission.denial(candidate(job, partition), partition);
+    return denial == null || admission.isFoundLate(denial);
   }
 
   /**
