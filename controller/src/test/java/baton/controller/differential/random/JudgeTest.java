@@ -45,6 +45,29 @@ final class JudgeTest {
   @TempDir Path folder;
 
   @Test
+  void thePlayerWaitsUntilSlurmctldHasReplacedAReservedNode() throws IOException {
+    assertTrue(pausesAfterDrain("NodeCnt=1"));
+    assertFalse(pausesAfterDrain("Nodes=n1"));
+  }
+
+  private boolean pausesAfterDrain(String reserved) throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+    AcceptedDifferences none =
+        AcceptedDifferences.readForRandomSessions(
+            Files.writeString(folder.resolve("none.md"), ""), "22.05");
+    Player player = new Player(theirs, ours, none, Runnable::run, millis -> ours.played += "pause");
+    Session session =
+        Session.parse(
+            List.of(
+                "root scontrol create ReservationName=one Duration=45 " + reserved,
+                "root scontrol update NodeName=n1 State=DRAIN Reason=one"));
+
+    assertEquals(List.of(), player.play(session, Player.Pace.FAST).findings());
+    return ours.played.contains("pause");
+  }
+
+  @Test
   void aDifferenceShrinksToWhatCausesIt() throws IOException {
     Predicate<String> fails =
         played -> Stream.of("--mem=600", "MaxMemPerCPU", "MaxNodes").allMatch(played::contains);

@@ -32,6 +32,9 @@ final class Player {
   /** Both of slurmctld's schedulers run within this time. */
   private static final int SCHEDULER_MILLIS = 2200;
 
+  /** slurmctld replaces a reservation's unusable nodes once a second. */
+  private static final int REPLACEMENT_MILLIS = 1200;
+
   enum Pace {
     /** Continues once both sides agree, and does not ask after a step that starts nothing. */
     FAST,
@@ -209,6 +212,11 @@ final class Player {
           || succeeded != outputs.actual().contains(SUCCESS)
           || !expected.jobs().equals(actual.jobs())) {
         return diverged();
+      }
+      if (succeeded
+          && step.setsNodeState()
+          && effective.stream().anyMatch(Step::reservesCountOfNodes)) {
+        sleepMillis.accept(REPLACEMENT_MILLIS);
       }
       boolean wasRefused =
           step.label().filter(label -> !expected.jobs().contains(label)).isPresent();

@@ -82,6 +82,15 @@ record Step(String text) {
     return isEvent() && program().matches("slurmdbd|database");
   }
 
+  boolean setsNodeState() {
+    return command().matches("scontrol update NodeName=.* State=.*");
+  }
+
+  /** Whether the controller chooses the reservation's nodes, and so may replace them. */
+  boolean reservesCountOfNodes() {
+    return command().matches("scontrol \\w+ ReservationName=.* (NodeCnt|TRES)=.*");
+  }
+
   /** Whether the command returns before its job ends, and gives the job no label. */
   boolean leavesUnnamedJob() {
     return label().isEmpty() && !isQuery() && DETACHED_SUBMISSION.matcher(command()).find();
