@@ -38,6 +38,9 @@ public final class PairPattern {
   }
 
   private static Predicate<Pair> condition(String text) {
+    if (text.startsWith("!" + ANY)) {
+      return condition(text.substring(1)).negate();
+    }
     if (text.startsWith(ANY)) {
       Predicate<String> field = Pattern.compile(text.substring(ANY.length())).asPredicate();
       return pair -> pair.output().stream().anyMatch(field);

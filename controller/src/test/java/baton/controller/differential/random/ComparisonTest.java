@@ -93,6 +93,13 @@ final class ComparisonTest {
   }
 
   @Test
+  void aConditionMayForbidAFieldInEveryRecord() throws IOException {
+    row("*", "Node=n2 => =n1 IF !ANY Node=stuck");
+    assertTrue(accepts("Id|Node;{a}|n2;{b}|n3", "Id|Node;{a}|n1;{b}|n3"));
+    assertFalse(accepts("Id|Node;{a}|n2;{b}|stuck", "Id|Node;{a}|n1;{b}|stuck"));
+  }
+
+  @Test
   void batonMayOmitAListedField() throws IOException {
     row("*", "Deny= => ABSENT");
     assertTrue(accepts("Name=main Deny=", "Name=main"));
