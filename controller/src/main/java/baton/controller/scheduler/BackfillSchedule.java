@@ -260,6 +260,28 @@ final class BackfillSchedule {
     return place == null || place.start().isAfter(last) ? null : place;
   }
 
+  /**
+   * A place for a job that has none in sight; null for none. The pool's profile ends with the
+   * window, so this bisects the later ends. A reservation there may hide the earliest place.
+   */
+  PlannedStart placeBeyondWindow(Job job, Partition partition) {
+    List<Instant> ends = List.copyOf(changes.tailSet(now.plus(window), false));
+    PlannedStart earliest = null;
+    int low = 0;
+    int high = ends.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      Allocation allocation = find(job, partition, ends.get(middle), new BitSet());
+      if (allocation == null) {
+        low = middle + 1;
+      } else {
+        earliest = new PlannedStart(partition, allocation, ends.get(middle));
+        high = middle;
+      }
+    }
+    return earliest == null ? null : afterBurst(job, earliest, changes.last());
+  }
+
   private PlannedStart search(Job job, Partition partition, Instant from, Instant last) {
     Duration time = RequestShape.time(job, partition);
     Instant moment = from;

@@ -343,7 +343,7 @@ final class MainScheduler {
             && !partitionFilter.neverFits(entry.asked(), entry.partition())
             && !(entry.prefers() && preferringHoldsNobodyUp);
     // slurmctld counts whole cores and nodes even while they are busy, and then blames the limit
-    JobReason limit = blocks && backfill ? likelyLimit(entry) : null;
+    JobReason limit = blocks ? likelyLimit(entry) : null;
     if (limit != null) {
       waiting.of(job).refused(entry, limit, null);
     }
@@ -354,28 +354,35 @@ final class MainScheduler {
       if (awaitsRoom) {
         blocked.addUnguardedSlot();
       }
-    } else if (answer.reserved() && job.request().reservation() == null && !entry.prefers()) {
+    } else if (limit == null
+        && answer.reserved()
+        && job.request().reservation() == null
+        && !entry.prefers()) {
       blocked.blockNamedIfLeft(job.request());
     }
   }
 
-  /** Null for none. A job that could start on other nodes must keep its turn, or it may starve. */
+  /**
+   * Null for none. A job that could start on other nodes must keep its turn, or it may starve.
+   * Without backfill, no slot would keep such nodes for it.
+   */
   private JobReason likelyLimit(JobQueue.Entry entry) {
     return limits
         .likelyLimit(entry, fromNow(entry), blocked.awaited())
-        .filter(limit -> !hasAllowedPlace(entry, limit))
+        .filter(limit -> backfill ? !hasAllowedPlace(entry, limit) : limits.holdOnAnyNodes(entry))
         .orElse(null);
   }
 
-  /** True if limits allow the job's place in backfill. What the last plan told saves the search. */
+  /** True if limits allow the job's earliest place. What the last plan told saves the search. */
   private boolean hasAllowedPlace(JobQueue.Entry entry, JobReason limit) {
     Job job = entry.job();
     if (job.expectedStart() != null && !SlotPolicy.allowsSlotDespite(config, limit)) {
       return true;
     }
     return job.reason() != limit
+        && !limits.holdOnAnyNodes(entry)
         && reasons
-            .placeAlone(entry.asked(), entry.partition())
+            .placeAtAnyTime(entry.asked(), entry.partition())
             .filter(nodes -> limits.refusal(job, entry.partition(), nodes) == null)
             .isPresent();
   }

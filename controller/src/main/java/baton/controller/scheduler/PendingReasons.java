@@ -9,6 +9,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.scheduler.queue.JobQueue;
@@ -24,9 +25,9 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The reason that slurmctld's two schedulers leave on a job that does not start. Lives within one
@@ -85,6 +86,7 @@ final class PendingReasons {
   private final Map<RequestShape, Shown> alone = new HashMap<>();
   private final Map<RequestShape, Boolean> placeable = new HashMap<>();
   private final Map<RequestShape, Optional<Allocation>> ownPlaces = new HashMap<>();
+  private final Map<RequestShape, Optional<Allocation>> latePlaces = new HashMap<>();
   private int searches;
 
   /** Counted apart, so that plans with and without reasons block the same partitions. */
@@ -240,9 +242,22 @@ final class PendingReasons {
   Optional<Allocation> placeAlone(Job job, Partition partition) {
     return ownPlaces.computeIfAbsent(
         RequestShape.of(job, partition),
-        shape ->
-            Optional.ofNullable(maySearch() ? schedule.place(job, partition, shape, true) : null)
-                .map(BackfillSchedule.PlannedStart::allocation));
+        shape -> nodesOf(() -> schedule.place(job, partition, shape, true)));
+  }
+
+  /** The same without bf_window: slurmctld counts the CPUs of a place before it drops that. */
+  Optional<Allocation> placeAtAnyTime(Job job, Partition partition) {
+    Optional<Allocation> inSight = placeAlone(job, partition);
+    return inSight.isPresent()
+        ? inSight
+        : latePlaces.computeIfAbsent(
+            RequestShape.of(job, partition),
+            shape -> nodesOf(() -> schedule.placeBeyondWindow(job, partition)));
+  }
+
+  private Optional<Allocation> nodesOf(Supplier<BackfillSchedule.PlannedStart> search) {
+    return Optional.ofNullable(maySearch() ? search.get() : null)
+        .map(BackfillSchedule.PlannedStart::allocation);
   }
 
   /** Null if slurmctld goes on to select nodes for the job. */
@@ -306,16 +321,33 @@ final class PendingReasons {
    */
   private Shown behindOthers(JobQueue.Entry entry) {
     Job job = entry.job();
-    boolean lasts = LASTING.contains(job.reason());
-    if (!(lasts || isNew(job))
-        || job.request().partitions().size() > 1
-        || restated.contains(job.id())) {
+    boolean several = PendingJob.hasSeveralPartitions(job);
+    boolean lasts =
+        several ? job.reason() == JobReason.NODE_NOT_AVAILABLE : LASTING.contains(job.reason());
+    if (!(lasts || isNew(job)) || restated.contains(job.id())) {
       return PRIORITY;
     }
+    Shown kept = null;
     if (lasts) {
-      return new Shown(job.reason(), job.stateDescription());
+      kept = new Shown(job.reason(), job.stateDescription());
+    } else if (!several || isTriedAtSubmission(entry)) {
+      kept = missedAlone(entry.asked(), entry.partition());
     }
-    return Objects.requireNonNullElse(missedAlone(entry.asked(), entry.partition()), PRIORITY);
+    // a partition that denies the job replaces its reason in each pass
+    return kept == null || (several && !isAdmittedEverywhere(job)) ? PRIORITY : kept;
+  }
+
+  /** A submission stops at the first partition that the job fits, unless it needs them all. */
+  private boolean isTriedAtSubmission(JobQueue.Entry entry) {
+    return FirstAttempt.needsAllPartitions(snapshot.config())
+        || JobQueue.byTier(snapshot, entry.job()).stream()
+            .takeWhile(partition -> !partition.name().equals(entry.name()))
+            .allMatch(partition -> partitionFilter.neverFits(entry.asked(), partition));
+  }
+
+  private boolean isAdmittedEverywhere(Job job) {
+    return JobQueue.byTier(snapshot, job).stream()
+        .allMatch(partition -> partitionFilter.of(job, partition) == null);
   }
 
   /**

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A limit that only the large node n1 exceeds must not hold a job that would get n2. */
@@ -50,6 +51,50 @@ final class LikelyLimitsTest {
       assertEquals(JobState.PENDING, cluster.job(later).state());
       assertEquals(JobReason.RESOURCES, cluster.job(whole).reason());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9000, 5000, RESOURCES", "5000, 9000, QOS_MAX_CPU_PER_JOB"})
+  void theNodeThatIsFreeFirstCountsEvenBeyondTheWindow(long large, long small, JobReason reason) {
+    enlargeFirstNode(0);
+    occupy(large, small);
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=4")));
+    JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(whole).reason());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, 3, '', QOS_MAX_CPU_PER_JOB, RUNNING",
+    "false, 3, assoc_limit_stop, QOS_MAX_CPU_PER_JOB, PENDING",
+    "true, 3, '', QOS_MAX_CPU_PER_JOB, RUNNING",
+    "true, 4, '', RESOURCES, PENDING"
+  })
+  void withoutBackfillAJobBlocksUnlessNoNodeWouldDo(
+      boolean unequal, int cpus, String option, JobReason reason, JobState next) {
+    cluster.configure(config -> config.schedulerType("sched/builtin").schedulerParameters(option));
+    if (unequal) {
+      enlargeFirstNode(0);
+    }
+    occupy(10, 20);
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=" + cpus)));
+    JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE));
+    JobId later = cluster.accepted(job());
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(whole).reason());
+      assertEquals(next, cluster.job(later).state());
+    }
+  }
+
+  /** Takes one CPU of each node for so many minutes. */
+  private void occupy(long first, long second) {
+    cluster.accepted(job().requiredNodes("n1").timeLimitMinutes(first));
+    cluster.accepted(job().requiredNodes("n2").timeLimitMinutes(second));
+    cluster.schedule();
   }
 
   @Test

@@ -7,10 +7,15 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reasons of jobs behind one that waits for resources, on two full nodes. */
 final class UnavailableNodesTest {
@@ -49,6 +54,33 @@ final class UnavailableNodesTest {
     drain();
     JobId id = scheduled(Fixture.batch().requiredNodes("n2").maxNodes(1).taskCount(6).minCpus(6));
     assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "second, main, 0, NODE_NOT_AVAILABLE",
+    "main, second, 0, PRIORITY",
+    "main, second, 1, NODE_NOT_AVAILABLE"
+  })
+  void ofSeveralPartitionsThoseOfTheSubmissionCount(
+      String first, String next, int enforced, JobReason reason) {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition second =
+        main.toBuilder()
+            .name(PartitionName.of("second"))
+            .members(List.of(NodeName.of("n2")))
+            .flags(0)
+            .build();
+    cluster.configure(
+        config -> config.partitions(List.of(main, second)).enforcePartLimits(enforced));
+    drain();
+    scheduled(Fixture.batch().partitions(List.of(second.name())));
+    List<PartitionName> both = List.of(PartitionName.of(first), PartitionName.of(next));
+    JobId id = cluster.accepted(Fixture.batch().partitions(both));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(id).reason());
+    }
   }
 
   @Test

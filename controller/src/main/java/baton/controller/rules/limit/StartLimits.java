@@ -9,6 +9,8 @@ import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
@@ -17,6 +19,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.resource.Resources;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.partition.JobsPartition;
@@ -47,6 +50,16 @@ public final class StartLimits {
       PartitionName partition,
       long minutes,
       int liftedLimits) {}
+
+  /** Nodes that are equal in this give a job the same amounts. */
+  private record Hardware(Resources offered, int coresPerSocket, int effectiveCpus) {
+    static Hardware of(Node node) {
+      return new Hardware(
+          NodeResources.offeredBy(node),
+          node.definition().coresPerSocket(),
+          NodeResources.effectiveCpus(node.definition()));
+    }
+  }
 
   /** What a job would get of a partition where nothing else runs. */
   @FunctionalInterface
@@ -192,6 +205,23 @@ public final class StartLimits {
             .map(likely -> of(job, partition, likely))
             .filter(StartLimits::followsSelection)
         : Optional.empty();
+  }
+
+  /** True if limits forbid the job's {@link #ofProspect prospect}, and surely all other nodes. */
+  public boolean holdOnAnyNodes(Job job, Partition partition) {
+    if (ofProspect(job, partition).isEmpty()) {
+      return false;
+    }
+    List<Node> nodes =
+        partition.members().stream().flatMap(name -> state.nodes().get(name).stream()).toList();
+    if (nodes.stream().map(Hardware::of).distinct().limit(2).count() == 1) {
+      return true;
+    }
+    Allocation likely = prospect.of(job, partition).orElseThrow();
+    JobTres least = new LeastTres(state, job, partition, likely, nodes).amounts();
+    JobReason reason = met(asStarted(job, partition.name()), least);
+    // a lower bound of the sums says nothing about minimums or single nodes
+    return reason != null && !TresLimits.dependsOnNodes(reason);
   }
 
   /** True if slurmctld blames a limit while it finds no nodes: it counts the request's memory. */

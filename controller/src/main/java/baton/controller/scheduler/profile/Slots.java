@@ -28,6 +28,11 @@ public record Slots(Instant now, long seconds, int count) {
     return within((moment.getNano() < now.getNano() ? passed - 1 : passed) / seconds);
   }
 
+  /** False for a moment that is later than all slots. */
+  public boolean reach(Instant moment) {
+    return at(moment) < count;
+  }
+
   /** The first slot that does not begin before the moment. */
   public int from(Instant moment) {
     long passed = moment.getEpochSecond() - now.getEpochSecond();

@@ -324,7 +324,7 @@ public final class NodePool {
     ResourceProfile ahead =
         isIdle() || ignoresProfile ? null : nodes.knownProfile(outlook(request, partition));
     BitSet open = region.nodes();
-    if (ahead != null) {
+    if (ahead != null && ahead.slots().reach(from)) {
       Slots slots = ahead.slots();
       AvailabilitySearch search = ahead.outlook(region, need);
       BitSet blocks = GroupSearches.blocksWithRoom(nodes, ahead, request, partition, from, until);
