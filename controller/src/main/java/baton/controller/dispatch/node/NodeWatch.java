@@ -22,6 +22,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
@@ -340,6 +341,7 @@ public final class NodeWatch implements Worker {
   /**
    * A slurmd that registers connects to all steps. One that is just starting refuses, and slurmd
    * takes its script for left over and deletes it (stepd_api.c, _step_connect): the job would fail.
+   * A restarted job's unsent script is no reason to wait: it needs that registration first.
    */
   private boolean mayBeStartingScript(ClusterState state, NodeName node) {
     Instant latest = log.now().minus(SCRIPT_STARTS_WITHIN);
@@ -348,6 +350,7 @@ public final class NodeWatch implements Worker {
       if (job != null
           && job.request().batch()
           && node.equals(job.batchHost())
+          && !LaunchLifecycle.isAnEarlierRuns(job, true)
           && job.startTime() != null
           && job.startTime().isAfter(latest)) {
         return true;

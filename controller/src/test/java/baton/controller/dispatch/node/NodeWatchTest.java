@@ -29,6 +29,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.LaunchState;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.SendFailure;
@@ -222,6 +223,29 @@ final class NodeWatchTest {
     assertEquals(before, asked());
     pass(6);
     assertEquals(before + 1, asked(), "it is asked after that");
+  }
+
+  /** The script is sent only after that registration, so each would wait for the other. */
+  @Test
+  void aRestartedJobPostponesARegistrationOnlyOnceItsScriptMayBeSent() {
+    new OneNode(log, time, 4).join();
+    pass(10);
+    log.put(SCRIPT, JobText.ofScript("#!/bin/sh\n"));
+    log.apply(JobStream.submission(SCRIPT, time.now()).build());
+    log.apply(Scheduler.plan(log.state(), time.now(), () -> true).toCommand(time.now()));
+    Job job = log.state().jobs().values().iterator().next();
+    Job.Builder restarted = job.toBuilder().restartCount(1);
+    int before = asked();
+
+    log.show(state -> state.with(restarted.launchState(LaunchState.SENDING).build()));
+    watch.ask(N1);
+    pass(1);
+    assertEquals(before, asked());
+
+    log.show(state -> state.with(restarted.launchState(LaunchState.OWED).build()));
+    watch.ask(N1);
+    pass(1);
+    assertEquals(before + 1, asked());
   }
 
   /** Its slurmd registers once, and that was with the slurmctld that has died. */
