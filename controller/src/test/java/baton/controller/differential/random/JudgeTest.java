@@ -527,6 +527,19 @@ final class JudgeTest {
   }
 
   @Test
+  void jobStatesAreComparedAfterARefusedRelease() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+    Stream.of(theirs, ours).forEach(each -> each.answer("release", side -> "exit code 1"));
+    String job = "Id|STATE|NODES\n{b}|";
+    theirs.answer("squeue", side -> job + "PENDING|");
+    ours.answer(
+        "squeue", side -> job + (side.played.contains("release") ? "RUNNING|n1" : "PENDING|"));
+
+    assertEquals(1, player(theirs, ours).play(SESSION, Player.Pace.FAST).findings().size());
+  }
+
+  @Test
   void aRowNeedsAllOfItsCommands() throws IOException {
     Player player = player(side -> "Both=1 Half=1", side -> "Both=2 Half=2");
     assertEquals(

@@ -22,8 +22,10 @@ record Step(String text) {
       Pattern.compile("^sbatch .*--(hold|begin=now\\+1hour) ");
   private static final Pattern DETACHED_SUBMISSION =
       Pattern.compile("^sbatch (?!.*--wait( |$))|^salloc .*--no-shell");
+
+  /** A release takes effect even if it then reports why the job cannot start. */
   private static final Pattern SINGLE_UPDATE =
-      Pattern.compile("^scontrol (update JobId=|\\w+ )\\{[a-z]+}( |$)");
+      Pattern.compile("^scontrol (update JobId=|(?!release )\\w+ )\\{[a-z]+}( |$)");
 
   /** Leaves out job ids, which a row would take for the command's own. */
   private static final Pattern UPDATE_ERROR =
