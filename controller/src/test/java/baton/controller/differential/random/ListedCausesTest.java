@@ -1,5 +1,6 @@
 package baton.controller.differential.random;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -644,7 +645,7 @@ final class ListedCausesTest {
   }
 
   @Test
-  void aRebootExcusesAnotherOrderOnlyOfAWideJobAndALaterOne() throws IOException {
+  void aRebootExcusesAnotherOrderOnlyOfAWideJobAndAnother() throws IOException {
     String header = "ARRAY_JOB_ID|PARTITION;";
     Results order =
         new Results("24.11", header + "{c}|main;{d}|main", header + "{d}|main;{c}|main");
@@ -654,6 +655,43 @@ final class ListedCausesTest {
     assertTrue(order.passAfter(steps.formatted("--nodes=2", "--kill-on-invalid-dep=yes")));
     assertFalse(order.passAfter(steps.formatted("--nodes=1", "--time=5")));
     assertFalse(order.passAfter(steps.formatted("--nodes=2", "--begin=now+1hour")));
+    assertTrue(order.passAfter(steps.formatted("--nodes=1", "--nodes=2-3")));
+    assertFalse(order.passAfter(steps.formatted("--nodes=2", "--nice=5")));
+  }
+
+  @Test
+  void secondsExcuseTheOrderOfAccountedJobsButNotOfTheirSteps() throws IOException {
+    String steps = "a = bob sbatch %s x;b = bob sbatch x;root sacct -P";
+    String lines = "JobID|State;%s|RUNNING;%s|RUNNING";
+    Results jobs =
+        new Results("24.11", lines.formatted("{b}", "{a}_1"), lines.formatted("{a}_1", "{b}"));
+    Results parts =
+        new Results(
+            "24.11", lines.formatted("{b}.batch", "{b}.0"), lines.formatted("{b}.0", "{b}.batch"));
+    assertTrue(jobs.passAfter(steps.formatted("--array=1")));
+    assertFalse(jobs.passAfter(steps.formatted("")));
+    assertFalse(parts.passAfter(steps.formatted("--array=1")));
+  }
+
+  @Test
+  void onlyAnEarlierSessionsArrayMayBeReportedAsARange() throws IOException {
+    String steps = "a = bob sbatch --array=1-2 x;root scontrol update JobName=x TimeLimit=20";
+    String finished = "stderr: %s: Job has already finished";
+    String tasks = finished.formatted("%1$s_1") + ";" + finished.formatted("%1$s_2");
+    for (String job : List.of("j...", "{a}")) {
+      Results range = new Results("24.11", tasks.formatted(job), finished.formatted(job + "_1-2"));
+      assertEquals(job.equals("j..."), range.passAfter(steps));
+    }
+  }
+
+  @Test
+  void aRestartExcusesAnUnfinishedRequeueOnlyOfAJobThatHadEnded() throws IOException {
+    Results requeue =
+        new Results("24.11", STATES + "COMPLETING|n2|None", STATES + "PENDING||BeginTime");
+    String steps = "a = bob sbatch x;b = bob sbatch x;bob scancel {%s};%s;bob scontrol requeue {a}";
+    assertTrue(requeue.passAfter(steps.formatted("a", "event reconfigure")));
+    assertFalse(requeue.passAfter(steps.formatted("b", "event reconfigure")));
+    assertFalse(requeue.passAfter(steps.formatted("a", "event wait 2")));
   }
 
   @Test
