@@ -15,16 +15,13 @@ import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.PoweredNodes;
 import baton.controller.rules.priority.TrialCpus;
-import baton.controller.scheduler.CycleContext.Held;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -50,7 +47,6 @@ final class LimitsAndLicenses {
   private final FreeLicenses licenses;
   private final IdleClusterFit idle;
   private final PoweredNodes powered;
-  private final Map<Held, Boolean> heldOnAnyNodes = new HashMap<>();
 
   LimitsAndLicenses(ClusterState snapshot, NodePool pool, Instant now) {
     this.snapshot = snapshot;
@@ -119,8 +115,7 @@ final class LimitsAndLicenses {
 
   /** For a job with a {@link #likelyLimit}: true if no other nodes of its partition would help. */
   boolean holdOnAnyNodes(JobQueue.Entry entry) {
-    return heldOnAnyNodes.computeIfAbsent(
-        Held.of(entry), alike -> limits.holdOnAnyNodes(entry.job(), entry.partition()));
+    return limits.holdOnAnyNodes(entry.job(), entry.partition());
   }
 
   /**

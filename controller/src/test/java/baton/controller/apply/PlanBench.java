@@ -15,6 +15,7 @@ import baton.controller.model.NodeRegistration;
 import baton.controller.model.Parameter;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.topology.Topology;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -34,7 +35,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike|wide|named
+ * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike|wide|named|whole
  * [tree|block|linear|gang]]}: processor time of plans that consider the whole queue while every
  * node is busy, as a line of JSON. {@code bin/bench --only plan} starts it, and gives slurmctld the
  * same jobs.
@@ -44,7 +45,8 @@ import java.util.TreeMap;
  * jobs, each at a limit of his association. With {@code idle} no node is busy, and each plan begins
  * with that; with {@code alike} all jobs want one CPU for an hour besides. With {@code wide} one
  * job has all nodes, so every waiting job can choose among all. With {@code named} each waiting job
- * has a {@code --nodelist} of two nodes. {@code tree} adds three levels of switches, and {@code
+ * has a {@code --nodelist} of two nodes. With {@code whole} they are exclusive jobs of 1,000 users,
+ * and only their whole nodes exceed a limit. {@code tree} adds three levels of switches, and {@code
  * block} blocks. {@code linear} is select/linear on nodes of two weights. {@code gang} lets two
  * jobs take turns on each core.
  */
@@ -54,6 +56,8 @@ public final class PlanBench {
 
   private static final JobShapes WAITING = shapes(new Span(1, 16), new Span(10, 3010));
   private static final JobShapes ALIKE = shapes(new Span(1, 1), new Span(60, 60));
+  private static final JobShapes NARROW = shapes(new Span(1, 3), new Span(10, 3010));
+  private static final int USERS_OF_WHOLE_NODES = 1000;
   private static final int NODES_OF_A_FILLING_JOB = 10;
   private static final int CPUS = 4;
   private static final int NODES_OF_A_LEAF = 20;
@@ -82,6 +86,7 @@ public final class PlanBench {
   private Instant now = Instant.ofEpochSecond(1_700_000_000);
   private int turns;
   private boolean namesNodes;
+  private boolean takesWholeNodes;
   private final int users;
   private final boolean idle;
 
@@ -103,8 +108,10 @@ public final class PlanBench {
     boolean idle = last.equals("idle") || last.equals("alike");
     boolean wide = last.equals("wide");
     boolean named = last.equals("named");
-    PlanBench bench = new PlanBench(idle || wide || named ? 0 : Integer.parseInt(last), idle);
-    JobShapes waiting = last.equals("alike") || named ? ALIKE : WAITING;
+    boolean whole = last.equals("whole");
+    int users = whole ? USERS_OF_WHOLE_NODES : idle || wide || named ? 0 : Integer.parseInt(last);
+    PlanBench bench = new PlanBench(users, idle);
+    JobShapes waiting = whole ? NARROW : last.equals("alike") || named ? ALIKE : WAITING;
     bench.begin(nodes, words[2], words.length > 5 ? words[5] : Topology.FLAT);
     if (wide) {
       bench.start(shapes(new Span(nodes * CPUS, nodes * CPUS), new Span(60, 60)), 1);
@@ -112,6 +119,9 @@ public final class PlanBench {
       bench.start(FILLING, nodes / NODES_OF_A_FILLING_JOB);
     }
     bench.namesNodes = named;
+    if (whole) {
+      bench.limitJobsToLessThanANode(nodes);
+    }
     System.out.println(Json.line(bench.run(jobs, bound, waiting)));
   }
 
@@ -251,6 +261,20 @@ public final class PlanBench {
     return all;
   }
 
+  private void limitJobsToLessThanANode(int nodes) {
+    takesWholeNodes = true;
+    List<Association> limited = new ArrayList<>();
+    for (Association association : associations(nodes)) {
+      limited.add(
+          association.toBuilder()
+              .groupTres(TresAmounts.of(""))
+              .maxJobs(NoVal.INFINITE)
+              .maxTresPerJob(TresAmounts.of("1=" + (CPUS - 1)))
+              .build());
+    }
+    apply(AccountingChanged.builder().time(now).associations(limited).build());
+  }
+
   /** {@code among} 0 for jobs of the user without a limit. */
   private void submit(JobShapes shapes, int count, int among) {
     for (int i = 0; i < count; i++) {
@@ -260,13 +284,18 @@ public final class PlanBench {
               .time(now)
               .caller(Fixture.ROOT)
               .request(
-                  (namesNodes ? onTwoNodes(i) : Fixture.batch().minCpus(shape.tasks()))
+                  (namesNodes ? onTwoNodes(i) : onAnyNodes(shape))
                       .userId(Uid.of(FIRST_USER + (among == 0 ? 0 : 1 + i % among)))
                       .timeLimitMinutes(shape.limitMinutes())
                       .memoryPerCpu(true)
                       .build())
               .build());
     }
+  }
+
+  private JobRequest.Builder onAnyNodes(JobShapes.Shape shape) {
+    JobRequest.Builder request = Fixture.batch().minCpus(shape.tasks());
+    return takesWholeNodes ? request.shareMode(ShareMode.ALONE) : request;
   }
 
   private JobRequest.Builder onTwoNodes(int job) {

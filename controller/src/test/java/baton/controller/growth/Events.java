@@ -22,6 +22,7 @@ public final class Events {
             AmongManyJobs.events(),
             AmongManyNodes.events(),
             AmongManyUsers.events(),
+            AtALikelyLimit.events(),
             WithReservations.events(),
             UnderGangScheduling.events(),
             OfAllNodes.events(),

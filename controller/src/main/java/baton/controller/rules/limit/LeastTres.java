@@ -35,7 +35,7 @@ final class LeastTres {
    * For a job in a partition.
    *
    * @param likely one selection for it, which shows how its request is counted
-   * @param suitable all nodes that could be among the job's
+   * @param suitable all nodes that could be among the job's, or one of each kind
    */
   LeastTres(
       ClusterState state, Job job, Partition partition, Allocation likely, List<Node> suitable) {

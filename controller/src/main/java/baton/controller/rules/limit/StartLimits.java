@@ -29,6 +29,7 @@ import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,8 @@ public final class StartLimits {
 
   /** A count that is at its limit stays there while a plan is made. */
   private final Map<Alike, JobReason> full = new HashMap<>();
+
+  private final Map<PartitionName, List<Node>> kindsOfNodes = new HashMap<>();
 
   public StartLimits(ClusterState state, Instant now, Prospect prospect) {
     this(state, LimitLedger.of(state, now), prospect);
@@ -213,8 +216,8 @@ public final class StartLimits {
       return false;
     }
     List<Node> nodes =
-        partition.members().stream().flatMap(name -> state.nodes().get(name).stream()).toList();
-    if (nodes.stream().map(Hardware::of).distinct().limit(2).count() == 1) {
+        kindsOfNodes.computeIfAbsent(partition.name(), any -> oneOfEachKind(partition));
+    if (nodes.size() == 1) {
       return true;
     }
     Allocation likely = prospect.of(job, partition).orElseThrow();
@@ -222,6 +225,14 @@ public final class StartLimits {
     JobReason reason = met(asStarted(job, partition.name()), least);
     // a lower bound of the sums says nothing about minimums or single nodes
     return reason != null && !TresLimits.dependsOnNodes(reason);
+  }
+
+  private List<Node> oneOfEachKind(Partition partition) {
+    Map<Hardware, Node> kinds = new LinkedHashMap<>();
+    partition.members().stream()
+        .flatMap(name -> state.nodes().get(name).stream())
+        .forEach(node -> kinds.putIfAbsent(Hardware.of(node), node));
+    return List.copyOf(kinds.values());
   }
 
   /** True if slurmctld blames a limit while it finds no nodes: it counts the request's memory. */

@@ -177,7 +177,9 @@ public final class NodeSelector {
           ? new Selected(null, JobReason.RESOURCES, null)
           : selector.notAvailable(true);
     }
-    boolean allAvailable = selector.candidates().allMatch(pool.nodes()::isAvailable);
+    // nodes that a job names were checked above
+    boolean allAvailable =
+        !selector.required.isEmpty() || pool.nodes().areAvailable(pool.nodes().members(partition));
     boolean idle = allAvailable || of(pool.idle(), job, partition).allocate() != null;
     return idle ? selector.lacksResources() : selector.notAvailable(false);
   }
@@ -516,22 +518,21 @@ public final class NodeSelector {
     if (others == null
         || mayReboot()
         || pool.isConfined()
-        || !pool.isNow()
+        || !(pool.isNow() || pool.isIdle())
         || pool.nodes().exhaustive) {
       return null;
     }
-    return pool.nodes()
-        .offers
-        .of(
-            request,
-            pool,
-            NodeExclusivity.ownsNode(request, partition),
-            near,
-            pool.nodes().region(request, partition),
-            others,
-            barred,
-            () -> bound(offers(false), near),
-            place -> anew(place, near));
+    OfferCache cache = pool.isIdle() ? pool.nodes().idleOffers : pool.nodes().offers;
+    return cache.of(
+        request,
+        pool,
+        NodeExclusivity.ownsNode(request, partition),
+        near,
+        pool.nodes().region(request, partition),
+        others,
+        barred,
+        () -> bound(offers(false), near),
+        place -> anew(place, near));
   }
 
   private NodeOffer anew(int place, boolean near) {

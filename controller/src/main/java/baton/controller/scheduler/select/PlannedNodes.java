@@ -84,6 +84,10 @@ final class PlannedNodes {
   record Outlook(boolean reserved, AbsentJobs absent, int rows) {}
 
   final OfferCache offers;
+
+  /** The same on an idle cluster, where no start changes them. */
+  final OfferCache idleOffers;
+
   final GangRoom gangRoom = new GangRoom();
   private final NodeExclusivity exclusivity;
   private boolean ignoresOwners;
@@ -159,6 +163,7 @@ final class PlannedNodes {
     this.occupations = new ArrayList<>(nodes.length);
     this.exclusivity = new NodeExclusivity(snapshot);
     this.offers = new OfferCache(nodes.length, exclusivity);
+    this.idleOffers = new OfferCache(nodes.length, exclusivity);
     this.rules = new Rules(SelectPlugin.isLinear(snapshot.config()), CpuFit.of(snapshot.config()));
     this.separation = new SharingSeparation(snapshot);
     this.kinds = new int[nodes.length];
@@ -316,6 +321,12 @@ final class PlannedNodes {
 
   boolean isAvailable(int place) {
     return available.get(place);
+  }
+
+  boolean areAvailable(BitSet places) {
+    BitSet missing = (BitSet) places.clone();
+    missing.andNot(available);
+    return missing.isEmpty();
   }
 
   /** True if a node may still run what it was given up with. */
