@@ -20,7 +20,7 @@ enum Plants {
   /** A launch that may have arrived is given up without a word to the node. */
   LAUNCH_NOT_FENCED(6, ChannelPlants.LaunchNotFenced::new),
   /** What a node had of a job when it was given up goes on there. */
-  ABORT_NOT_SENT(1342, ChannelPlants.AbortNotSent::new),
+  ABORT_NOT_SENT(1737, ChannelPlants.AbortNotSent::new),
   /** A launch whose answer was lost is taken for one that did not arrive, and sent again. */
   LOST_ANSWER_IS_REFUSAL(2122, ChannelPlants.LostAnswerIsRefusal::new),
   /** A submission is answered as soon as the leader has made up its mind. */
@@ -28,7 +28,7 @@ enum Plants {
   /** A leader that was deposed goes on, and takes for committed what it cannot commit. */
   DEPOSED_LEADER_LAUNCHES(11, LogPlants.DeposedLeaderLaunches::new),
   /** A leader acts without a proof that it still leads (ADR 0035). */
-  LEAD_NOT_PROVEN(42, LogPlants.LeadNotProven::new),
+  LEAD_NOT_PROVEN(54, LogPlants.LeadNotProven::new),
   /** A leader takes the one before it for ended, which lives and has a launch under way. */
   SENDER_TAKEN_FOR_ENDED(3032, LogPlants.SenderTakenForEnded::new),
   /** What is under way of a launch comes to its node though its sender has ended. */
