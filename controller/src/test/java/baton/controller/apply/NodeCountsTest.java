@@ -85,6 +85,16 @@ final class NodeCountsTest {
     assertEquals(List.of(2, 2, 2, 2), cpus(id));
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.11, 1", "24.11, 3", "26.05, 1", "26.05, 3"})
+  void itsTasksAreThoseOfItsFewestNodesAndDoNotLimitIt(String release, int each) {
+    cluster.configure(config -> config.release(release));
+    JobId id = cluster.accepted(job("1,4", 1, 4).tasksPerNode(each));
+    cluster.schedule();
+    assertEquals(each, cluster.job(id).request().taskCount());
+    assertEquals(List.of(each, each, each, each), cpus(id));
+  }
+
   @Test
   void oneThatFindsNoPlaceSaysNothingOfAnotherList() {
     cluster.configure(config -> config.schedulerType("sched/backfill"));

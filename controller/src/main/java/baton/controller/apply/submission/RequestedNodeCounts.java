@@ -23,13 +23,6 @@ import java.util.Optional;
 final class RequestedNodeCounts {
   private RequestedNodeCounts() {}
 
-  /** True if tasks per node say nothing yet of the job's tasks: it may get more than its least. */
-  static boolean leaveTasksOpen(Change change, JobRequest asked) {
-    return asked.nodeCounts() != null
-        && asked.maxNodes() > asked.minNodes()
-        && change.follows(JobRule.NODE_COUNTS_ARE_LISTED);
-  }
-
   /** True if the job is refused for more nodes than tasks, by its request or by MinNodes. */
   static boolean exceedTasks(Change change, JobRequest asked, QosId qos) {
     if (!change.follows(JobRule.REQUESTS_RISE_TO_MIN_NODES)

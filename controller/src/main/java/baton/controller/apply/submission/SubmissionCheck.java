@@ -119,7 +119,7 @@ public final class SubmissionCheck {
     }
     return full.minNodes(minNodes)
         .minCpus(minNodes == 0 ? minCpus : Math.max(minCpus, 1))
-        .taskCount(RequestedNodeCounts.leaveTasksOpen(change, asked) ? asked.taskCount() : tasks)
+        .taskCount(tasks)
         .minCpusPerNode(Math.max(perNode, cpusPerTask))
         .build();
   }

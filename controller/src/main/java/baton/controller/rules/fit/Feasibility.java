@@ -233,9 +233,8 @@ public record Feasibility(ClusterState state) {
   private long mostNodes(JobRequest request, int named) {
     if (request.maxNodes() != 0) {
       // no node goes without a task, so larger numbers of a list are of no use
-      boolean capped = request.nodeCounts() != null && request.taskCount() > 0;
-      return capped
-          ? Math.min(request.maxNodes(), Math.max(request.taskCount(), request.minNodes()))
+      return request.nodeCounts() != null
+          ? Math.min(request.maxNodes(), TaskCount.mostNodes(state, request, request.minNodes()))
           : request.maxNodes();
     }
     boolean byTasks =
