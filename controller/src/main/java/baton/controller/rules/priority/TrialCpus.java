@@ -95,8 +95,11 @@ public final class TrialCpus {
     long nodes = Math.max(1, request.minNodes());
     if (NodeCapacity.areWholeNodes(state.config(), request, partition)) {
       Tres all = ConfiguredTres.ofPartition(state, partition.name());
-      long each = Math.max(1, all.cpus() / Math.max(1, all.nodes()));
-      return Math.max(each * nodes, roundUp(request.minCpus(), each));
+      long allNodes = Math.max(1, all.nodes());
+      long allCpus = Math.max(allNodes, all.cpus());
+      // Average nodes, rounded only at the end, so that all nodes count as all CPUs.
+      long forCpus = roundUp(request.minCpus() * allNodes, allCpus) / allCpus;
+      return Math.max(nodes, forCpus) * allCpus / allNodes;
     }
     long unit =
         state

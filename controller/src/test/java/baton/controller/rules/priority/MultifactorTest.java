@@ -213,6 +213,20 @@ class MultifactorTest {
     assertEquals(0, TrialCpus.of(cluster.state(), cluster.job(held)));
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 1, 3", "2, 2, 7", "1, 7, 7"})
+  void allOfUnequalNodesCountAsAllCpus(int nodes, int cpus, long counted) {
+    Fixture cluster = weighingSize();
+    List<NodeDefinition> both = cluster.state().config().nodes();
+    cluster.configure(
+        config ->
+            config.nodes(List.of(both.get(0), both.get(1).toBuilder().cpuSpecList("0").build())));
+    Job job =
+        cluster.job(cluster.accepted(Fixture.batch().shareMode(0).minNodes(nodes).minCpus(cpus)));
+    assertEquals(
+        counted, TrialCpus.of(cluster.state(), job.toBuilder().reason(JobReason.PRIORITY).build()));
+  }
+
   private static Fixture weighingSize() {
     Fixture cluster = Fixture.withNodes(2);
     cluster.configure(
