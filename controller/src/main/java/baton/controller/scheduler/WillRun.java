@@ -7,7 +7,6 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
-import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
@@ -23,11 +22,10 @@ import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.license.FreeLicenses;
-import baton.controller.rules.node.NodeCapacity;
-import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.tres.JobTres;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
@@ -304,10 +302,11 @@ public final class WillRun {
     List<NodeName> nodes = found.nodes().stream().map(NodeAllocation::node).toList();
     BitSet places = new BitSet();
     nodes.forEach(node -> places.set(state.order().indexOf(node)));
+    // Whole nodes count as they do once the job runs: with the cores that it leaves to the system.
     long cpus =
         partition.maxShare() == 0
             ? nodes.stream().mapToLong(this::allCpus).sum()
-            : NodeResources.heldBy(found).cpus();
+            : found.nodes().stream().mapToLong(share -> JobTres.cpus(state, found, share)).sum();
     List<JobId> victims =
         preemptable.stream()
             .filter(one -> one.countIn(places) > 0)
@@ -317,9 +316,7 @@ public final class WillRun {
   }
 
   private long allCpus(NodeName name) {
-    NodeDefinition node = state.nodes().require(name).definition();
-    long kept = SystemCores.of(state.config()).keptFrom(job.request(), node).cardinality();
-    return node.cpus() - kept * NodeCapacity.cpusOfCore(node);
+    return NodeResources.effectiveCpus(state.nodes().require(name).definition());
   }
 
   /**

@@ -10,6 +10,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
 import baton.controller.model.flag.ShareMode;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
@@ -34,6 +35,16 @@ final class ExpectedStartTest {
     Instant now = cluster.now();
     return WillRun.of(cluster.state(), job, now)
         .map(start -> Duration.between(now, start.time()).toMinutes());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 0x8001})
+  void aWholeNodeCountsWithWhatTheJobLeavesToTheSystem(int coreOrThread) {
+    Fixture one = Fixture.withNodes(1);
+    Parameter allowed = Parameter.builder().name("AllowSpecResourcesUsage").value("YES").build();
+    one.configure(config -> config.parameters(List.of(allowed)));
+    Job job = one.job(one.accepted(Fixture.batch().shareMode(0).coreSpecialization(coreOrThread)));
+    assertEquals(4, WillRun.of(one.state(), job, one.now()).orElseThrow().cpus());
   }
 
   @ParameterizedTest
