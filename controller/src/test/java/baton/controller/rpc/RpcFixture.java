@@ -86,6 +86,7 @@ final class RpcFixture implements ClusterLog {
   private final HandlerTable table;
   private final StatisticsHandlers statistics;
   private ClusterState state = ClusterState.empty();
+  private volatile Instant now = START;
   private long index;
   private boolean planted;
   private boolean plans;
@@ -296,7 +297,11 @@ final class RpcFixture implements ClusterLog {
 
   @Override
   public Instant now() {
-    return START;
+    return now;
+  }
+
+  void advance(Duration time) {
+    now = now.plus(time);
   }
 
   @Override

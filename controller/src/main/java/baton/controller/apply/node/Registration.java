@@ -121,6 +121,15 @@ public final class Registration {
     return Reply.ACCEPTED;
   }
 
+  /** Whether this is the node's first registration since it booted, or ever. */
+  public static boolean followsBoot(Node node, NodeRegistration said) {
+    Instant boot = said.bootTime();
+    return node.lastResponse() == null
+        || (node.registration().isEmpty() && node.importedProtocolVersion() == 0)
+        || NodeLifecycle.isOff(node)
+        || (boot != null && boot.isAfter(node.lastResponse()));
+  }
+
   /**
    * Older releases do not save LastBusyTime. A registration sets it, but a down node is asked for
    * none.

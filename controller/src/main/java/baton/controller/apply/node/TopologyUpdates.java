@@ -14,7 +14,6 @@ import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -82,12 +81,7 @@ public final class TopologyUpdates {
         || !Behaviour.REGISTRATIONS_SET_TOPOLOGY.in(EmulatedRelease.of(change.config()))) {
       return null;
     }
-    Instant boot = command.registration().bootTime();
-    boolean isFirst =
-        node.lastResponse() == null
-            || (node.registration().isEmpty() && node.importedProtocolVersion() == 0);
-    boolean hasBooted =
-        isFirst || NodeLifecycle.isOff(node) || (boot != null && boot.isAfter(node.lastResponse()));
+    boolean hasBooted = Registration.followsBoot(node, command.registration());
     return hasBooted && move(change, List.of(node.name()), location) != null
         ? "Failed to set topology '" + location + "'"
         : null;

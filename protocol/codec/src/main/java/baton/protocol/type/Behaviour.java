@@ -194,6 +194,9 @@ public enum Behaviour {
   /** Topology in the --conf of any slurmd moves its node after a boot. */
   REGISTRATIONS_SET_TOPOLOGY(V25_11),
 
+  /** slurmd's --extra and instance count only after a boot, not at each start (node_mgr.c). */
+  ONLY_BOOTS_DESCRIBE_NODES(V26_05),
+
   /** A step picks its nodes and numbers its tasks by leaf switch or block. */
   TOPOLOGIES_RANK_TASKS(V26_05),
 
