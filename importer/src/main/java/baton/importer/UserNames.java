@@ -1,18 +1,24 @@
 package baton.importer;
 
+import baton.controller.conf.SystemGroups;
 import baton.controller.conf.SystemUsers;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.query.IdentityText;
 import baton.controller.rules.job.JobLifecycle;
+import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Names of users. slurmctld looks an owner's name up when it starts a job, and has none of jobs
- * that never ran; reservations and mail go by names. Looked up on this host, many at once.
+ * Names of jobs' owners and groups. slurmctld looks them up when it starts a job. It saves no
+ * group's name, and no owner's for a job that never ran. Reservations and mail go by names, and
+ * srun and site programs are told both. Looked up on this host, many at once.
  */
 final class UserNames {
   /** For a directory that is slow. */
@@ -21,10 +27,12 @@ final class UserNames {
   /** While no controller answers: clients give up after MessageTimeout. */
   static final Duration IN_THE_PAUSE = Duration.ofSeconds(1);
 
-  private final Map<Uid, String> known;
+  private final Map<Uid, String> users;
+  private final Map<Gid, String> groups;
 
-  private UserNames(Map<Uid, String> known) {
-    this.known = known;
+  private UserNames(Map<Uid, String> users, Map<Gid, String> groups) {
+    this.users = users;
+    this.groups = groups;
   }
 
   /**
@@ -33,32 +41,70 @@ final class UserNames {
    * @param before jobs that may tell some of them
    */
   static UserNames of(Iterable<Job> jobs, Iterable<Job> before, Duration timeout) {
-    Set<Uid> unknown = new HashSet<>();
+    Set<Uid> unknownUsers = new HashSet<>();
+    Set<Gid> unknownGroups = new HashSet<>();
     for (Job job : jobs) {
-      if (isNameless(job)) {
-        unknown.add(job.request().userId());
+      if (mayRun(job)) {
+        JobRequest request = withSavedNames(job.request());
+        if (request.userName() == null) {
+          unknownUsers.add(request.userId());
+        }
+        if (request.groupName() == null) {
+          unknownGroups.add(request.groupId());
+        }
       }
     }
-    Map<Uid, String> names = new HashMap<>();
+    Map<Uid, String> users = new HashMap<>();
+    Map<Gid, String> groups = new HashMap<>();
     for (Job job : before) {
-      String name = job.request().userName();
-      if (name != null && unknown.remove(job.request().userId())) {
-        names.put(job.request().userId(), name);
+      JobRequest request = job.request();
+      if (request.userName() != null && unknownUsers.remove(request.userId())) {
+        users.put(request.userId(), request.userName());
+      }
+      if (request.groupName() != null && unknownGroups.remove(request.groupId())) {
+        groups.put(request.groupId(), request.groupName());
       }
     }
-    names.putAll(new SystemUsers().names(unknown, timeout));
-    return new UserNames(names);
+    // side by side, so that a directory that hangs costs one timeout
+    CompletableFuture<Map<Gid, String>> found =
+        CompletableFuture.supplyAsync(() -> new SystemGroups().names(unknownGroups, timeout));
+    users.putAll(new SystemUsers().names(unknownUsers, timeout));
+    groups.putAll(found.join());
+    return new UserNames(users, groups);
   }
 
-  private static boolean isNameless(Job job) {
-    return job.request().userName() == null && !JobLifecycle.isCompleted(job);
+  /** A batch job that has ended can be requeued. */
+  private static boolean mayRun(Job job) {
+    return job.request().batch() || !JobLifecycle.isCompleted(job);
   }
 
-  /** The job with its owner's name, where the system knows it. */
+  /** Under use_client_ids, only the job may know its owner. */
+  private static JobRequest withSavedNames(JobRequest request) {
+    return IdentityText.recorded(request)
+        .map(
+            owner ->
+                named(
+                    request,
+                    owner.userName(),
+                    IdentityText.groupName(owner, request.groupId()).orElse(null)))
+        .orElse(request);
+  }
+
+  private static JobRequest named(JobRequest request, String user, String group) {
+    return request.toBuilder()
+        .userName(request.userName() == null ? user : request.userName())
+        .groupName(request.groupName() == null ? group : request.groupName())
+        .build();
+  }
+
+  /** The job with the names of its owner and group, where it or the system knows them. */
   Job complete(Job job) {
-    String name = isNameless(job) ? known.get(job.request().userId()) : null;
-    return name == null
-        ? job
-        : job.toBuilder().request(job.request().toBuilder().userName(name).build()).build();
+    if (!mayRun(job)) {
+      return job;
+    }
+    JobRequest request = withSavedNames(job.request());
+    return job.toBuilder()
+        .request(named(request, users.get(request.userId()), groups.get(request.groupId())))
+        .build();
   }
 }

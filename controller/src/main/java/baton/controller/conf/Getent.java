@@ -6,16 +6,25 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks the system's databases, LDAP and the like included, through the name service switch. */
 final class Getent {
+  private static final Logger LOG = LoggerFactory.getLogger(Getent.class);
   private static final String PROGRAM = "getent";
+  private static final int ID_COLUMN = 2;
+  private static final int MOST_AT_ONCE = 1000;
 
   /** All were found, or some were not. Others are of a switch or a service that is out of order. */
   private static final Set<Integer> ANSWERED = Set.of(0, 2);
@@ -39,6 +48,31 @@ final class Getent {
    */
   static List<String[]> ask(String database, List<String> keys, Duration atMost) {
     return ask(PROGRAM, database, keys, atMost);
+  }
+
+  /**
+   * The names of users or groups; without those that the system does not know, or cannot tell.
+   *
+   * @param ids each prints as its number
+   * @param atMost for each thousand of them
+   */
+  static <T> Map<T, String> names(
+      String database, Collection<T> ids, LongFunction<T> idOf, Duration atMost) {
+    Map<T, String> names = new HashMap<>();
+    List<String> keys = ids.stream().map(Object::toString).toList();
+    try {
+      for (int from = 0; from < keys.size(); from += MOST_AT_ONCE) {
+        List<String> some = keys.subList(from, Math.min(keys.size(), from + MOST_AT_ONCE));
+        for (String[] entry : ask(database, some, atMost)) {
+          if (entry.length > ID_COLUMN && entry[ID_COLUMN].matches("[0-9]{1,10}")) {
+            names.put(idOf.apply(Long.parseLong(entry[ID_COLUMN])), entry[0]);
+          }
+        }
+      }
+    } catch (NameServiceFailure failure) {
+      LOG.warn("Cannot look up the names of {} ids: {}", keys.size(), failure.getMessage());
+    }
+    return names;
   }
 
   /**

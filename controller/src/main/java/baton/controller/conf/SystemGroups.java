@@ -1,10 +1,13 @@
 package baton.controller.conf;
 
+import baton.protocol.type.Gid;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -48,6 +51,11 @@ public final class SystemGroups implements ClusterConfigs.GroupLookup {
         .map(Long::valueOf)
         .sorted()
         .toList();
+  }
+
+  /** The names of these groups, as {@link SystemUsers#names(Collection, Duration)} of users. */
+  public Map<Gid, String> names(Collection<Gid> groups, Duration timeout) {
+    return Getent.names("group", groups, Gid::of, timeout);
   }
 
   private static List<String[]> entries(List<String> groups) {

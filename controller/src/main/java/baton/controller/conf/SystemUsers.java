@@ -8,18 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Users as the system knows them, LDAP and the like included: asks {@code getent}, which goes
  * through the name service switch. Meant for start and reconfiguration, not for every request.
  */
 public final class SystemUsers implements UserLookup {
-  private static final Logger LOG = LoggerFactory.getLogger(SystemUsers.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int UID_COLUMN = 2;
-  private static final int MOST_AT_ONCE = 1000;
 
   /** Of a directory that takes 100 ms for each. */
   private static final int MOST_NAMES = 200;
@@ -107,26 +103,6 @@ public final class SystemUsers implements UserLookup {
    * @param timeout for each thousand of them
    */
   public Map<Uid, String> names(Collection<Uid> users, Duration timeout) {
-    Map<Uid, String> names = new HashMap<>();
-    List<Uid> asked = List.copyOf(users);
-    for (int from = 0; from < asked.size(); from += MOST_AT_ONCE) {
-      List<String> keys =
-          asked.subList(from, Math.min(asked.size(), from + MOST_AT_ONCE)).stream()
-              .map(Uid::toString)
-              .toList();
-      List<String[]> entries;
-      try {
-        entries = Getent.ask("passwd", keys, timeout);
-      } catch (NameServiceFailure failure) {
-        LOG.warn("Cannot look up the names of {} users: {}", asked.size(), failure.getMessage());
-        return names;
-      }
-      for (String[] entry : entries) {
-        if (hasUid(entry)) {
-          names.put(Uid.of(Long.parseLong(entry[UID_COLUMN])), entry[0]);
-        }
-      }
-    }
-    return names;
+    return Getent.names("passwd", users, Uid::of, timeout);
   }
 }

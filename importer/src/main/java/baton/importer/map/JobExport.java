@@ -115,6 +115,9 @@ final class JobExport {
     parts.put(
         "part of its request",
         (now, was, saved, own) -> RequestFacts.update(now.request(), was, saved));
+    parts.put(
+        "its owner's identity",
+        (now, was, saved, own) -> RequestFacts.saveIdentity(state.config(), now.request(), saved));
     parts.put("its remaining partitions", (now, was, saved, own) -> partitions(now, saved));
     parts.put(
         "part of its status",

@@ -1,9 +1,12 @@
 package baton.importer.map;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.query.IdentityText;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.state.SavedJob;
 import baton.protocol.type.NoVal;
 import java.util.Arrays;
@@ -13,6 +16,9 @@ import java.util.stream.Collectors;
 /** What a job's record itself says of what was asked; the rest is in {@link DetailFacts}. */
 final class RequestFacts {
   static final long NICE_OFFSET = 0x80000000L;
+
+  /** slurmctld cannot load a job whose identity has this user or group (SLURM_AUTH_NOBODY). */
+  private static final long NOBODY = 99;
 
   /** Bits that the model tells from elsewhere; they stay as they were saved. */
   private static final long DERIVED =
@@ -339,12 +345,32 @@ final class RequestFacts {
 
   static void take(SavedJob saved, JobRequest.Builder request) {
     TABLE.take(saved, request);
+    request.identity(identity(saved));
     request.timeLimitMinutes(LimitFacts.wasGiven(saved) ? NoVal.NO_VAL : saved.timeLimit());
     request.priorityAsked(saved.directSetPriority() != 0 ? saved.priority() : NoVal.NO_VAL);
   }
 
   static void update(JobRequest now, SavedJob was, SavedJob.Builder saved) {
     TABLE.update(now, was, saved);
+  }
+
+  /**
+   * The owner as his token described him; null if that is not saved. slurmctld saves it from 23.11
+   * under use_client_ids, where the controller's host need not know any user.
+   */
+  private static String identity(SavedJob saved) {
+    // The token is the submitter's, whose groups must not go to the owner of a job with --uid.
+    boolean isOwner = saved.hasIdentity() != 0 && saved.identity().userId().equals(saved.userId());
+    return isOwner ? IdentityText.of(saved.identity()) : null;
+  }
+
+  /** Only under use_client_ids: slurmctld prefers it to its name service for the job's life. */
+  static void saveIdentity(ClusterConfig config, JobRequest now, SavedJob.Builder saved) {
+    if (saved.hasIdentity() == 0 && Settings.USE_CLIENT_IDS.in(config)) {
+      IdentityText.recorded(now)
+          .filter(owner -> owner.userId().value() != NOBODY && owner.groupId().value() != NOBODY)
+          .ifPresent(owner -> saved.hasIdentity(1).identity(owner));
+    }
   }
 
   /** Those asked for, in that order; of a job that has started the one that it is in. */

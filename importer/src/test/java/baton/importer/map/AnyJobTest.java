@@ -16,6 +16,7 @@ import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.KillFlag;
@@ -49,6 +50,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -232,6 +234,34 @@ class AnyJobTest {
       }
     }
     assertTrue(accepted > RUNS / 2, "only " + accepted + " were accepted");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"use_client_ids, 100, true", "ttl=60, 100, false", "use_client_ids, 99, false"})
+  void anOwnerFromATokenGoesBackAndForth(String authInfo, long group, boolean kept) {
+    Release release = Release.V24_11;
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    String owner = "alice|/home/alice|/bin/sh|Alice|100=users,7=lab";
+    JobId id = fixture.state().facts().nextJobId();
+    SubmitJob submit =
+        SubmitJob.builder()
+            .time(fixture.state().facts().now())
+            .caller(ROOT)
+            .request(PLAIN.toBuilder().groupId(Gid.of(group)).identity(owner).build())
+            .build();
+    ClusterState next = StateMachine.apply(fixture.state(), submit).next();
+    Parameter setting = Parameter.builder().name("AuthInfo").value(authInfo).build();
+    next =
+        next.toBuilder()
+            .config(next.config().toBuilder().parameters(List.of(setting)).build())
+            .build();
+    SavedJob saved =
+        asRead(export(next, release).of(next.jobs().require(id)).orElseThrow(), release);
+    assertEquals(
+        kept ? owner : null, imported(fixture, saved).jobs().require(id).request().identity());
+
+    SavedJob ofAnother = saved.toBuilder().userId(Uid.of(4711)).build();
+    assertNull(imported(fixture, ofAnother).jobs().require(id).request().identity());
   }
 
   @ParameterizedTest

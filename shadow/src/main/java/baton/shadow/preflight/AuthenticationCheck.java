@@ -59,8 +59,7 @@ public final class AuthenticationCheck implements Check {
           Finding.warn(
               NAME,
               "AuthInfo has use_client_ids",
-              "Users whom the controllers' hosts do not know have no associations, and their"
-                  + " pending jobs do not start after a takeover.",
+              "Users whom the controllers' hosts do not know have no associations.",
               "Let those hosts resolve all users (getent passwd USER)."));
     }
     return findings;

@@ -2,6 +2,7 @@ package baton.controller.dispatch.credential;
 
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.model.JobRequest;
+import baton.controller.query.IdentityText;
 import baton.protocol.message.Identity;
 
 /** Tells as whom a job runs. Blocks for a moment at most. */

@@ -2,6 +2,7 @@ package baton.controller.dispatch.credential;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.NameServiceFailure;
+import baton.controller.query.IdentityText;
 import baton.protocol.auth.Caller;
 import baton.protocol.auth.UserDatabase;
 import baton.protocol.message.Identity;
@@ -85,12 +86,7 @@ public final class NameService implements IdentitySource {
 
   /** The name of one of a user's groups; empty if neither his token nor this host tells it. */
   public Optional<String> groupName(Identity user, Gid group) {
-    for (int i = 0; i < user.groupNames().size(); i++) {
-      if (user.groupIds().get(i) == group.value()) {
-        return Optional.of(user.groupNames().get(i));
-      }
-    }
-    return groupName(group);
+    return IdentityText.groupName(user, group).or(() -> groupName(group));
   }
 
   private Identity local(Uid user, Gid group) {

@@ -4,6 +4,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.names.LookupCache;
 import baton.controller.model.JobRequest;
+import baton.controller.query.IdentityText;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;

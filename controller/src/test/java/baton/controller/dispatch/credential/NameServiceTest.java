@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.dispatch.HandTime;
 import baton.controller.model.JobRequest;
+import baton.controller.query.IdentityText;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Longs;

@@ -1,7 +1,8 @@
-package baton.controller.dispatch.credential;
+package baton.controller.query;
 
 import baton.controller.model.JobRequest;
 import baton.protocol.message.Identity;
+import baton.protocol.type.Gid;
 import baton.protocol.type.Longs;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +35,10 @@ public final class IdentityText {
         groups);
   }
 
-  /** The owner of a job as he was when it was accepted; empty for a job that was taken over. */
-  static Optional<Identity> recorded(JobRequest request) {
+  /**
+   * The owner of a job as he was when it was accepted; empty for most jobs that were taken over.
+   */
+  public static Optional<Identity> recorded(JobRequest request) {
     String text = request.identity();
     String[] parts = text == null ? new String[0] : text.split("\\|", -1);
     if (parts.length != PARTS || parts[0].isEmpty()) {
@@ -66,8 +69,18 @@ public final class IdentityText {
   }
 
   /** The owner's user id and group id, and nothing else. */
-  static Identity numbers(JobRequest request) {
+  public static Identity numbers(JobRequest request) {
     return Identity.builder().userId(request.userId()).groupId(request.groupId()).build();
+  }
+
+  /** The name of one of a user's groups, if his identity has names. */
+  public static Optional<String> groupName(Identity user, Gid group) {
+    for (int i = 0; i < user.groupNames().size(); i++) {
+      if (user.groupIds().get(i) == group.value()) {
+        return Optional.of(user.groupNames().get(i));
+      }
+    }
+    return Optional.empty();
   }
 
   private static String word(String text) {
