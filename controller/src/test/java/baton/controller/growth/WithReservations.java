@@ -1,5 +1,7 @@
 package baton.controller.growth;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import baton.controller.apply.Fixture;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.DeleteReservation;
@@ -8,6 +10,8 @@ import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Scheduler;
 import java.util.List;
 
 /** What becomes of a reservation among many nodes, or many jobs that are not for it. */
@@ -36,6 +40,9 @@ final class WithReservations {
               }
               return Events.command(cluster, counted(cluster, NAME, size / 4));
             }),
+        Event.ofAll(
+            "a plan is made for jobs that maintenance keeps waiting",
+            WithReservations::beforeMaintenance),
         Event.ofOne(
             "a reservation is deleted",
             size -> {
@@ -48,6 +55,28 @@ final class WithReservations {
                       .name(NAME)
                       .build());
             }));
+  }
+
+  /** The reservation lists its nodes, and each job has another time limit. */
+  private static Runnable beforeMaintenance(int size) {
+    Fixture cluster = Events.cluster(size);
+    cluster.configure(config -> config.schedulerType("sched/backfill"));
+    ReservationChanges maintenance =
+        ReservationChanges.builder()
+            .name(NAME)
+            .users("root")
+            .nodes("n[1-" + size + "]")
+            .start(cluster.now().plusSeconds(300))
+            .durationMinutes(60)
+            .flags(ReservationFlag.MAINTENANCE.bit())
+            .build();
+    UpdateReservation.Builder create = UpdateReservation.builder().create(true);
+    cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(maintenance).build());
+    for (int i = 0; i < size; i++) {
+      cluster.accepted(Fixture.batch().timeLimitMinutes(10 + i));
+    }
+    assertEquals(List.of(), cluster.schedule().starts());
+    return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
   }
 
   private static Fixture reserved(int jobs) {

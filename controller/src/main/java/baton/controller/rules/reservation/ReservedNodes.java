@@ -18,7 +18,6 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gang.Gang;
-import baton.controller.rules.reservation.Reservations.Span;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * What reservations leave of a partition to one job, in a span of time: the nodes of its own one,
@@ -68,13 +68,25 @@ public final class ReservedNodes {
    */
   public static ReservedNodes of(
       ClusterState state, Job job, Partition partition, Instant now, Instant from, Instant end) {
+    return of(state, job, partition, now, from, end, met -> outside(met, partition));
+  }
+
+  /** {@code outside} gives what a job without a reservation has besides those that it meets. */
+  static ReservedNodes of(
+      ClusterState state,
+      Job job,
+      Partition partition,
+      Instant now,
+      Instant from,
+      Instant end,
+      Function<List<Reservation>, ReservedNodes> outside) {
     Instant until = withBootTime(state.config(), Gang.latestEnd(state, partition, from, end));
     JobRequest request = job.request();
     OrderedTable<ReservationName, Reservation> reservations = state.reservations();
     if (request.reservation() == null) {
       return reservations.isEmpty()
           ? NONE
-          : outside(closedTo(state, job), partition, now, from, until);
+          : outside.apply(during(closedTo(state, job), now, from, until));
     }
     return chosen(state, job, partition, from)
         .map(mine -> inside(state, mine, now, from, until))
@@ -212,12 +224,19 @@ public final class ReservedNodes {
 
   private static ReservedNodes outside(
       Collection<Reservation> all, Partition partition, Instant now, Instant from, Instant until) {
+    return outside(during(all, now, from, until), partition);
+  }
+
+  private static List<Reservation> during(
+      Collection<Reservation> all, Instant now, Instant from, Instant until) {
+    return all.stream()
+        .filter(one -> !one.nodes().isEmpty() && Reservations.span(one, now).overlaps(from, until))
+        .toList();
+  }
+
+  static ReservedNodes outside(List<Reservation> met, Partition partition) {
     ReservedNodes left = new ReservedNodes(null, null);
-    for (Reservation one : all) {
-      Span span = Reservations.span(one, now);
-      if (one.nodes().isEmpty() || !span.overlaps(from, until)) {
-        continue;
-      }
+    for (Reservation one : met) {
       if (takesAll(one, partition)) {
         return new ReservedNodes(JobReason.NODE_NOT_AVAILABLE, MAINTENANCE);
       }

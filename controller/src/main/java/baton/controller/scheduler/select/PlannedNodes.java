@@ -29,6 +29,7 @@ import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodesCache;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.profile.LruCache;
 import baton.controller.scheduler.profile.NodeDemand;
@@ -59,6 +60,7 @@ final class PlannedNodes {
   private static final int MAX_REGIONS = 4096;
 
   private ClusterState snapshot;
+  private ReservedNodesCache reserved;
   private final Instant now;
   private final NodeOrder order;
   private final Node[] nodes;
@@ -156,6 +158,7 @@ final class PlannedNodes {
   PlannedNodes(ClusterState snapshot, Instant now, boolean exhaustive) {
     this.exhaustive = exhaustive;
     this.snapshot = snapshot;
+    this.reserved = new ReservedNodesCache(snapshot, now);
     this.now = now;
     this.order = snapshot.order();
     this.nodes = new Node[order.size()];
@@ -251,9 +254,14 @@ final class PlannedNodes {
     return snapshot;
   }
 
+  ReservedNodesCache reserved() {
+    return reserved;
+  }
+
   /** A reservation has other nodes from here on. */
   void replace(Reservation next) {
     snapshot = snapshot.with(next);
+    reserved = new ReservedNodesCache(snapshot, now);
     profiles.keySet().removeIf(outlook -> !outlook.reserved());
   }
 
