@@ -10,6 +10,7 @@ import baton.controller.apply.node.FutureNodes;
 import baton.controller.command.ClaimFutureNode;
 import baton.controller.command.CreateNodes;
 import baton.controller.command.DeleteNodes;
+import baton.controller.command.NodeDescription;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterConfig;
@@ -103,6 +104,7 @@ class NodeCreationTest {
                 .registration(host(host))
                 .address("10.0.0.8")
                 .feature(feature)
+                .description(NodeDescription.builder().instanceId("i-" + host).build())
                 .build())
         .reply();
   }
@@ -226,6 +228,7 @@ class NodeCreationTest {
     assertEquals(Reply.ACCEPTED, claim("host", null));
     Node node = FutureNodes.claimedBy(cluster.state(), host("host")).orElseThrow();
     assertEquals(A1, node.name());
+    assertEquals("i-host", node.instanceId());
     assertTrue(NodeLifecycle.isAvailable(node));
     assertEquals(SlurmError.ESLURM_INVALID_NODE_NAME, error(claim("other", null)));
   }

@@ -62,10 +62,10 @@ class NodeDescriptionTest {
   }
 
   @Test
-  void aNodeWithAnInvalidExtraRegistersAllTheSame() {
+  void anExtraThatIsNotJsonIsStoredAllTheSame() {
     Parameter json =
         Parameter.builder().name("SchedulerParameters").value("extra_constraints").build();
     configure(RpcFixture.config().toBuilder().release("24.11").parameters(List.of(json)));
-    assertEquals("null null null", register("{", "", "", LONG_UP));
+    assertEquals("{ i-1 null", register("{", "i-1", "", LONG_UP));
   }
 }

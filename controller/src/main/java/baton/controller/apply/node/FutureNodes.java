@@ -29,16 +29,17 @@ public final class FutureNodes {
    */
   public static Reply claim(Change change, ClaimFutureNode command) {
     NodeRegistration host = command.registration();
-    Optional<Node> node =
-        claimedBy(change.state(), host)
-            .or(
-                () ->
-                    inOrder(change.state())
-                        .filter(one -> matches(one, command))
-                        .findFirst()
-                        .map(one -> claimed(one, command)));
-    node.ifPresent(one -> change.put(one.toBuilder().registrationOwed(true).build()));
-    return node.isPresent() ? Reply.ACCEPTED : Reply.rejected(SlurmError.ESLURM_INVALID_NODE_NAME);
+    Optional<Node> own = claimedBy(change.state(), host);
+    Node node =
+        own.or(() -> inOrder(change.state()).filter(one -> matches(one, command)).findFirst())
+            .orElse(null);
+    if (node == null) {
+      return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_NAME);
+    }
+    Node.Builder next = own.isPresent() ? node.toBuilder() : claimed(node, command);
+    NodeDescriptions.register(change, node, host, command.description(), next);
+    change.put(next.registrationOwed(true).build());
+    return Reply.ACCEPTED;
   }
 
   /** The node that this host already is. A restarted slurmd must get the same one. */
@@ -70,7 +71,7 @@ public final class FutureNodes {
             || NodeLifecycle.activeFeatures(node).contains(command.feature()));
   }
 
-  private static Node claimed(Node node, ClaimFutureNode command) {
+  private static Node.Builder claimed(Node node, ClaimFutureNode command) {
     return node.toBuilder()
         .definition(
             node.definition().toBuilder()
@@ -82,7 +83,6 @@ public final class FutureNodes {
             NodeFlag.NO_RESPOND.bit()
                 | (node.flags() & NodeFlag.DYNAMIC_NORM.bit())
                 | NodeFlag.DYNAMIC_FUTURE.bit())
-        .lastResponse(command.time())
-        .build();
+        .lastResponse(command.time());
   }
 }

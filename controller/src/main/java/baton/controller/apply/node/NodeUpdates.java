@@ -236,18 +236,8 @@ public final class NodeUpdates {
         && change.follows(NodeRule.RESUME_AFTER_IS_FOR_ONE_STATE)) {
       next.resumeAfter(null);
     }
-    if (command.comment() != null) {
-      next.comment(command.comment().isEmpty() ? null : command.comment());
-    }
-    if (command.extra() != null) {
-      next.extra(command.extra().isEmpty() ? null : command.extra());
-    }
-    if (command.instanceId() != null) {
-      next.instanceId(command.instanceId().isEmpty() ? null : command.instanceId());
-    }
-    if (command.instanceType() != null) {
-      next.instanceType(command.instanceType().isEmpty() ? null : command.instanceType());
-    }
+    NodeDescriptions.set(command.comment(), next::comment);
+    NodeDescriptions.set(next, command.extra(), command.instanceId(), command.instanceType());
     change.put(next.build());
   }
 

@@ -76,6 +76,7 @@ public final class Registration {
             .memoryLoadTime(change.now())
             .silentSince(null)
             .flags(node.flags() & ~NO_LONGER_STARTING);
+    NodeDescriptions.register(change, node, said, command.description(), next);
     boolean lenient =
         NodeLifecycle.has(node, NodeFlag.CLOUD)
             && change.follows(NodeRule.CLOUD_NODES_MAY_LACK_MEMORY);
@@ -122,7 +123,7 @@ public final class Registration {
   }
 
   /** Whether this is the node's first registration since it booted, or ever. */
-  public static boolean followsBoot(Node node, NodeRegistration said) {
+  static boolean followsBoot(Node node, NodeRegistration said) {
     Instant boot = said.bootTime();
     return node.lastResponse() == null
         || (node.registration().isEmpty() && node.importedProtocolVersion() == 0)

@@ -1,5 +1,6 @@
 package baton.controller.rpc.node;
 
+import baton.controller.command.NodeDescription;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
@@ -36,6 +37,17 @@ final class Registrations {
   static String topology(NodeRegistrationStatus said) {
     Matcher match = TOPOLOGY.matcher(Objects.toString(said.dynamicConfig(), ""));
     return match.find() ? match.group(1) : null;
+  }
+
+  /** Null except in the first registration of a slurmd from 23.11. */
+  static NodeDescription description(NodeRegistrationStatus said) {
+    return said.extra() == null && said.instanceId() == null && said.instanceType() == null
+        ? null
+        : NodeDescription.builder()
+            .extra(said.extra())
+            .instanceId(said.instanceId())
+            .instanceType(said.instanceType())
+            .build();
   }
 
   /**

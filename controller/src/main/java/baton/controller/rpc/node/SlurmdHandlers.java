@@ -11,15 +11,12 @@ import baton.controller.command.NodeRegistered;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RelayStepRecord;
 import baton.controller.command.StepCompleted;
-import baton.controller.command.UpdateNodes;
 import baton.controller.conf.NodeLineReader;
 import baton.controller.journal.ClusterLog;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
-import baton.controller.model.NodeRegistration;
 import baton.controller.model.StepUsage;
 import baton.controller.model.flag.RegistrationFlag;
 import baton.controller.query.EnergyReadings;
@@ -52,7 +49,6 @@ import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -142,11 +138,12 @@ public final class SlurmdHandlers {
             .registration(Registrations.of(said, request.release(), log.now()))
             .address(request.peer().getAddress().getHostAddress())
             .topology(Registrations.topology(said))
+            .description(Registrations.description(said))
             .energy(EnergyReadings.of(said.energy()).orElse(null))
             .dynamicNode(mayJoin && said.dynamicType() == DYNAMIC_NORMAL ? dynamicNode(said) : null)
             .build();
-    return answer(
-        introduce(request, command, command.registration()),
+    return submit(
+        command,
         reply -> {
           if (reply instanceof Reply.Rejected rejected && command.dynamicNode() != null) {
             LOG.warn(
@@ -160,47 +157,6 @@ public final class SlurmdHandlers {
               ? Answer.success()
               : Answer.of(MessageType.RESPONSE_NODE_REGISTRATION, Registrations.tres(log.state()));
         });
-  }
-
-  /** Commits a registration, and then its {@link NodeDescription}. */
-  private CompletionStage<CommitOutcome<Reply>> introduce(
-      Request request, Command registration, NodeRegistration host) {
-    NodeRegistrationStatus said = (NodeRegistrationStatus) request.body();
-    ClusterState before = log.state();
-    return propose(registration)
-        .thenCompose(
-            outcome -> {
-              boolean accepted =
-                  outcome instanceof CommitOutcome.Committed<Reply> committed
-                      && committed.reply() instanceof Reply.Accepted;
-              Optional<UpdateNodes.Builder> update =
-                  accepted
-                      ? NodeDescription.update(before, log.state(), said, host)
-                      : Optional.empty();
-              return update.isEmpty()
-                  ? CompletableFuture.completedStage(outcome)
-                  : describe(
-                      update.get().time(log.now()).caller(trusted(request)).build(), outcome);
-            });
-  }
-
-  /** A node whose description is refused has registered all the same. */
-  private CompletionStage<CommitOutcome<Reply>> describe(
-      UpdateNodes update, CommitOutcome<Reply> registered) {
-    return propose(update)
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof CommitOutcome.Committed<Reply> committed
-                  && committed.reply() instanceof Reply.Rejected rejected
-                  && !isForLater(rejected)) {
-                LOG.warn(
-                    "node {} keeps its Extra and instance: {}. Check slurmd's --extra",
-                    update.nodes().get(0),
-                    rejected.error());
-                return registered;
-              }
-              return outcome;
-            });
   }
 
   /** Returns null if the line of slurmd -Z does not define exactly its own node. */
@@ -223,9 +179,10 @@ public final class SlurmdHandlers {
             .registration(Registrations.of(said, request.release(), log.now()))
             .address(request.peer().getAddress().getHostAddress())
             .feature(said.dynamicFeature())
+            .description(Registrations.description(said))
             .build();
-    return answer(
-        introduce(request, command, command.registration()),
+    return submit(
+        command,
         reply -> {
           Optional<Node> node = FutureNodes.claimedBy(log.state(), command.registration());
           if (node.isEmpty()) {
