@@ -60,7 +60,9 @@ final class WithReservations {
   /** The reservation lists its nodes, and each job has another time limit. */
   private static Runnable beforeMaintenance(int size) {
     Fixture cluster = Events.cluster(size);
-    cluster.configure(config -> config.schedulerType("sched/backfill"));
+    // each slot costs a pass over the nodes, and both sizes must get as many
+    cluster.configure(
+        config -> config.schedulerType("sched/backfill").schedulerParameters("bf_max_job_test=10"));
     ReservationChanges maintenance =
         ReservationChanges.builder()
             .name(NAME)
