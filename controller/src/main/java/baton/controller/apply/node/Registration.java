@@ -77,10 +77,7 @@ public final class Registration {
             .silentSince(null)
             .flags(node.flags() & ~NO_LONGER_STARTING);
     NodeDescriptions.register(change, node, said, command.description(), next);
-    boolean lenient =
-        NodeLifecycle.has(node, NodeFlag.CLOUD)
-            && change.follows(NodeRule.CLOUD_NODES_MAY_LACK_MEMORY);
-    String fault = fault(change, node.definition(), said, lenient ? CLOUD_MEMORY_PERCENT : 100);
+    String fault = fault(change, node.definition(), said, leastMemoryPercent(change, node));
     if (change.follows(JobRule.GRES_ARE_COUNTED)) {
       GresInventory.Taken gres =
           GresInventory.of(change.config(), next.build(), change.holdingsOn(node.name()));
@@ -120,6 +117,13 @@ public final class Registration {
     spare(change, node, said);
     NodePower.cameUp(change, node.name());
     return Reply.ACCEPTED;
+  }
+
+  private static int leastMemoryPercent(Change change, Node node) {
+    boolean lenient =
+        NodeLifecycle.has(node, NodeFlag.CLOUD)
+            && change.follows(NodeRule.CLOUD_NODES_MAY_LACK_MEMORY);
+    return lenient ? CLOUD_MEMORY_PERCENT : 100;
   }
 
   /** Whether this is the node's first registration since it booted, or ever. */
