@@ -6,12 +6,14 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.query.IdentityText;
 import baton.controller.rules.job.JobLifecycle;
+import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,7 +32,12 @@ final class UserNames {
   private final Map<Uid, String> users;
   private final Map<Gid, String> groups;
 
-  private UserNames(Map<Uid, String> users, Map<Gid, String> groups) {
+  /** Saved identities by their text: an owner's jobs share one, and parsing it is slow. */
+  private final Map<String, Optional<Identity>> saved;
+
+  private UserNames(
+      Map<Uid, String> users, Map<Gid, String> groups, Map<String, Optional<Identity>> saved) {
+    this.saved = saved;
     this.users = users;
     this.groups = groups;
   }
@@ -41,11 +48,12 @@ final class UserNames {
    * @param before jobs that may tell some of them
    */
   static UserNames of(Iterable<Job> jobs, Iterable<Job> before, Duration timeout) {
+    Map<String, Optional<Identity>> saved = new HashMap<>();
     Set<Uid> unknownUsers = new HashSet<>();
     Set<Gid> unknownGroups = new HashSet<>();
     for (Job job : jobs) {
       if (mayRun(job)) {
-        JobRequest request = withSavedNames(job.request());
+        JobRequest request = withSavedNames(job.request(), saved);
         if (request.userName() == null) {
           unknownUsers.add(request.userId());
         }
@@ -70,7 +78,7 @@ final class UserNames {
         CompletableFuture.supplyAsync(() -> new SystemGroups().names(unknownGroups, timeout));
     users.putAll(new SystemUsers().names(unknownUsers, timeout));
     groups.putAll(found.join());
-    return new UserNames(users, groups);
+    return new UserNames(users, groups, saved);
   }
 
   /** A batch job that has ended can be requeued. */
@@ -79,8 +87,10 @@ final class UserNames {
   }
 
   /** Under use_client_ids, only the job may know its owner. */
-  private static JobRequest withSavedNames(JobRequest request) {
-    return IdentityText.recorded(request)
+  private static JobRequest withSavedNames(
+      JobRequest request, Map<String, Optional<Identity>> saved) {
+    return saved
+        .computeIfAbsent(request.identity(), text -> IdentityText.recorded(request))
         .map(
             owner ->
                 named(
@@ -102,7 +112,7 @@ final class UserNames {
     if (!mayRun(job)) {
       return job;
     }
-    JobRequest request = withSavedNames(job.request());
+    JobRequest request = withSavedNames(job.request(), saved);
     return job.toBuilder()
         .request(named(request, users.get(request.userId()), groups.get(request.groupId())))
         .build();

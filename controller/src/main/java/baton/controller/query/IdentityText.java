@@ -7,6 +7,7 @@ import baton.protocol.type.Longs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A user as a job's record keeps him, from where he was accepted: {@code
@@ -15,6 +16,7 @@ import java.util.Optional;
  */
 public final class IdentityText {
   private static final int PARTS = 5;
+  private static final Pattern GID = Pattern.compile("[0-9]{1,10}");
 
   private IdentityText() {}
 
@@ -49,7 +51,7 @@ public final class IdentityText {
     for (String entry : parts[4].split(",", -1)) {
       int equals = entry.indexOf('=');
       String number = equals < 0 ? entry : entry.substring(0, equals);
-      if (!number.matches("[0-9]{1,10}")) {
+      if (!GID.matcher(number).matches()) {
         return Optional.empty();
       }
       groups.add(Long.parseLong(number));
