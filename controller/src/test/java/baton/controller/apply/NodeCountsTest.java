@@ -9,6 +9,7 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.query.JobView;
 import baton.controller.query.Requester;
 import baton.protocol.error.SlurmError;
@@ -93,6 +94,16 @@ final class NodeCountsTest {
     cluster.schedule();
     assertEquals(each, cluster.job(id).request().taskCount());
     assertEquals(List.of(each, each, each, each), cpus(id));
+  }
+
+  @Test
+  void aSpreadJobIsRefusedIfItsTasksAllowNoListedNumber() {
+    cluster.configure(config -> config.release("24.11"));
+    long spread = RequestFlag.SPREAD.bit();
+    // one node lacks the CPUs, and three are more than its two tasks
+    assertNeverRuns(job("1,3", 1, 3).tasksPerNode(2).minCpus(6).bitFlags(spread));
+    assertEquals(3, nodesOf(job("1,3", 1, 3).tasksPerNode(2).minCpus(6)));
+    assertEquals(2, nodesOf(job("1-2,4", 1, 4).tasksPerNode(2).bitFlags(spread)));
   }
 
   @Test

@@ -110,7 +110,7 @@ public record Feasibility(ClusterState state) {
     FeatureRequest features = FeatureRequest.of(config, request);
     boolean memory = allocatesMemory(partition);
     long least = leastNodes(request, partition);
-    long most = mostNodes(request, required.hosts().size());
+    long most = mostNodes(request, partition, required.hosts().size());
     boolean sinceV5 = state.facts().format().atLeast(Format.V5);
     // before format 5 the CPUs of more nodes than the job may have let it in
     long allowed = request.maxNodes() != 0 ? most : partition.maxNodes();
@@ -230,11 +230,27 @@ public record Feasibility(ClusterState state) {
     }
   }
 
-  private long mostNodes(JobRequest request, int named) {
+  private boolean takesNodesInOrder(JobRequest request, Partition partition) {
+    PlacementPolicy.Method method = new PlacementPolicy(state).method(request, partition, false);
+    return (method == PlacementPolicy.Method.LEAST_LOADED
+            || method == PlacementPolicy.Method.SPREAD)
+        && !SelectPlugin.isLinear(state.config());
+  }
+
+  /** No node goes without a task, so larger numbers of a list are of no use. */
+  private long mostListed(JobRequest request, Partition partition) {
+    boolean inOrder =
+        takesNodesInOrder(request, partition)
+            && new PlacementPolicy(state).blocks(request, partition) == null;
+    return inOrder
+        ? TaskCount.mostNodesInOrder(request, request.minNodes())
+        : TaskCount.mostNodes(state, request, request.minNodes());
+  }
+
+  private long mostNodes(JobRequest request, Partition partition, int named) {
     if (request.maxNodes() != 0) {
-      // no node goes without a task, so larger numbers of a list are of no use
       return request.nodeCounts() != null
-          ? Math.min(request.maxNodes(), TaskCount.mostNodes(state, request, request.minNodes()))
+          ? Math.min(request.maxNodes(), mostListed(request, partition))
           : request.maxNodes();
     }
     boolean byTasks =
@@ -310,10 +326,7 @@ public record Feasibility(ClusterState state) {
         GresRequest.of(request).needs().stream().mapToInt(GresNeed::cpusEach).max().orElse(0);
     ToLongFunction<Node> served =
         node -> cpusOfGpu == 0 ? gpus : Math.min(gpus, node.definition().cpus() / cpusOfGpu);
-    PlacementPolicy.Method method = new PlacementPolicy(state).method(request, partition, false);
-    boolean inOrder =
-        (method == PlacementPolicy.Method.LEAST_LOADED || method == PlacementPolicy.Method.SPREAD)
-            && !SelectPlugin.isLinear(state.config());
+    boolean inOrder = takesNodesInOrder(request, partition);
     Comparator<Node> bestFit =
         named.isEmpty()
             ? Comparator.comparing(

@@ -41,11 +41,16 @@ public final class TaskCount {
 
   /** No node goes without a task: the most nodes that a job's tasks allow, and at least these. */
   public static long mostNodes(ClusterState state, JobRequest request, long least) {
-    boolean counted = request.taskCount() != NoVal.NO_VAL && request.taskCount() > 0;
     boolean byNode =
         request.tasksPerNode() > 0
             && Behaviour.TASKS_PER_NODE_LIMIT_NO_NODES.in(EmulatedRelease.of(state.config()));
-    return counted && !byNode ? Math.max(request.taskCount(), least) : Long.MAX_VALUE;
+    return byNode ? Long.MAX_VALUE : mostNodesInOrder(request, least);
+  }
+
+  /** The same where nodes are taken in an order, as under LLN: even a derived count limits them. */
+  public static long mostNodesInOrder(JobRequest request, long least) {
+    boolean counted = request.taskCount() != NoVal.NO_VAL && request.taskCount() > 0;
+    return counted ? Math.max(request.taskCount(), least) : Long.MAX_VALUE;
   }
 
   /**

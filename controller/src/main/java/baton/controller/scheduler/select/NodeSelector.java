@@ -683,9 +683,8 @@ public final class NodeSelector {
     if (!linear || request.tasksPerNode() == 0) {
       most = (int) Math.min(most, TaskCount.mostNodes(pool.nodes().snapshot(), request, least));
     }
-    if (strategy instanceof OrderedStrategy && request.taskCount() > 0) {
-      // these obey even a task count that --ntasks-per-node has implied
-      most = (int) Math.min(most, Math.max(least, request.taskCount()));
+    if (strategy instanceof OrderedStrategy) {
+      most = (int) Math.min(most, TaskCount.mostNodesInOrder(request, least));
     }
     return new Numbers(least, most, Math.max(wanted, least));
   }
