@@ -90,6 +90,21 @@ final class LikelyLimitsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"sched/builtin", "sched/backfill"})
+  void aJobKeepsItsTurnIfFewerNodesOfItsRangeWouldPass(String scheduler) {
+    cluster.configure(config -> config.schedulerType(scheduler));
+    occupy(10, 20);
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=4")));
+    JobId range = cluster.accepted(job().shareMode(ShareMode.ALONE).minNodes(1).maxNodes(2));
+    JobId later = cluster.accepted(job().timeLimitMinutes(600).requiredNodes("n1"));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(JobState.PENDING, cluster.job(later).state());
+      assertEquals(JobReason.RESOURCES, cluster.job(range).reason());
+    }
+  }
+
   /** Takes one CPU of each node for so many minutes. */
   private void occupy(long first, long second) {
     cluster.accepted(job().requiredNodes("n1").timeLimitMinutes(first));

@@ -49,7 +49,7 @@ final class LeastTres {
   }
 
   JobTres amounts() {
-    if (offers.size() == 1 && takesOneNode()) {
+    if (offers.size() == 1 && likely.nodes().size() == 1 && takesOneNode()) {
       return given;
     }
     long nodes = Math.max(request.minNodes(), nodesFor(TresId.CPU));

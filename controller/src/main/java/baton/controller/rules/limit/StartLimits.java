@@ -217,11 +217,12 @@ public final class StartLimits {
     }
     List<Node> nodes =
         kindsOfNodes.computeIfAbsent(partition.name(), any -> oneOfEachKind(partition));
-    if (nodes.size() == 1) {
-      return true;
-    }
     Allocation likely = prospect.of(job, partition).orElseThrow();
     JobTres least = new LeastTres(state, job, partition, likely, nodes).amounts();
+    // an idle cluster may give more nodes than a busy one, as for a range or under LLN
+    if (nodes.size() == 1 && least.tres().nodes() == likely.nodes().size()) {
+      return true;
+    }
     JobReason reason = met(asStarted(job, partition.name()), least);
     // a lower bound of the sums says nothing about minimums or single nodes
     return reason != null && !TresLimits.dependsOnNodes(reason);
