@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.model.Allocation;
 import baton.controller.model.GresLine;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.gres.GresFlag;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -109,6 +112,22 @@ class OneTaskPerCoreTest {
                 .tasksPerGpu(2)
                 .taskCount(4)
                 .minCpus(4)));
+  }
+
+  @Test
+  void anEarlierJobWithFewerCpusDoesNotChangeTheChoice() {
+    use("24.11");
+    JobRequest.Builder job = Fixture.batch().tasksPerCore(1).tresPerJob("gres:gpu:2").taskCount(4);
+    NodePool used = new NodePool(cluster.state(), cluster.now());
+    onIdleNodes(used, job.minCpus(4));
+    assertEquals(
+        onIdleNodes(NodePool.exhaustive(cluster.state(), cluster.now()), job.minCpus(8)),
+        onIdleNodes(used, job));
+  }
+
+  private Allocation onIdleNodes(NodePool pool, JobRequest.Builder job) {
+    Partition partition = cluster.state().config().partitions().get(0);
+    return NodeSelector.find(pool.idle(), job.build(), partition, ReservedNodes.NONE);
   }
 
   @Test
