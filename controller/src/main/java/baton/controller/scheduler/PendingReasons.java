@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -76,6 +77,9 @@ final class PendingReasons {
 
   /** Jobs whose reason an earlier turn has replaced. */
   private final Set<JobId> restated = new HashSet<>();
+
+  /** A job has a turn in each partition. By identity, because turns with another QOS differ. */
+  private final IdentityHashMap<Job, Boolean> admittedEverywhere = new IdentityHashMap<>();
 
   private final Map<PartitionName, String> missingNodes = new HashMap<>();
   private final Map<PartitionName, Shown> notLeft = new HashMap<>();
@@ -346,8 +350,11 @@ final class PendingReasons {
   }
 
   private boolean isAdmittedEverywhere(Job job) {
-    return JobQueue.byTier(snapshot, job).stream()
-        .allMatch(partition -> partitionFilter.of(job, partition) == null);
+    return admittedEverywhere.computeIfAbsent(
+        job,
+        any ->
+            JobQueue.byTier(snapshot, job).stream()
+                .allMatch(partition -> partitionFilter.of(job, partition) == null));
   }
 
   /**
