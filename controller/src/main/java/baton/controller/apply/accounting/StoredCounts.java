@@ -8,7 +8,9 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.NodeTrial;
+import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.TrialSize;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.limit.StartLimits;
@@ -57,6 +59,12 @@ public final class StoredCounts {
     }
     JobRequest allowed =
         partition == null ? job.request() : NodeRanges.within(change.state(), job, partition);
+    if (HetGroups.isComponent(job)
+        && partition != null
+        && NodeTrial.isAffordable(partition)
+        && new Feasibility(change.state()).check(allowed, partition) != null) {
+      return; // A component shows Resources even if it never fits, and so has no trial.
+    }
     next.trialNodes(
         TrialSize.of(
             change.state(),

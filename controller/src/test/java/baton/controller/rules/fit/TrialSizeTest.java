@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
@@ -15,6 +17,7 @@ import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The nodes that slurmctld shows for a pending job, on nodes of 2, 8 and 2 CPUs. */
@@ -84,6 +87,29 @@ final class TrialSizeTest {
     cluster.schedule();
     assertEquals(JobReason.RESOURCES, cluster.job(range).reason());
     assertEquals(2, cluster.job(range).trialNodes());
+  }
+
+  @Test
+  void aComponentThatFitsNoNodesHasNoTrial() {
+    List<NodeDefinition> nodes = List.of(node("n1", 4), node("n2", 8), node("n3", 4));
+    cluster.configure(config -> config.nodes(nodes).release("26.05"));
+    List<SubmitJob> components =
+        Stream.of(tasks(1), tasks(2).cpusPerTask(8).minCpusPerNode(8).minCpus(16))
+            .map(
+                request ->
+                    SubmitJob.builder()
+                        .time(cluster.now())
+                        .caller(Fixture.ALICE)
+                        .request(request.priorityAsked(0).build())
+                        .build())
+            .toList();
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+    JobId large = JobId.of(2);
+    cluster.update(JobId.of(1), JobChanges.builder().priority(NoVal.INFINITE));
+    cluster.update(large, JobChanges.builder().priority(NoVal.INFINITE));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(large).reason());
+    assertEquals(0, cluster.job(large).trialNodes());
   }
 
   @Test
