@@ -46,11 +46,16 @@ final class JudgeTest {
 
   @Test
   void thePlayerWaitsUntilSlurmctldHasReplacedAReservedNode() throws IOException {
-    assertTrue(pausesAfterDrain("NodeCnt=1"));
-    assertFalse(pausesAfterDrain("Nodes=n1"));
+    assertTrue(pausesAfter("NodeCnt=1", "DRAIN Reason=one"));
+    assertFalse(pausesAfter("Nodes=n1", "DRAIN Reason=one"));
   }
 
-  private boolean pausesAfterDrain(String reserved) throws IOException {
+  @Test
+  void thePlayerWaitsUntilSlurmctldHasPingedAResumedNode() throws IOException {
+    assertTrue(pausesAfter("Nodes=n1", "RESUME"));
+  }
+
+  private boolean pausesAfter(String reserved, String state) throws IOException {
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
     AcceptedDifferences none =
@@ -61,7 +66,7 @@ final class JudgeTest {
         Session.parse(
             List.of(
                 "root scontrol create ReservationName=one Duration=45 " + reserved,
-                "root scontrol update NodeName=n1 State=DRAIN Reason=one"));
+                "root scontrol update NodeName=n1 State=" + state));
 
     assertEquals(List.of(), player.play(session, Player.Pace.FAST).findings());
     return ours.played.contains("pause");

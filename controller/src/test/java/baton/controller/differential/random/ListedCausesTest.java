@@ -778,6 +778,35 @@ final class ListedCausesTest {
     assertFalse(owner.passAfter(job + ";" + update + ";event restart controller"));
   }
 
+  @Test
+  void onlyARangeExcusesAnotherErrorAboutBlocks() throws IOException {
+    String failed = "salloc: error: Job submit/allocate failed: ";
+    Results error =
+        new Results(
+            "26.05",
+            failed + "Insufficient resources in topology unit",
+            failed + "No suitable topology unit found");
+    String steps = "conf TopologyPlugin=topology/block;bob salloc --immediate --nodes=%s 2>&1";
+    assertTrue(error.passAfter(steps.formatted("2-3")));
+    assertFalse(error.passAfter(steps.formatted("2")));
+  }
+
+  @Test
+  void onlyARefusedUpdateExcusesTooManyTasksForThePartition() throws IOException {
+    String waits = STATES + "PENDING||";
+    Results reason = new Results("26.05", waits + "PartitionConfig", waits + "Resources");
+    assertTrue(reason.passAfter(refused("TasksPerNode=9", "Access/permission denied")));
+    assertFalse(reason.passAfter("a = bob sbatch x;root scontrol update JobId={a} TasksPerNode=9"));
+  }
+
+  @Test
+  void onlyAHeterogeneousStepExcusesAnotherDistribution() throws IOException {
+    Results variable =
+        new Results("26.05", "SLURM_DISTRIBUTION=block", "SLURM_DISTRIBUTION=cyclic");
+    assertTrue(variable.passAfter("bob srun --ntasks=1 : --ntasks=2 x"));
+    assertFalse(variable.passAfter("bob srun --ntasks=2 x"));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();

@@ -32,8 +32,8 @@ final class Player {
   /** Both of slurmctld's schedulers run within this time. */
   private static final int SCHEDULER_MILLIS = 2200;
 
-  /** slurmctld replaces a reservation's unusable nodes once a second. */
-  private static final int REPLACEMENT_MILLIS = 1200;
+  /** slurmctld replaces a reservation's unusable nodes, and pings resumed ones, once a second. */
+  private static final int BACKGROUND_MILLIS = 1200;
 
   enum Pace {
     /** Continues once both sides agree, and does not ask after a step that starts nothing. */
@@ -215,8 +215,8 @@ final class Player {
       }
       if (succeeded
           && step.setsNodeState()
-          && effective.stream().anyMatch(Step::reservesCountOfNodes)) {
-        sleepMillis.accept(REPLACEMENT_MILLIS);
+          && (step.resumesNodes() || effective.stream().anyMatch(Step::reservesCountOfNodes))) {
+        sleepMillis.accept(BACKGROUND_MILLIS);
       }
       boolean wasRefused =
           step.label().filter(label -> !expected.jobs().contains(label)).isPresent();

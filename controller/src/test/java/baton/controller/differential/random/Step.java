@@ -88,6 +88,10 @@ record Step(String text) {
     return command().matches("scontrol update NodeName=.* State=.*");
   }
 
+  boolean resumesNodes() {
+    return command().matches("scontrol update NodeName=.* State=RESUME\\b.*");
+  }
+
   /** Whether the controller chooses the reservation's nodes, and so may replace them. */
   boolean reservesCountOfNodes() {
     return command().matches("scontrol \\w+ ReservationName=.* (NodeCnt|TRES)=.*");
