@@ -19,6 +19,7 @@ import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.node.ReportedCpus;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.step.TasksPerNode;
+import baton.controller.rules.tres.OriginalRequest;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.ResourceAllocationResponse;
 import baton.protocol.type.Behaviour;
@@ -46,13 +47,21 @@ public final class AllocationAnswers {
     answer
         .startProtocolVersion(Math.min(submitter, lowest(state, job, submitter)))
         .tresPerNode(job.request().tresPerNode())
-        .tresPerTask(job.request().tresPerTask());
+        .tresPerTask(tresPerTask(job.request()));
     if (Behaviour.TASKS_PER_NODE_ARE_TOLD.in(release) && !job.allocation().isEmpty()) {
       List<NodeAllocation> shares = state.order().sorted(job.allocation().get(0).nodes());
       String tasks = TasksPerNode.of(state, job.request(), shares);
       answer.environment(List.of("SLURM_TASKS_PER_NODE=" + tasks));
     }
     return answer.build();
+  }
+
+  /**
+   * srun and salloc size their tasks by this. CPUs that MaxMemPerCPU adds for memory per node only
+   * carry that memory, so the tasks keep their requested size.
+   */
+  private static String tresPerTask(JobRequest request) {
+    return (request.memoryPerCpu() ? request : OriginalRequest.of(request)).tresPerTask();
   }
 
   /**

@@ -17,6 +17,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.LiftedLimit;
+import baton.controller.query.AllocationAnswers;
 import baton.controller.query.JobView;
 import baton.controller.query.Requester;
 import baton.protocol.error.SlurmError;
@@ -233,6 +234,20 @@ final class DefaultMemoryTest {
     JobId changed = cluster.accepted(job(SMALL).cpusPerTask(2).tresPerTask("cpu=2"));
     cluster.update(changed, JobChanges.builder().cpusPerTask(3));
     assertEquals("cpu=3", cluster.job(changed).request().tresPerTask());
+  }
+
+  /** srun sizes its tasks by the answer, and needs more CPUs only for memory by the CPU. */
+  @ParameterizedTest
+  @CsvSource({"true, 200, cpu=4", "false, 400, cpu=2"})
+  void srunGetsLargerTasksOnlyForMemoryPerCpu(boolean perCpu, long memoryMiB, String told) {
+    cluster.configure(config -> config.maxMemoryMiB(100).maxMemoryPerCpu(true).release("26.05"));
+    JobId id =
+        cluster.accepted(
+            job(BIG).memoryMiB(memoryMiB).memoryPerCpu(perCpu).cpusPerTask(2).tresPerTask("cpu=2"));
+    Job job = cluster.job(id);
+    assertEquals("cpu=4", job.request().tresPerTask());
+    assertEquals(
+        told, AllocationAnswers.granted(cluster.state(), job, Release.V26_05, null).tresPerTask());
   }
 
   @Test
