@@ -9,6 +9,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
@@ -157,6 +158,21 @@ final class WillRunTest {
     JobDescription.Builder job = job().requiredNodes("n1").timeLimit(2000);
     assertEquals(Message.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE), ask(job));
     starts(ask(job.shared(0)));
+  }
+
+  @Test
+  void gangSchedulingOpensNoReservedNode() {
+    controller.apply(
+        Configure.builder()
+            .time(controller.now())
+            .config(RpcFixture.config().toBuilder().preemptMode(PreemptFlag.GANG.bit()).build())
+            .build());
+    reserveTomorrow();
+    JobDescription.Builder job = job().excludedNodes("n2");
+    starts(ask(job.timeLimit(10)));
+    assertEquals(
+        Message.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE),
+        ask(job.timeLimit(2000)));
   }
 
   @Test

@@ -382,18 +382,19 @@ public final class NodeSelector {
         : pool.nodes()
             .clearedRooms
             .allocate(
-                pool,
-                job,
-                partition,
-                part -> of(part, job, partition).allocate(),
-                () -> allocateOrOverlap(job));
+                pool, job, partition, part -> allocateIn(part, job), () -> allocateOrOverlap(job));
   }
 
   private Allocation allocateOrOverlap(Job job) {
     Allocation idle = allocate();
     return idle != null
         ? idle
-        : OverlapSearch.find(pool, job, partition, wider -> of(wider, job, partition).allocate());
+        : OverlapSearch.find(pool, job, partition, wider -> allocateIn(wider, job));
+  }
+
+  /** The reservations stay: an estimate's are not those of its pool's span of time. */
+  private Allocation allocateIn(NodePool other, Job job) {
+    return new NodeSelector(other, asked(other, job, partition), partition, reserved).allocate();
   }
 
   private boolean mayReboot() {
