@@ -9,6 +9,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
@@ -43,6 +44,7 @@ final class WithReservations {
         Event.ofAll(
             "a plan is made for jobs that maintenance keeps waiting",
             WithReservations::beforeMaintenance),
+        Event.ofAll("a plan is made for jobs in a busy reservation", WithReservations::inBusyOne),
         Event.ofOne(
             "a reservation is deleted",
             size -> {
@@ -59,10 +61,7 @@ final class WithReservations {
 
   /** The reservation lists its nodes, and each job has another time limit. */
   private static Runnable beforeMaintenance(int size) {
-    Fixture cluster = Events.cluster(size);
-    // each slot costs a pass over the nodes, and both sizes must get as many
-    cluster.configure(
-        config -> config.schedulerType("sched/backfill").schedulerParameters("bf_max_job_test=10"));
+    Fixture cluster = withFewSlots(size);
     ReservationChanges maintenance =
         ReservationChanges.builder()
             .name(NAME)
@@ -79,6 +78,31 @@ final class WithReservations {
     }
     assertEquals(List.of(), cluster.schedule().starts());
     return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+  }
+
+  /** Half of the nodes are idle, and of no use to these jobs. */
+  private static Runnable inBusyOne(int size) {
+    Fixture cluster = withFewSlots(size);
+    int half = size / 2;
+    cluster.apply(counted(cluster, NAME, half));
+    cluster.accepted(inReservation().minNodes(half).minCpus(4L * half).timeLimitMinutes(5));
+    assertEquals(1, cluster.schedule().starts().size());
+    for (int i = 0; i < size; i++) {
+      cluster.accepted(inReservation().timeLimitMinutes(10 + i));
+    }
+    return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+  }
+
+  private static JobRequest.Builder inReservation() {
+    return Fixture.batch().userName("alice").reservation(NAME);
+  }
+
+  /** Each slot costs a pass over the nodes, so clusters of all sizes must get as many. */
+  private static Fixture withFewSlots(int nodes) {
+    Fixture cluster = Events.cluster(nodes);
+    cluster.configure(
+        config -> config.schedulerType("sched/backfill").schedulerParameters("bf_max_job_test=10"));
+    return cluster;
   }
 
   private static Fixture reserved(int jobs) {

@@ -186,6 +186,12 @@ public final class ReservedNodes {
     return binds(mine) ? confinedTo(state, mine) : NONE;
   }
 
+  /** The reservations that a job names, if each keeps it to its nodes and time; otherwise none. */
+  public static List<Reservation> confining(ClusterState state, JobRequest request) {
+    List<Reservation> named = Reservations.namedBy(state.reservations(), request).toList();
+    return named.stream().allMatch(ReservedNodes::binds) ? named : List.of();
+  }
+
   private static boolean binds(Reservation mine) {
     return !Reservations.hasAny(mine, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES);
   }

@@ -435,11 +435,12 @@ public final class NodePool {
     ResourceProfile ahead = nodes.profile(outlook(request, partition));
     Slots slots = ahead.slots();
     NodeDemand need = NodeSelector.need(nodes, request, partition);
-    AvailabilitySearch availability = ahead.outlook(nodes.region(request, partition), need);
+    ReservationBounds.Bounds bounds = nodes.bounds(request, partition);
+    AvailabilitySearch availability = ahead.outlook(bounds.region(), need);
     int length = slots.within(time);
     GroupSearch groups = null;
     Instant moment = first;
-    while (moment != null && !moment.isAfter(last)) {
+    while (moment != null && !moment.isAfter(last) && !moment.isAfter(bounds.lastStart())) {
       int slot = slots.at(moment);
       int open = availability.next(slot, slots.at(last), need.nodes(), length);
       if (open == slot && inGroups) {

@@ -61,6 +61,7 @@ final class PlannedNodes {
 
   private ClusterState snapshot;
   private ReservedNodesCache reserved;
+  private ReservationBounds bounds;
   private final Instant now;
   private final NodeOrder order;
   private final Node[] nodes;
@@ -159,6 +160,7 @@ final class PlannedNodes {
     this.exhaustive = exhaustive;
     this.snapshot = snapshot;
     this.reserved = new ReservedNodesCache(snapshot, now);
+    this.bounds = new ReservationBounds(snapshot);
     this.now = now;
     this.order = snapshot.order();
     this.nodes = new Node[order.size()];
@@ -262,6 +264,7 @@ final class PlannedNodes {
   void replace(Reservation next) {
     snapshot = snapshot.with(next);
     reserved = new ReservedNodesCache(snapshot, now);
+    bounds = new ReservationBounds(snapshot);
     profiles.keySet().removeIf(outlook -> !outlook.reserved());
   }
 
@@ -368,6 +371,11 @@ final class PlannedNodes {
             isChoice ? request.requiredNodes() : null,
             request.excludedNodes());
     return regions.get(texts, () -> new Region(meant(request, partition)));
+  }
+
+  /** The same within the reservations that the job names. */
+  ReservationBounds.Bounds bounds(JobRequest request, Partition partition) {
+    return bounds.of(request, region(request, partition));
   }
 
   private BitSet meant(JobRequest request, Partition partition) {
