@@ -96,13 +96,20 @@ public final class StoredCounts {
         : next;
   }
 
-  /** slurmctld forgets a run's TRES only when the cleanup of a requeued job ends. */
+  /**
+   * slurmctld forgets a run's TRES only when the cleanup of a requeued job ends. There, nodes fail
+   * one at a time, so the failure of a job's second node is part of such a cleanup.
+   */
   public static void requeued(Change change, Job run, Job.Builder next) {
     if (areKept(change) && !run.allocation().isEmpty()) {
       Job before = change.jobBefore(run.id());
-      boolean hasCleanedUp = before == null || JobLifecycle.isCompleting(before);
+      int nodes = run.allocation().get(0).nodes().size();
+      boolean hasCleanedUp =
+          before == null
+              || JobLifecycle.isCompleting(before)
+              || (JobLifecycle.isActive(before) && nodes > 1);
       next.lastRunTres(hasCleanedUp ? null : JobTres.held(change.state(), run).stored())
-          .lastRunNodes(run.allocation().get(0).nodes().size());
+          .lastRunNodes(nodes);
     }
   }
 

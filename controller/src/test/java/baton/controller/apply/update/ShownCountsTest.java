@@ -9,10 +9,12 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.query.JobView;
@@ -162,6 +164,25 @@ final class ShownCountsTest {
   void from2411AJobBeyondItsPartitionsLimitsIsTried(String release, long nodes) {
     cluster.configure(config -> config.release(release).maxMemoryMiB(50).maxMemoryPerCpu(false));
     assertEquals(nodes, nodesOf(small().maxNodes(2)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "2, false"})
+  void onlyAJobOfOneNodeKeepsItsTresWhenAllItsNodesFail(int nodes, boolean keeps) {
+    JobId job = cluster.accepted(small().minNodes(nodes).minCpus(nodes).requeue(true));
+    cluster.schedule();
+    cluster.sendLaunch(job);
+    String held = shown(job).tresAllocated();
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of("n1"), NodeName.of("n2"), NodeName.of("n3")))
+            .state(NodeState.DOWN.value())
+            .reason("power")
+            .build());
+    assertEquals(List.of(), cluster.job(job).allocation());
+    assertEquals(keeps ? held : null, shown(job).tresAllocated());
   }
 
   @Test
