@@ -215,6 +215,18 @@ class RebootTest {
     assertEquals(0, node(cluster).flags());
   }
 
+  @ParameterizedTest
+  @CsvSource({"22.05, false", "24.11, true", "26.05, false"})
+  void aCancelledRebootLeavesItsAuthorOnlyWhereReasonsAreKept(String release, boolean stays) {
+    Fixture cluster = cluster(release);
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    reboot(cluster, true, NoVal.NO_VAL);
+    update(cluster, NodeFlag.REBOOT_CANCEL, null);
+    assertNull(node(cluster).reason());
+    assertEquals(stays ? 0 : NoVal.NO_VAL, node(cluster).reasonUid().value());
+  }
+
   @Test
   void aNodeThatDoesNotComeBackIsDown() {
     Fixture cluster = cluster("24.11");

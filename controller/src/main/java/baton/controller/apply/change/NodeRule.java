@@ -146,6 +146,9 @@ public enum NodeRule implements FormatRule {
   /** A fault replaces the reason of a temporary drain, and that reason ends with its drain. */
   TEMPORARY_DRAINS_HIDE_NO_FAULT(Format.V5),
 
+  /** An update of a node in service also clears the author of a reason that is gone. */
+  AUTHORS_END_WITH_THEIR_REASONS(Format.V5),
+
   /** A start keeps the CpuBind that scontrol gave a node, as {@code slurmctld -R} does. */
   CPU_BIND_OUTLIVES_STARTS(Format.V5),
 

@@ -36,10 +36,15 @@ public final class NodeReasons {
   public static void busy(Change change, List<NodeName> nodes) {
     for (NodeName name : nodes) {
       Node node = change.node(name);
-      if (node.reason() != null || node.reasonUid().value() != NoVal.NO_VAL) {
+      if (hasReasonOrAuthor(node)) {
         change.put(cleared(node.toBuilder()).build());
       }
     }
+  }
+
+  /** sinfo shows the author even if the reason is gone, as after a cancelled reboot. */
+  public static boolean hasReasonOrAuthor(Node node) {
+    return node.reason() != null || node.reasonUid().value() != NoVal.NO_VAL;
   }
 
   static boolean isTemporary(Change change, Node node) {

@@ -206,7 +206,11 @@ public final class NodeUpdates {
   /** A node that takes work has no reason not to. */
   private static void forgetReason(Change change, Node node) {
     boolean serves = !NodeLifecycle.isDown(node) && (node.flags() & DRAIN_OR_FAIL) == 0;
-    if (serves && node.reason() != null) {
+    boolean hasAny =
+        change.follows(NodeRule.AUTHORS_END_WITH_THEIR_REASONS)
+            ? NodeReasons.hasReasonOrAuthor(node)
+            : node.reason() != null;
+    if (serves && hasAny) {
       change.put(NodeReasons.up(change, node.toBuilder()).build());
     }
   }
