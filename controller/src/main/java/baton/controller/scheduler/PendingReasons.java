@@ -143,6 +143,11 @@ final class PendingReasons {
       return new Shown(job.reason(), job.stateDescription());
     }
     restated.add(job.id());
+    Shown submitted =
+        stage == Stage.SKIPPED && isNew(job) ? missedAlone(entry.asked(), entry.partition()) : null;
+    if (submitted != null) {
+      return submitted;
+    }
     RequestShape shape = RequestShape.of(entry.asked(), entry.partition());
     Shown shown = lackingInFront.get(shape);
     shown = shown == null ? select(entry, shape, found) : shown;
@@ -298,10 +303,20 @@ final class PendingReasons {
   /** A job that is known to miss a node of its --nodelist keeps that reason. */
   private boolean awaitsNamedNodes(JobQueue.Entry entry) {
     Job job = entry.job();
-    if (job.reason() == JobReason.NODE_NOT_AVAILABLE) {
+    if (job.reason() == JobReason.NODE_NOT_AVAILABLE || (isNew(job) && namesReservedNode(entry))) {
       return NodeSelector.misses(pool.without(blocked.awaited()), entry.asked(), entry.partition());
     }
     return isNew(job) && NodeSelector.misses(pool, entry.asked(), entry.partition());
+  }
+
+  private boolean namesReservedNode(JobQueue.Entry entry) {
+    Job job = entry.asked();
+    return hasReservations
+        && job.request().requiredNodes() != null
+        && NodeSelector.namesReservedNode(
+            pool.during(now, now.plus(RequestShape.time(job, entry.partition()))),
+            job,
+            entry.partition());
   }
 
   private Shown select(JobQueue.Entry entry, RequestShape shape, Selected found) {

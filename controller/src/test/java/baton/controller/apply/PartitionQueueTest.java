@@ -37,6 +37,8 @@ final class PartitionQueueTest {
   private static final String NODES_NOT_LEFT =
       "Nodes required for job are DOWN, DRAINED or reserved for jobs in higher priority partitions";
 
+  private static final String FOR_OTHERS = "ReqNodeNotAvail, May be reserved for other job";
+
   private final Fixture cluster = Fixture.withNodes(3);
 
   PartitionQueueTest() {
@@ -163,6 +165,30 @@ final class PartitionQueueTest {
 
   @Test
   void aNewJobBehindOthersSaysThatItNeedsReservedNodes() {
+    reserveLastNode();
+    fill();
+    JobId wide = cluster.accepted(asking(20, "main").minNodes(3));
+    cluster.schedule();
+    cluster.schedule();
+    assertWaits(JobReason.NODE_NOT_AVAILABLE, FOR_OTHERS, wide);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05", "26.05"})
+  void aNewJobThatNamesAReservedNodeSaysSoEvenIfNoNodeIsLeft(String release) {
+    cluster.configure(config -> config.release(release));
+    reserveLastNode();
+    fill();
+    JobId named = cluster.accepted(asking(20, "lazy").requiredNodes("n3"));
+    JobId other = cluster.accepted(asking(20, "lazy").requiredNodes("n2"));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertWaits(JobReason.NODE_NOT_AVAILABLE, FOR_OTHERS, named);
+      assertWaits(JobReason.RESOURCES, NODES_NOT_LEFT, other);
+    }
+  }
+
+  private void reserveLastNode() {
     cluster.apply(
         UpdateReservation.builder()
             .time(cluster.now())
@@ -177,12 +203,6 @@ final class PartitionQueueTest {
                     .durationMinutes(60)
                     .build())
             .build());
-    fill();
-    JobId wide = cluster.accepted(asking(20, "main").minNodes(3));
-    cluster.schedule();
-    cluster.schedule();
-    assertWaits(
-        JobReason.NODE_NOT_AVAILABLE, "ReqNodeNotAvail, May be reserved for other job", wide);
   }
 
   @Test

@@ -317,6 +317,12 @@ public final class NodeSelector {
     return job.request().requiredNodes() != null && of(pool, job, partition).missesRequiredNodes();
   }
 
+  /** True if a job that its own reservation does not hinder names a node that is for others. */
+  public static boolean namesReservedNode(NodePool pool, Job job, Partition partition) {
+    NodeSelector selector = of(pool, job, partition);
+    return selector.reserved.hindrance() == null && selector.namesClosedNode();
+  }
+
   /** The reason's text for a job that needs nodes that are down or drained. */
   public static String missing(NodePool pool, Job job, Partition partition) {
     return of(pool, job, partition).notAvailable(false).text();
