@@ -105,6 +105,18 @@ final class LikelyLimitsTest {
     }
   }
 
+  @Test
+  void aJobWithARangeBlocksNobodyIfEachNodeExceedsALimit() {
+    cluster.configure(config -> config.schedulerType("sched/builtin"));
+    occupy(10, 20);
+    JobId range = cluster.accepted(job().shareMode(ShareMode.ALONE).minNodes(1).maxNodes(2));
+    limited.qos(one -> one.maxTresPerNode(TresAmounts.of("1=3")));
+    JobId later = cluster.accepted(job());
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_CPU_PER_NODE, cluster.job(range).reason());
+    assertEquals(JobState.RUNNING, cluster.job(later).state());
+  }
+
   /** Takes one CPU of each node for so many minutes. */
   private void occupy(long first, long second) {
     cluster.accepted(job().requiredNodes("n1").timeLimitMinutes(first));

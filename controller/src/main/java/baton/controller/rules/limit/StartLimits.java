@@ -212,15 +212,19 @@ public final class StartLimits {
 
   /** True if limits forbid the job's {@link #ofProspect prospect}, and surely all other nodes. */
   public boolean holdOnAnyNodes(Job job, Partition partition) {
-    if (ofProspect(job, partition).isEmpty()) {
+    JobReason first = ofProspect(job, partition).orElse(null);
+    if (first == null) {
       return false;
     }
     List<Node> nodes =
         kindsOfNodes.computeIfAbsent(partition.name(), any -> oneOfEachKind(partition));
     Allocation likely = prospect.of(job, partition).orElseThrow();
     JobTres least = new LeastTres(state, job, partition, likely, nodes).amounts();
-    // an idle cluster may give more nodes than a busy one, as for a range or under LLN
-    if (nodes.size() == 1 && least.tres().nodes() == likely.nodes().size()) {
+    // An idle cluster may give more nodes than a busy one, as for a range or under LLN. Fewer
+    // nodes lower the sums, but help with no minimum and no limit per node.
+    boolean fewerMayHelp =
+        least.tres().nodes() < likely.nodes().size() && !TresLimits.dependsOnNodes(first);
+    if (nodes.size() == 1 && !fewerMayHelp) {
       return true;
     }
     JobReason reason = met(asStarted(job, partition.name()), least);
