@@ -366,7 +366,9 @@ final class RequestFacts {
 
   /** Only under use_client_ids: slurmctld prefers it to its name service for the job's life. */
   static void saveIdentity(ClusterConfig config, JobRequest now, SavedJob.Builder saved) {
-    if (saved.hasIdentity() == 0 && Settings.USE_CLIENT_IDS.in(config)) {
+    // The option has no effect under another AuthType, whose credentials describe nobody.
+    boolean usesClientIds = Settings.AUTH_IS_SLURM.in(config) && Settings.USE_CLIENT_IDS.in(config);
+    if (saved.hasIdentity() == 0 && usesClientIds) {
       IdentityText.recorded(now)
           .filter(owner -> owner.userId().value() != NOBODY && owner.groupId().value() != NOBODY)
           .ifPresent(owner -> saved.hasIdentity(1).identity(owner));

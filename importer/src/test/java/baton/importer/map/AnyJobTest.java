@@ -237,8 +237,15 @@ class AnyJobTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"use_client_ids, 100, true", "ttl=60, 100, false", "use_client_ids, 99, false"})
-  void anOwnerFromATokenGoesBackAndForth(String authInfo, long group, boolean kept) {
+  @CsvSource({
+    "auth/slurm, use_client_ids, 100, true",
+    "slurm, use_client_ids, 100, true",
+    "auth/slurm, ttl=60, 100, false",
+    "auth/slurm, use_client_ids, 99, false",
+    "auth/munge, use_client_ids, 100, false"
+  })
+  void anOwnerFromATokenGoesBackAndForth(
+      String authType, String authInfo, long group, boolean kept) {
     Release release = Release.V24_11;
     ImportedFixture fixture = ImportedFixture.of("24.11");
     String owner = "alice|/home/alice|/bin/sh|Alice|100=users,7=lab";
@@ -250,11 +257,11 @@ class AnyJobTest {
             .request(PLAIN.toBuilder().groupId(Gid.of(group)).identity(owner).build())
             .build();
     ClusterState next = StateMachine.apply(fixture.state(), submit).next();
-    Parameter setting = Parameter.builder().name("AuthInfo").value(authInfo).build();
-    next =
-        next.toBuilder()
-            .config(next.config().toBuilder().parameters(List.of(setting)).build())
-            .build();
+    List<Parameter> settings =
+        List.of(
+            Parameter.builder().name("AuthType").value(authType).build(),
+            Parameter.builder().name("AuthInfo").value(authInfo).build());
+    next = next.toBuilder().config(next.config().toBuilder().parameters(settings).build()).build();
     SavedJob saved =
         asRead(export(next, release).of(next.jobs().require(id)).orElseThrow(), release);
     assertEquals(

@@ -50,6 +50,8 @@ public final class Settings {
   // Jobs and steps
   public static final Setting<Long> CRED_EXPIRE_SECONDS =
       Setting.optionNumber("AuthInfo", "cred_expire", 120);
+  public static final Setting<Boolean> AUTH_IS_SLURM =
+      Setting.bool("AuthType", "auth/slurm", "slurm");
   public static final Setting<Boolean> USE_CLIENT_IDS =
       Setting.optionSubstring("AuthInfo", "use_client_ids");
   public static final Setting<Boolean> KILL_INVALID_DEPEND =
