@@ -4,7 +4,9 @@ import baton.controller.apply.change.Change;
 import baton.controller.command.NodeDescription;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.Behaviour;
 import java.util.function.Consumer;
 
@@ -27,9 +29,15 @@ final class NodeDescriptions {
       Change change, Node before, NodeRegistration host, NodeDescription said, Node.Builder next) {
     if (said != null
         && (!Behaviour.ONLY_BOOTS_DESCRIBE_NODES.in(EmulatedRelease.of(change.config()))
-            || Registration.followsBoot(before, host))) {
+            || hasBootedWithoutResume(before, host))) {
       set(next, said.extra(), said.instanceId(), said.instanceType());
     }
+  }
+
+  /** A node that is powering up keeps what its ResumeProgram has set. */
+  private static boolean hasBootedWithoutResume(Node before, NodeRegistration host) {
+    return Registration.followsBoot(before, host)
+        && !NodeLifecycle.has(before, NodeFlag.POWERING_UP);
   }
 
   static void set(Node.Builder next, String extra, String instanceId, String instanceType) {

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.NodeDescription;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
+import baton.controller.journal.CommandCodec;
 import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -69,17 +71,18 @@ class NodeAddressesTest {
     return node().definition().address() + " " + node().definition().hostName();
   }
 
+  private static NodeRegistration.Builder hardware(int cpus) {
+    return NodeRegistration.builder()
+        .node(N1)
+        .cpus(cpus)
+        .sockets(1)
+        .coresPerSocket(4)
+        .threadsPerCore(1)
+        .realMemoryMiB(1000);
+  }
+
   private void registers(String address, String hostName, int cpus) {
-    NodeRegistration said =
-        NodeRegistration.builder()
-            .node(N1)
-            .hostName(hostName)
-            .cpus(cpus)
-            .sockets(1)
-            .coresPerSocket(4)
-            .threadsPerCore(1)
-            .realMemoryMiB(1000)
-            .build();
+    NodeRegistration said = hardware(cpus).hostName(hostName).build();
     cluster.apply(
         NodeRegistered.builder().time(cluster.now()).registration(said).address(address).build());
   }
@@ -128,6 +131,42 @@ class NodeAddressesTest {
     powerDown();
     assertEquals(where, where());
     assertNull(node().instanceId());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, ", "26.05, i-2"})
+  void theInstanceFromResumeProgramOutlastsTheBootInLaterReleases(String release, String kept) {
+    given(release, "none", "cloud");
+    powerDown();
+    cluster.setNode(N1, NodeFlag.POWER_UP.bit());
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertTrue(NodeLifecycle.has(node(), NodeFlag.POWERING_UP));
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(N1))
+            .instanceId("i-2")
+            .build());
+    cluster.pass(5);
+    cluster.apply(startWithInstance(""));
+    assertEquals(kept, node().instanceId());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V4, i-1", "V5, i-2"})
+  void anOlderFormatLeavesTheInstance(Format format, String expected) {
+    given("24.11", "none", "static");
+    cluster.apply(CommandCodec.decode(CommandCodec.encode(startWithInstance("i-2"), format)));
+    assertEquals(expected, node().instanceId());
+  }
+
+  private NodeRegistered startWithInstance(String id) {
+    return NodeRegistered.builder()
+        .time(cluster.now())
+        .registration(hardware(4).bootTime(cluster.now()).build())
+        .description(NodeDescription.builder().instanceId(id).build())
+        .build();
   }
 
   @Test
