@@ -10,6 +10,7 @@ import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.ReportedCpus;
 import baton.controller.rules.partition.TierOrder;
@@ -71,15 +72,19 @@ final class HetEnvironment {
     set(
         variables,
         "SLURM_TASKS_PER_NODE" + suffix,
-        TasksPerNode.of(
-            state, layoutOf(job.request(), release), Credentials.allocation(job).nodes()));
+        TasksPerNode.of(state, layoutOf(state, job, release), Credentials.allocation(job).nodes()));
   }
 
   /** Before 26.05, slurmctld lays out a component's total number of tasks in blocks. */
-  private static JobRequest layoutOf(JobRequest request, Release release) {
+  private static JobRequest layoutOf(ClusterState state, Job job, Release release) {
+    JobRequest request = job.request();
     return Behaviour.TASKS_PER_NODE_ARE_TOLD.in(release) || ArbitraryLayout.isAskedBy(request)
         ? request
-        : request.toBuilder().taskDistribution(TaskDistribution.BLOCK).tasksPerNode(0).build();
+        : request.toBuilder()
+            .taskCount(TaskCount.of(state, job))
+            .taskDistribution(TaskDistribution.BLOCK)
+            .tasksPerNode(0)
+            .build();
   }
 
   /** Up to 23.11 slurmctld says how a QOS is described, which is its name unless somebody cared. */

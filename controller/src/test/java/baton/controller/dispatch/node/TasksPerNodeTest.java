@@ -107,6 +107,15 @@ class TasksPerNodeTest {
     assertComponentHas("9,1", job, Release.V26_05);
   }
 
+  @Test
+  void aComponentsTasksFillItsNodesIn2205() {
+    Job job = running(twoNodes().taskCount(2).tasksPerNode(4));
+    cluster.configure(config -> config.release("22.05"));
+    assertComponentHas("4(x2)", job, Release.V22_05);
+    cluster.configure(config -> config.release("24.11"));
+    assertComponentHas("1(x2)", job, Release.V24_11);
+  }
+
   private void assertComponentHas(String tasks, Job job, Release release) {
     assertEquals(
         List.of("SLURM_TASKS_PER_NODE_HET_GROUP_" + job.hetOffset() + "=" + tasks),
