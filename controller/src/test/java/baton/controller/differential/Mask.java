@@ -25,6 +25,9 @@ public final class Mask {
       List.of(
           rule("\\bdiffer[ea]\\d{3,8}\\b", "CLUSTER"),
           rule("\\b20[2-4]\\d-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\b", "TIME"),
+          // A limit just below the number for UNLIMITED ends 8,000 years after the job's start. The
+          // year stays, so that such an end differs from an ordinary one.
+          rule("(?<=\\b10\\d{3}-)\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\b", "TIME"),
           // Alone when a session cut the time off: what is recorded is of another day.
           rule("\\b20[2-4]\\d-\\d\\d-\\d\\d\\b", "DAY"),
           // A session id, cut at its column's width or filled up to it; 0 where the tests' own

@@ -36,6 +36,11 @@ class MaskTest {
   }
 
   @Test
+  void keepsOnlyTheYearOfAnEndThatIsMillenniaAway() {
+    assertEquals("EndTime=10193-TIME", mask.apply("EndTime=10193-02-16T13:07:59"));
+  }
+
+  @Test
   void masksTimeThatPassedAndKeepsLimitsAndExitCodes() {
     assertEquals("0:SS 25:00 10:00 ExitCode=0:15", mask.apply("1:07 25:00 10:00 ExitCode=0:15"));
   }
