@@ -64,8 +64,8 @@ final class Getent {
       for (int from = 0; from < keys.size(); from += MOST_AT_ONCE) {
         List<String> some = keys.subList(from, Math.min(keys.size(), from + MOST_AT_ONCE));
         for (String[] entry : ask(database, some, atMost)) {
-          if (entry.length > ID_COLUMN && entry[ID_COLUMN].matches("[0-9]{1,10}")) {
-            names.put(idOf.apply(Long.parseLong(entry[ID_COLUMN])), entry[0]);
+          if (hasId(entry)) {
+            names.put(idOf.apply(id(entry)), entry[0]);
           }
         }
       }
@@ -73,6 +73,15 @@ final class Getent {
       LOG.warn("Cannot look up the names of {} ids: {}", keys.size(), failure.getMessage());
     }
     return names;
+  }
+
+  /** True if an entry of passwd or group has a number as its uid or gid. */
+  static boolean hasId(String[] entry) {
+    return entry.length > ID_COLUMN && entry[ID_COLUMN].matches("[0-9]{1,10}");
+  }
+
+  static long id(String[] entry) {
+    return Long.parseLong(entry[ID_COLUMN]);
   }
 
   /**

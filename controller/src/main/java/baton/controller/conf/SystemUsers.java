@@ -15,7 +15,6 @@ import java.util.TreeMap;
  */
 public final class SystemUsers implements UserLookup {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final int UID_COLUMN = 2;
 
   /** Of a directory that takes 100 ms for each. */
   private static final int MOST_NAMES = 200;
@@ -35,8 +34,8 @@ public final class SystemUsers implements UserLookup {
     }
     return Getent.ask("passwd", List.of(name), TIMEOUT).stream()
         .limit(1)
-        .filter(SystemUsers::hasUid)
-        .mapToLong(entry -> Long.parseLong(entry[UID_COLUMN]))
+        .filter(Getent::hasId)
+        .mapToLong(Getent::id)
         .findFirst();
   }
 
@@ -54,8 +53,8 @@ public final class SystemUsers implements UserLookup {
       List<String> some = asked.subList(from, Math.min(asked.size(), from + MOST_NAMES));
       Map<String, Long> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
       for (String[] entry : Getent.askPatiently("passwd", some, TIMEOUT_FOR_MANY, TIMEOUT)) {
-        if (hasUid(entry)) {
-          found.put(entry[0], Long.parseLong(entry[UID_COLUMN]));
+        if (Getent.hasId(entry)) {
+          found.put(entry[0], Getent.id(entry));
         }
       }
       // a directory may write names otherwise than they are asked for
@@ -86,10 +85,6 @@ public final class SystemUsers implements UserLookup {
 
   private static boolean isNumber(String name) {
     return name.matches("[0-9]{1,10}");
-  }
-
-  private static boolean hasUid(String[] entry) {
-    return entry.length > UID_COLUMN && entry[UID_COLUMN].matches("[0-9]{1,10}");
   }
 
   @Override
