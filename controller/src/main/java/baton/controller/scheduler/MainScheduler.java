@@ -368,7 +368,7 @@ final class MainScheduler {
    */
   private JobReason likelyLimit(JobQueue.Entry entry) {
     return limits
-        .likelyLimit(entry, fromNow(entry), blocked.awaited())
+        .likelyLimit(entry, reasons.fromNow(entry), blocked.awaited())
         .filter(limit -> backfill ? !hasAllowedPlace(entry, limit) : limits.holdOnAnyNodes(entry))
         .orElse(null);
   }
@@ -445,15 +445,11 @@ final class MainScheduler {
     boolean awaits =
         awaitingCounted.contains(alike)
             || NodeSelector.awaitsCountedNodes(
-                fromNow(entry), entry.asked(), entry.partition(), reached);
+                reasons.fromNow(entry), entry.asked(), entry.partition(), reached);
     if (awaits) {
       awaitingCounted.add(alike);
     }
     return awaits;
-  }
-
-  private NodePool fromNow(JobQueue.Entry entry) {
-    return pool.during(now, now.plus(RequestShape.time(entry.asked(), entry.partition())));
   }
 
   /**
@@ -464,7 +460,8 @@ final class MainScheduler {
     boolean isSpared =
         !partitionFilter.suitsNoNode(entry.job(), entry.partition())
             && !NodeTrial.namesWrongNode(snapshot, entry.job().request(), entry.partition())
-            && NodeSelector.meetsReservation(fromNow(entry), entry.job(), entry.partition());
+            && NodeSelector.meetsReservation(
+                reasons.fromNow(entry), entry.job(), entry.partition());
     return isSpared ? JobReason.RESERVATION : JobReason.BAD_CONSTRAINTS;
   }
 

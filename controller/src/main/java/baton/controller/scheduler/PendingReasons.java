@@ -313,10 +313,12 @@ final class PendingReasons {
     Job job = entry.asked();
     return hasReservations
         && job.request().requiredNodes() != null
-        && NodeSelector.namesReservedNode(
-            pool.during(now, now.plus(RequestShape.time(job, entry.partition()))),
-            job,
-            entry.partition());
+        && NodeSelector.namesReservedNode(fromNow(entry), job, entry.partition());
+  }
+
+  /** The pool for the job's time, if it started now. */
+  NodePool fromNow(JobQueue.Entry entry) {
+    return pool.during(now, now.plus(RequestShape.time(entry.asked(), entry.partition())));
   }
 
   private Shown select(JobQueue.Entry entry, RequestShape shape, Selected found) {
