@@ -107,8 +107,8 @@ public final class NodeSelector {
   static JobRequest asked(NodePool pool, Job job, Partition partition) {
     ClusterState state = pool.nodes().snapshot();
     JobRequest sized = RequiredNodes.covered(state, NodeRanges.within(state, job, partition));
-    JobRequest request =
-        RebootChoice.afterDelay(pool, job, PartitionMemory.in(state, partition, sized));
+    sized = NodeCapacity.withCpusOfTasks(PartitionMemory.in(state, partition, sized));
+    JobRequest request = RebootChoice.afterDelay(pool, job, sized);
     if (SwitchWait.isOver(job, pool.isIdle() ? Instant.MAX : pool.nodes().now())) {
       request = request.toBuilder().waitForSwitchesSeconds(0).build();
     }

@@ -66,6 +66,15 @@ final class JobUpdateTest {
     assertEquals(6, cpusAtItsStart(job));
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, 8, 3", "1, 2, 2", "4, 8, 4"})
+  void aRangeOfCpusCoversTheTasksAsFarAsItReaches(long least, long most, long cpus) {
+    JobId job = cluster.accepted(Fixture.batch().taskCount(3).minCpus(3));
+    assertEquals(
+        Reply.ACCEPTED, cluster.update(job, JobChanges.builder().minCpus(least).maxCpus(most)));
+    assertEquals(cpus, cpusAtItsStart(job));
+  }
+
   private long cpusAtItsStart(JobId job) {
     cluster.schedule();
     return JobTres.held(cluster.state(), cluster.job(job)).tres().cpus();
