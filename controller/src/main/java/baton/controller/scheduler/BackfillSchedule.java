@@ -47,6 +47,7 @@ final class BackfillSchedule {
   static final Duration BURST = Duration.ofMinutes(1);
 
   private final NodePool pool;
+  private final IdleClusterFit idle;
   private final LicenseSchedule licenses;
   private final QosStops qosStops;
   private final Fragmentation fragmentation;
@@ -77,6 +78,7 @@ final class BackfillSchedule {
     this.pool = pool;
     this.now = now;
     this.window = window;
+    this.idle = new IdleClusterFit(pool);
     this.licenses = new LicenseSchedule(snapshot, now);
     this.qosStops = new QosStops(snapshot);
     this.fragmentation = new Fragmentation(snapshot);
@@ -98,6 +100,7 @@ final class BackfillSchedule {
     this.pool = pool;
     this.now = whole.now;
     this.window = whole.window;
+    this.idle = whole.idle;
     this.freeNodesFirst = whole.freeNodesFirst;
     this.groupsEnds = whole.groupsEnds;
     this.changes = whole.changes;
@@ -176,6 +179,7 @@ final class BackfillSchedule {
     List<Job> needs = new ArrayList<>(components);
     needs.addAll(run.leastTogether(components));
     Instant moment = now;
+    int failures = 0;
     while (moment != null && !moment.isAfter(last)) {
       Instant first = firstForEach(run, needs, moment, last);
       if (moment.equals(first)) {
@@ -183,6 +187,10 @@ final class BackfillSchedule {
             run.places(components, (job, where) -> find(job, where, first, new BitSet()));
         if (!places.isEmpty()) {
           return new Together(places, first);
+        }
+        if (++failures == FAILURES_BEFORE_DOUBT
+            && isReservedForGood(chooser -> !run.places(components, chooser).isEmpty())) {
+          break;
         }
         moment = changes.higher(moment);
       } else {
@@ -308,12 +316,22 @@ final class BackfillSchedule {
             start);
       }
       if (++failures == FAILURES_BEFORE_DOUBT
-          && NodeSelector.needsMoreSwitches(pool, job, partition)) {
+          && (NodeSelector.needsMoreSwitches(pool, job, partition)
+              || isReservedForGood(chooser -> chooser.find(job, partition) != null))) {
         break;
       }
       moment = changes.higher(moment);
     }
     return null;
+  }
+
+  /**
+   * True if only lasting reservations keep a job off idle nodes. The pool's profile takes their
+   * ends for real, so it would suggest every later moment.
+   */
+  private boolean isReservedForGood(Predicate<HetPlacement.Chooser> fits) {
+    return !fits.test((job, where) -> idle.atBest(job, where).orElse(null))
+        && fits.test((job, where) -> idle.of(job, where).orElse(null));
   }
 
   /**

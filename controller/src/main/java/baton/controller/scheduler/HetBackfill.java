@@ -324,15 +324,16 @@ final class HetBackfill {
 
   /**
    * Like slurmctld, keeps each component's own earliest nodes, by rank, up to the first component
-   * that has none by {@code last}. Unlike there, a job that idle nodes would not start keeps
-   * nothing.
+   * that has none by {@code last}. Unlike there, a job keeps nothing if it would not start even on
+   * idle nodes, without those that are reserved for good.
    */
   private void reserveOneByOne(List<Job> components, BackfillSchedule view, Instant last) {
     List<Job> ranked = ranked(components);
     if (ownPlace(ranked.get(0), view, now, last) == null) {
       return;
     }
-    List<HetPlacement.ComponentStart> idle = onIdleNodes(components);
+    List<HetPlacement.ComponentStart> idle =
+        run.places(components, (job, where) -> limits.prospectAtBest(job, where).orElse(null));
     if (idle.isEmpty() || limits.refusalTogether(asStarts(idle)) != null) {
       return;
     }

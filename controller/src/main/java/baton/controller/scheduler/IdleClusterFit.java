@@ -6,6 +6,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
@@ -18,6 +19,7 @@ import java.util.Optional;
 final class IdleClusterFit implements StartLimits.Prospect {
   private final NodePool idle;
   private final Map<Key, Optional<Allocation>> known = new HashMap<>();
+  private final Map<Key, Optional<Allocation>> knownAtBest = new HashMap<>();
   private final Map<Without, Optional<Allocation>> knownWithout = new HashMap<>();
 
   /** Limits narrow a range of nodes, so equal requests may get different allocations. */
@@ -38,6 +40,18 @@ final class IdleClusterFit implements StartLimits.Prospect {
     return known.computeIfAbsent(
         Key.of(job, partition),
         key -> Optional.ofNullable(NodeSelector.find(idle, job, partition)));
+  }
+
+  /** The same without what reservations keep from the job however long it waits. */
+  Optional<Allocation> atBest(Job job, Partition partition) {
+    return knownAtBest.computeIfAbsent(
+        Key.of(job, partition),
+        key -> {
+          ReservedNodes left = idle.reservedForGood(job, partition, key.shape().time());
+          return left.hindrance() == null && !left.keepsSome()
+              ? of(job, partition)
+              : Optional.ofNullable(NodeSelector.find(idle, job, partition, left));
+        });
   }
 
   /**

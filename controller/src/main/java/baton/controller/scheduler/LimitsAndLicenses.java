@@ -186,6 +186,11 @@ final class LimitsAndLicenses {
     return idle.of(job, partition);
   }
 
+  /** The same without what reservations keep from it however long it waits. */
+  Optional<Allocation> prospectAtBest(Job job, Partition partition) {
+    return idle.atBest(job, partition);
+  }
+
   /** Why jobs may not start together; null if they may. Counts none as started. */
   JobReason refusalTogether(List<StartLimits.Start> starts) {
     return grants(starts).size() < starts.size() ? JobReason.LICENSES : limits.ifTogether(starts);

@@ -28,6 +28,7 @@ import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
@@ -325,45 +326,123 @@ class HetBackfillTest {
   @CsvSource({"10, n[1-4]", "60,"})
   void aJobThatNeverFitsBeforeAFloatingReservationGetsNoSlot(int minutes, String nodes) {
     started(wholeNodes("main", 4, 5));
-    ReservationChanges changes =
-        ReservationChanges.builder()
-            .name("r")
-            .users("alice")
-            .nodes("ALL")
-            .flags(ReservationFlag.FLOATING.bit())
-            .start(cluster.now().plusSeconds(1500))
-            .durationMinutes(45)
-            .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes)
-            .build());
-    assertEquals(1, cluster.state().reservations().values().size());
+    reserve("ALL", ReservationFlag.FLOATING.bit(), 25, 45);
     JobId id = cluster.accepted(wholeNodes("main", 4, minutes));
     cluster.schedule();
     assertEquals(nodes, cluster.job(id).expectedNodes());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "FLOATING, 0, 120, RUNNING",
+    "FLOATING, 5, 5000, RUNNING",
+    "FLOATING, 25, 120, PENDING",
+    "HOURLY, 0, 55, PENDING",
+    ", 0, -1, RUNNING",
+    ", 120, -1, PENDING",
+    ", 0, 5000, PENDING"
+  })
+  void itKeepsNoNodesWhileThoseOfAComponentAreReservedForGood(
+      ReservationFlag flag, int inMinutes, long minutes, JobState expected) {
+    started(wholeNodes("side", 1, 5));
+    reserve("n6", flag == null ? 0 : flag.bit(), inMinutes, minutes < 0 ? NoVal.INFINITE : minutes);
+    submitted(wholeNodes("main", 4, 10), wholeNodes("side", 2, 10));
+    assertEquals(expected, stateOfLaterJob());
+  }
+
+  @Test
+  void itKeepsNoNodesIfAFloatingReservationLeavesOneForTwoComponents() {
+    reserve("n[1-3]", ReservationFlag.FLOATING.bit(), 0, 120);
+    submitted(wholeNodes("main", 1, 90), wholeNodes("main", 1, 90));
+    assertEquals(JobState.RUNNING, stateOfLaterJob());
+  }
+
+  @Test
+  void itKeepsNoNodesWhileTheReservationOfAComponentIsTooSmall() {
+    reserve("n[1-2]", 0, 0, 600);
+    submitted(
+        wholeNodes("main", 1, 10).reservation("r"), wholeNodes("main", 1, 10).reservation("r"));
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    JobId later = cluster.accepted(wholeNodes("main", 1, 20).reservation("r"));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(later).state());
+  }
+
+  @Test
+  void itKeepsNoNodesWhileThePartitionOfAComponentIsDown() {
+    submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10));
+    List<Partition> both = cluster.state().config().partitions();
+    Partition down = both.get(1).toBuilder().stateUp(1).build();
+    cluster.configure(config -> config.partitions(List.of(both.get(0), down)));
+    assertEquals(JobState.RUNNING, stateOfLaterJob());
+  }
+
+  @Test
+  void itKeepsNoNodesWhileAFloatingReservationHasItsLicenses() {
+    Parameter licenses = Parameter.builder().name("Licenses").value("a:3").build();
+    cluster.configure(config -> config.parameters(List.of(licenses)));
+    submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10).licenses("a:2"));
+    create(reservation("n6", ReservationFlag.FLOATING.bit(), 0, 120).licenses("a:2"));
+    assertEquals(JobState.RUNNING, stateOfLaterJob());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"120", "-1"})
+  void aPlainJobKeepsNoNodesWhileOthersAreReservedForGood(long minutes) {
+    boolean floats = minutes > 0;
+    reserve(
+        "n[1-2]",
+        floats ? ReservationFlag.FLOATING.bit() : 0,
+        0,
+        floats ? minutes : NoVal.INFINITE);
+    cluster.accepted(wholeNodes("main", 4, 10));
+    assertEquals(JobState.RUNNING, stateOfLaterJob());
+  }
+
+  @Test
+  void aJobWaitsForBusyNodesInsteadOfTheEndOfAFloatingReservation() {
+    reserve("n[1-2]", ReservationFlag.FLOATING.bit(), 0, 120);
+    started(wholeNodes("main", 1, 300));
+    JobId wide = cluster.accepted(wholeNodes("main", 2, 10));
+    assertEquals(JobState.PENDING, stateOfLaterJob());
+    assertEquals("n[3-4]", cluster.job(wide).expectedNodes());
+  }
+
+  /** It is too long for any gap in main. */
+  private JobState stateOfLaterJob() {
+    JobId later = cluster.accepted(wholeNodes("main", 1, 5 * 24 * 60));
+    cluster.schedule();
+    return cluster.job(later).state();
+  }
+
   private void reserve(long flags) {
-    ReservationChanges changes =
-        ReservationChanges.builder()
-            .name("r")
-            .users("alice")
-            .nodes("n[1-2]")
-            .flags(flags)
-            .start(cluster.now())
-            .durationMinutes(600)
-            .build();
+    reserve("n[1-2]", flags, 0, 600);
+  }
+
+  private void reserve(String nodes, long flags, int inMinutes, long minutes) {
+    create(reservation(nodes, flags, inMinutes, minutes));
+  }
+
+  private ReservationChanges.Builder reservation(
+      String nodes, long flags, int inMinutes, long minutes) {
+    return ReservationChanges.builder()
+        .name("r")
+        .users("alice")
+        .nodes(nodes)
+        .flags(flags)
+        .start(cluster.now().plusSeconds(60L * inMinutes))
+        .durationMinutes(minutes);
+  }
+
+  private void create(ReservationChanges.Builder changes) {
     cluster.apply(
         UpdateReservation.builder()
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .create(true)
-            .changes(changes)
+            .changes(changes.build())
             .build());
+    assertEquals(1, cluster.state().reservations().values().size());
   }
 
   private static JobRequest.Builder wholeNodes(String partition, int nodes, int minutes) {

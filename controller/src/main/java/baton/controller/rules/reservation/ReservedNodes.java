@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * What reservations leave of a partition to one job, in a span of time: the nodes of its own one,
@@ -68,10 +68,20 @@ public final class ReservedNodes {
    */
   public static ReservedNodes of(
       ClusterState state, Job job, Partition partition, Instant now, Instant from, Instant end) {
-    return of(state, job, partition, now, from, end, met -> outside(met, partition));
+    return of(
+        state,
+        job,
+        partition,
+        now,
+        from,
+        end,
+        (closed, until) -> outside(closed, partition, now, from, until));
   }
 
-  /** {@code outside} gives what a job without a reservation has besides those that it meets. */
+  /**
+   * {@code outside} gives what a job without a reservation has, from the reservations that are
+   * closed to it and its latest end.
+   */
   static ReservedNodes of(
       ClusterState state,
       Job job,
@@ -79,14 +89,12 @@ public final class ReservedNodes {
       Instant now,
       Instant from,
       Instant end,
-      Function<List<Reservation>, ReservedNodes> outside) {
+      BiFunction<Collection<Reservation>, Instant, ReservedNodes> outside) {
     Instant until = withBootTime(state.config(), Gang.latestEnd(state, partition, from, end));
     JobRequest request = job.request();
     OrderedTable<ReservationName, Reservation> reservations = state.reservations();
     if (request.reservation() == null) {
-      return reservations.isEmpty()
-          ? NONE
-          : outside.apply(during(closedTo(state, job), now, from, until));
+      return reservations.isEmpty() ? NONE : outside.apply(closedTo(state, job), until);
     }
     return chosen(state, job, partition, from)
         .map(mine -> inside(state, mine, now, from, until))
@@ -221,7 +229,7 @@ public final class ReservedNodes {
         .withGres(whole.gres().besides(open.gres()));
   }
 
-  private static Collection<Reservation> closedTo(ClusterState state, Job job) {
+  static Collection<Reservation> closedTo(ClusterState state, Job job) {
     Collection<Reservation> all = state.reservations().values();
     return Borrowing.yieldsToReservations(state, job)
         ? all.stream().filter(one -> !Borrowing.mayBorrow(state, job, one)).toList()
@@ -235,9 +243,11 @@ public final class ReservedNodes {
 
   private static List<Reservation> during(
       Collection<Reservation> all, Instant now, Instant from, Instant until) {
-    return all.stream()
-        .filter(one -> !one.nodes().isEmpty() && Reservations.span(one, now).overlaps(from, until))
-        .toList();
+    return all.stream().filter(one -> holdsNodes(one, now, from, until)).toList();
+  }
+
+  static boolean holdsNodes(Reservation one, Instant now, Instant from, Instant until) {
+    return !one.nodes().isEmpty() && Reservations.span(one, now).overlaps(from, until);
   }
 
   static ReservedNodes outside(List<Reservation> met, Partition partition) {
@@ -265,10 +275,13 @@ public final class ReservedNodes {
     if (job.request().reservation() != null) {
       return List.of();
     }
-    return closedTo(state, job).stream()
-        .filter(one -> Reservations.has(one, ReservationFlag.FLOATING))
-        .filter(one -> one.durationMinutes() != 0 && one.durationMinutes() != NoVal.NO_VAL)
-        .toList();
+    return closedTo(state, job).stream().filter(ReservedNodes::endFloats).toList();
+  }
+
+  static boolean endFloats(Reservation one) {
+    return Reservations.has(one, ReservationFlag.FLOATING)
+        && one.durationMinutes() != 0
+        && one.durationMinutes() != NoVal.NO_VAL;
   }
 
   /**

@@ -6,14 +6,17 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
- * {@link ReservedNodes#of} for many jobs in one state. Jobs that meet the same reservations share
- * the result, which costs a pass over the reserved nodes. Not for sharing between threads.
+ * {@link ReservedNodes#of} for the jobs of one plan. Jobs that meet the same reservations share the
+ * result, which costs a pass over the reserved nodes. Not for sharing between threads.
  */
 public final class ReservedNodesCache {
   /** Each result may hold all nodes of the cluster. */
@@ -32,10 +35,42 @@ public final class ReservedNodesCache {
 
   /** What reservations leave to a job that runs from {@code from} until {@code end}. */
   public ReservedNodes of(Job job, Partition partition, Instant from, Instant end) {
-    return ReservedNodes.of(state, job, partition, now, from, end, met -> outside(met, partition));
+    return ReservedNodes.of(
+        state,
+        job,
+        partition,
+        now,
+        from,
+        end,
+        (closed, until) -> outside(closed, one -> meets(one, from, until), partition));
   }
 
-  private ReservedNodes outside(List<Reservation> met, Partition partition) {
+  /** A floating reservation will have moved by then, so no job can be planned behind its end. */
+  private boolean meets(Reservation one, Instant from, Instant until) {
+    return ReservedNodes.holdsNodes(one, now, from, until)
+        || ReservedNodes.holdsNodes(one, from, from, until);
+  }
+
+  /**
+   * What reservations without an end leave to a job of this length. Like slurmctld, plans count on
+   * the end of one that repeats.
+   */
+  public ReservedNodes forGood(Job job, Partition partition, Duration time) {
+    if (job.request().reservation() != null) {
+      List<Reservation> own = ReservedNodes.confining(state, job.request());
+      return own.size() == 1 ? ReservedNodes.within(state, own.get(0)) : ReservedNodes.NONE;
+    }
+    return outside(
+        ReservedNodes.closedTo(state, job),
+        one ->
+            (Reservations.isEndless(one) || ReservedNodes.endFloats(one))
+                && ReservedNodes.holdsNodes(one, now, now, now.plus(time)),
+        partition);
+  }
+
+  private ReservedNodes outside(
+      Collection<Reservation> closed, Predicate<Reservation> inTheWay, Partition partition) {
+    List<Reservation> met = closed.stream().filter(inTheWay).toList();
     if (known.size() > MOST) {
       known.clear();
     }

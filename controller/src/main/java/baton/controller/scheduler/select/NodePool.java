@@ -281,6 +281,11 @@ public final class NodePool {
     return isIdle() ? ReservedNodes.NONE : nodes.reserved().of(job, partition, from, until);
   }
 
+  /** What reservations leave to a job of this length however long it waits. */
+  public ReservedNodes reservedForGood(Job job, Partition partition, Duration time) {
+    return nodes.reserved().forGood(job, partition, time);
+  }
+
   Instant until() {
     return until;
   }

@@ -7,6 +7,7 @@ import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -16,6 +17,8 @@ import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backfill checks each component's own place against the limits. */
 final class ComponentLimitsTest {
@@ -73,6 +76,17 @@ final class ComponentLimitsTest {
     assertEquals(List.of(limit, JobReason.RESOURCES), reasons(2));
     cluster.schedule();
     assertEquals(List.of(limit, limit), reasons(4));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1=1", "1=2"})
+  void itKeepsNoNodesWhileALimitHoldsOneComponentOrAllTogether(String limit) {
+    limited.configure(config -> config.schedulerType("sched/backfill"));
+    limited.alice(alice -> alice.groupTres(TresAmounts.of(limit)));
+    reasons(1, job(), job().minCpus(2));
+    JobId later = cluster.accepted(job().requiredNodes("n1").timeLimitMinutes(20));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(later).state());
   }
 
   private static JobRequest.Builder job() {
