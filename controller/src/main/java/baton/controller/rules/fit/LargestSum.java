@@ -3,7 +3,7 @@ package baton.controller.rules.fit;
 import java.util.PriorityQueue;
 
 /** The sum of the largest amounts so far, as a job may have only so many nodes. */
-final class LargestSum {
+public final class LargestSum {
   private final long most;
   private final PriorityQueue<Long> amounts = new PriorityQueue<>();
   private long sum;
@@ -11,11 +11,11 @@ final class LargestSum {
   /**
    * @param most how many amounts count together
    */
-  LargestSum(long most) {
+  public LargestSum(long most) {
     this.most = most;
   }
 
-  void add(long amount) {
+  public void add(long amount) {
     sum += amount;
     amounts.add(amount);
     if (amounts.size() > most) {
@@ -23,7 +23,7 @@ final class LargestSum {
     }
   }
 
-  long sum() {
+  public long sum() {
     return sum;
   }
 }

@@ -11,6 +11,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.placement.ArbitraryLayout;
+import baton.controller.rules.placement.Candidate;
 import baton.controller.rules.placement.CountedDemand;
 import baton.controller.rules.placement.CountedDemand.IdleNode;
 import baton.controller.rules.placement.Misfit;
@@ -143,7 +144,7 @@ final class TopologyFit {
               Supply.of(placement.units(), rest));
       rest =
           misfit != null && misfit.blamesSmallNodes()
-              ? SmallNodes.without(rest, required, minNodes)
+              ? SmallNodes.without(rest, Candidate::cpus, required, minNodes)
               : null;
     } while (rest != null);
     return misfit == null;

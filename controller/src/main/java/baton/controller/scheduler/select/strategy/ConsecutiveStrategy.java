@@ -115,8 +115,9 @@ public record ConsecutiveStrategy(boolean firstFit) implements SelectionStrategy
                 || (suffices && run.cpus < best.cpus)
                 || (!suffices && run.cpus > best.cpus);
       }
-      if (!better && tally.request().contiguous()) {
-        better = suffices && !bestSuffices;
+      // unlike in slurmctld, a lighter run that is too small does not displace one that suffices
+      if (tally.request().contiguous() && suffices != bestSuffices) {
+        better = suffices;
       }
       if (better) {
         best = run;

@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.JobRequest;
+import baton.controller.rules.fit.LargestSum;
 import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
@@ -65,6 +66,23 @@ final class GresQuota {
   boolean needsAllOf(NodeOffer offer, int laterNodes) {
     return IntStream.range(0, missing.length)
         .allMatch(i -> offer.share().of(needs.get(i)) + Math.max(0, laterNodes) <= missing[i]);
+  }
+
+  /** A node's share of all that the job asks for as a whole. */
+  long offeredBy(NodeOffer offer) {
+    return needs.stream().mapToLong(need -> Math.min(need.perJob(), offer.share().of(need))).sum();
+  }
+
+  /** False if no choice of so many nodes has the job's devices. */
+  boolean fitsLargest(List<NodeOffer> offers, int nodes) {
+    for (GresNeed need : needs) {
+      LargestSum largest = new LargestSum(nodes);
+      offers.forEach(offer -> largest.add(offer.share().of(need)));
+      if (largest.sum() < need.perJob()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** True if these nodes have all that is missing. */

@@ -25,12 +25,35 @@ public final class NodeChoice {
       return null;
     }
     List<NodeOffer> rest = offers;
-    while (rest != null && !attempt(rest)) {
-      boolean retries =
-          strategy.retriesWithoutSmallNodes() && offers.stream().noneMatch(NodeOffer::isNear);
-      rest = retries ? SmallNodes.without(rest, tally.required(), tally.minNodes()) : null;
+    while (rest != null && !findsCpus(rest)) {
+      rest = mayRetry(rest) ? withMoreDevices(rest) : null;
     }
     return rest == null ? null : tally.taken();
+  }
+
+  private boolean findsCpus(List<NodeOffer> offers) {
+    List<NodeOffer> rest = offers;
+    while (rest != null && !attempt(rest)) {
+      rest =
+          mayRetry(offers)
+              ? SmallNodes.without(rest, NodeOffer::cpus, tally.required(), tally.minNodes())
+              : null;
+    }
+    return rest != null;
+  }
+
+  private boolean mayRetry(List<NodeOffer> offers) {
+    return strategy.retriesWithoutSmallNodes() && offers.stream().noneMatch(NodeOffer::isNear);
+  }
+
+  /**
+   * Light nodes with few devices can use up the job's node limit; null if that is not the cause.
+   */
+  private List<NodeOffer> withMoreDevices(List<NodeOffer> offers) {
+    GresQuota gres = tally.gres();
+    return gres.isNone() || !gres.fitsLargest(offers, tally.maxNodes())
+        ? null
+        : SmallNodes.without(offers, gres::offeredBy, tally.required(), tally.maxNodes());
   }
 
   /**

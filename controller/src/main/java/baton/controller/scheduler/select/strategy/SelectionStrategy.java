@@ -28,7 +28,7 @@ public interface SelectionStrategy {
     return null;
   }
 
-  /** Whether a failed selection is repeated without the nodes that offer the fewest CPUs. */
+  /** Whether a failed selection is repeated without the nodes that offer the least. */
   default boolean retriesWithoutSmallNodes() {
     return true;
   }

@@ -60,6 +60,10 @@ public final class Tally implements Demand<NodeOffer> {
     return request;
   }
 
+  GresQuota gres() {
+    return gres;
+  }
+
   @Override
   public Set<Integer> required() {
     return required;
