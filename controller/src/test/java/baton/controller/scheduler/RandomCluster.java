@@ -8,14 +8,20 @@ import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.GresLine;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.gres.GresFlag;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,21 +30,34 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A small cluster of nodes, partitions and jobs of every kind, all from one seed. */
-final class RandomCluster {
+public final class RandomCluster {
   private static final List<String> RELEASES = List.of("22.05", "23.02", "24.11", "26.05");
   private static final List<String> PARTITIONS = List.of("main", "long", "other");
   private static final List<String> CONSTRAINTS =
       List.of("a", "b", "a&b", "a|b", "[a|b]", "a*2", "[a*1&b*1]");
+  private static final List<String> RESERVATIONS = List.of("first", "second", "third");
+  private static final List<ReservationFlag> RESERVATION_FLAGS =
+      List.of(
+          ReservationFlag.MAINTENANCE,
+          ReservationFlag.DAILY,
+          ReservationFlag.IGNORE_JOBS,
+          ReservationFlag.ANY_NODES,
+          ReservationFlag.OVERLAP,
+          ReservationFlag.FLOATING,
+          ReservationFlag.REPLACE,
+          ReservationFlag.FLEXIBLE,
+          ReservationFlag.MAGNETIC);
+  private static final long MONTH_MINUTES = 30 * 24 * 60;
 
   private final Random random;
   private final int nodeCount;
   private final Fixture fixture;
 
-  RandomCluster(long seed) {
+  public RandomCluster(long seed) {
     this(seed, UnaryOperator.identity());
   }
 
-  RandomCluster(long seed, UnaryOperator<ClusterConfig.Builder> site) {
+  public RandomCluster(long seed, UnaryOperator<ClusterConfig.Builder> site) {
     random = new Random(seed);
     nodeCount = 1 + random.nextInt(9);
     fixture = Fixture.withNodes(nodeCount);
@@ -53,11 +72,23 @@ final class RandomCluster {
                   .sockets(defined.sockets())
                   .coresPerSocket(defined.coresPerSocket())
                   .threadsPerCore(defined.threadsPerCore())
-                  .realMemoryMiB(defined.realMemoryMiB()));
+                  .realMemoryMiB(defined.realMemoryMiB())
+                  .gres(devices(defined)));
     }
   }
 
-  Fixture fixture() {
+  private static List<GresLine> devices(NodeDefinition node) {
+    return node.gres() == null
+        ? List.of()
+        : List.of(
+            GresLine.builder()
+                .name("gpu")
+                .count(Long.parseLong(node.gres().substring("gpu:".length())))
+                .flags(GresFlag.HAS_FILE.bit())
+                .build());
+  }
+
+  public Fixture fixture() {
     return fixture;
   }
 
@@ -87,6 +118,7 @@ final class RandomCluster {
               .realMemoryMiB(500 + 500 * random.nextInt(3))
               .weight(1 + random.nextInt(2))
               .features(any(List.of("a", "b", "a,b")))
+              .gres(chance(5) ? "gpu:" + (1 + random.nextInt(4)) : null)
               .build());
     }
     List<Partition> partitions = new ArrayList<>();
@@ -96,7 +128,9 @@ final class RandomCluster {
           Partition.builder()
               .name(PartitionName.of(name))
               .members(members.isEmpty() ? names : members)
-              .flags(partitions.isEmpty() ? 1 : 0)
+              .flags(
+                  (partitions.isEmpty() ? PartitionFlag.DEFAULT.bit() : 0)
+                      | (chance(1) ? PartitionFlag.LEAST_LOADED.bit() : 0))
               .priorityTier(1 + random.nextInt(2))
               .maxShare(any(List.of(1, 1, 1, 0, 2, 0x8002)))
               .build());
@@ -115,14 +149,19 @@ final class RandomCluster {
       config.schedulerParameters("pack_serial_at_end,bf_busy_nodes");
     }
     return config
+        .parameters(List.of(parameter("GresTypes", "gpu"), parameter("Licenses", "cad:2")))
         .release(any(RELEASES))
         .nodes(nodes)
         .partitions(partitions)
         .selectTypeParameters(any(List.of(0x14, 0x14, 0x4014, 0x4, 0x11, 0x12)));
   }
 
+  private static Parameter parameter(String name, String value) {
+    return Parameter.builder().name(name).value(value).build();
+  }
+
   /** Some jobs come in, some end, and time goes on. */
-  void liveOn() {
+  public void liveOn() {
     int jobs = random.nextInt(8);
     for (int i = 0; i < jobs; i++) {
       // what could never run is refused, and makes no difference
@@ -200,7 +239,7 @@ final class RandomCluster {
       request.cpusPerTask(2);
     }
     if (chance(1)) {
-      request.reservation("hers");
+      request.reservation(any(RESERVATIONS));
     }
     if (chance(1)) {
       request.partitions(PARTITIONS.stream().map(PartitionName::of).toList());
@@ -208,17 +247,66 @@ final class RandomCluster {
     if (chance(2)) {
       request.segmentSize(1 + random.nextInt(2)).nodeSwitches(1).waitForSwitchesSeconds(300);
     }
-    return request;
+    if (chance(1)) {
+      request.licenses("cad:" + (1 + random.nextInt(2)));
+    }
+    if (chance(1)) {
+      request.contiguous(true);
+    }
+    if (chance(1)) {
+      request.timeMinMinutes(1);
+    }
+    if (chance(1)) {
+      request.prefer(any(CONSTRAINTS));
+    }
+    if (chance(7)) {
+      countTasks(request);
+    }
+    return chance(2) ? withGpus(request, nodes) : request;
+  }
+
+  /** sbatch derives the CPUs from the tasks. An update or a REST client may set them apart. */
+  private static void countTasks(JobRequest.Builder request) {
+    int perNode = request.tasksPerNode() == NoVal.NO_VAL16 ? 0 : request.tasksPerNode();
+    int perTask = request.cpusPerTask() == NoVal.NO_VAL16 ? 1 : request.cpusPerTask();
+    long tasks = perNode == 0 ? request.minCpus() : request.minNodes() * perNode;
+    request.taskCount(tasks).minCpus(tasks * perTask);
+  }
+
+  private JobRequest.Builder withGpus(JobRequest.Builder request, int nodes) {
+    return switch (random.nextInt(3)) {
+      case 0 -> request.tresPerJob("gres/gpu:" + (nodes + random.nextInt(4)));
+      case 1 -> request.tresPerTask("gres/gpu:1");
+      default -> request.tresPerNode("gres/gpu:" + (1 + random.nextInt(2)));
+    };
+  }
+
+  private long reservationFlags() {
+    return RESERVATION_FLAGS.stream()
+        .filter(flag -> chance(1))
+        .mapToLong(ReservationFlag::bit)
+        .sum();
   }
 
   private void reserve() {
     ReservationChanges.Builder changes =
         ReservationChanges.builder()
-            .name("hers")
-            .users("alice")
-            .nodes("n" + (1 + random.nextInt(nodeCount)))
-            .start(fixture.now().plusSeconds(random.nextInt(7200)))
-            .durationMinutes(10 + random.nextInt(100));
+            .name(any(RESERVATIONS))
+            .users(chance(7) ? "alice" : "root")
+            .flags(reservationFlags())
+            .start(fixture.now().plusSeconds(chance(3) ? 0 : random.nextInt(7200)))
+            .durationMinutes(chance(1) ? MONTH_MINUTES : 10 + random.nextInt(100));
+    if (chance(7)) {
+      changes.nodes("n" + (1 + random.nextInt(nodeCount)));
+    } else {
+      changes.nodeCount(1 + random.nextInt(2));
+    }
+    if (chance(2)) {
+      changes.coreCount(1 + random.nextInt(2));
+    }
+    if (chance(1)) {
+      changes.licenses("cad:1");
+    }
     fixture.apply(
         UpdateReservation.builder()
             .time(fixture.now())
