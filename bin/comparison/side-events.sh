@@ -114,10 +114,14 @@ event_slurmdbd() {
     # As a program, `cluster` becomes slurmdbd and keeps its process id.
     cluster=$bin/lib/cluster start_slurmdbd
     echo "$slurmdbd" >"$dir/run/slurmdbd.pid"
-    [ ! -e "$dir/run/controller.pid" ] || within 90 has_sent_records || die "${controller##*/} does not reconnect to slurmdbd"
+    [ -e "$dir/run/controller.pid" ] || return 0
+    within 90 has_sent_records || die "${controller##*/} does not reconnect to slurmdbd"
+    # slurmdbd sends no change to an unregistered controller. One that takes longer is for the session's queries to find.
+    within 5 has_registered_controller || true
   fi
 }
 
+has_registered_controller() { [[ $(as_root sacctmgr show stats) = *DBD_REGISTER_CTLD* ]]; }
 has_sent_records() { [[ $(as_root sdiag) = *'DBD Agent queue size: 0'* ]]; }
 
 # event_database read-only|writable|away SECONDS. One that is away returns by itself: until then slurmdbd lets its clients hang.

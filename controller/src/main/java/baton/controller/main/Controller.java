@@ -347,6 +347,11 @@ public final class Controller implements AutoCloseable {
     return counted;
   }
 
+  private void registrationRequested() {
+    slurmdbd.registrationRequested();
+    slurmdbdRunner.wakeUp();
+  }
+
   /**
    * With a reconfiguration, users who are new on this host are let in, new groups count, and
    * JobCompLoc is opened again.
@@ -439,7 +444,8 @@ public final class Controller implements AutoCloseable {
     new ClientHandlers(context, SubmitHosts.byDns(time), submitPlugins.chain())
         .register(
             table, Background.threads("reads", readers, ServerLimits.DEFAULT.maxConnections()));
-    new AccountingUpdateHandlers(context, this::accountingChanged).register(table);
+    new AccountingUpdateHandlers(context, this::accountingChanged, this::registrationRequested)
+        .register(table);
     StatisticsHandlers statistics = new StatisticsHandlers(context, table.counters());
     statistics.register(table);
     membership.ifPresent(member -> answerOthers(member, statistics));

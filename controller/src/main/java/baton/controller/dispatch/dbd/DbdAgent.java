@@ -75,6 +75,7 @@ public final class DbdAgent implements Worker {
   private final TimeSource time;
   private final Runnable stop;
   private final Quarantine quarantine;
+  private final ConnectionAttempts attempts;
   private DbdSession session;
   private List<String> address;
   private ClusterConfig readWith;
@@ -87,8 +88,6 @@ public final class DbdAgent implements Worker {
   private Described described;
   private boolean clusterRefused;
   private long refusedNanos;
-  private long triedNanos;
-  private boolean tried;
   private boolean awaitsProof;
   private volatile boolean connected;
 
@@ -117,6 +116,7 @@ public final class DbdAgent implements Worker {
     this.slurmdbd = slurmdbd;
     this.lists = new ListReader(log, slurmdbd, users, this::commit, background, time, quarantine);
     this.refusedScripts = new RefusedScripts(time);
+    this.attempts = new ConnectionAttempts(time);
     this.port = port;
     this.stop = stop;
   }
@@ -141,6 +141,11 @@ public final class DbdAgent implements Worker {
     return counted.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  /** slurmdbd has started, and tells of no change until it has a registration; from any thread. */
+  public void registrationRequested() {
+    attempts.request();
+  }
+
   /** This host may know other users now; from any thread. */
   public void usersChanged() {
     lists.usersChanged();
@@ -151,7 +156,7 @@ public final class DbdAgent implements Worker {
     ClusterState state = log.state();
     if (!log.isLeader() || !AccountingSettings.isOn(state.config())) {
       disconnect();
-      tried = false;
+      attempts.forget();
       awaitsProof = false;
       return 0;
     }
@@ -162,11 +167,16 @@ public final class DbdAgent implements Worker {
     if (session != null && !address.equals(ConfiguredSlurmdbd.addressIn(state.config()))) {
       LOG.info("the slurmdbd address in slurm.conf has changed");
       disconnect();
-      tried = false;
+      attempts.forget();
     }
+    boolean isAsked = attempts.takeRequest();
     try {
       if (session == null) {
         return connect(state) ? 1 : 0;
+      }
+      // After a restart of slurmdbd this fails, even if its host has closed nothing.
+      if (isAsked) {
+        register(state);
       }
       watch.check();
       if (watch.isToConfirm()) {
@@ -231,12 +241,9 @@ public final class DbdAgent implements Worker {
   }
 
   private boolean connect(ClusterState state) throws IOException {
-    long now = time.monotonicNanos();
-    if (tried && now - triedNanos < RETRY_NANOS) {
+    if (!attempts.begin()) {
       return false;
     }
-    tried = true;
-    triedNanos = now;
     address = ConfiguredSlurmdbd.addressIn(state.config());
     session = slurmdbd.connect();
     connected = true;
@@ -257,6 +264,7 @@ public final class DbdAgent implements Worker {
   private long register(ClusterState state) throws IOException {
     long code =
         returnCode(MessageType.DBD_REGISTER_CTLD, DbdRegistration.own(state, port.getAsInt()));
+    attempts.registered();
     return (code & HAS_NUMBER) != 0 ? code & ~HAS_NUMBER : 0;
   }
 
@@ -266,7 +274,7 @@ public final class DbdAgent implements Worker {
       return PROOF_NANOS;
     }
     if (session == null) {
-      return Worker.super.restNanos();
+      return attempts.restNanos();
     }
     long named = quarantine.holds(READING, ROLE, null) ? Long.MAX_VALUE : lists.nanosUntilNamed();
     long all = quarantine.holds(READING_ALL, ROLE, null) ? Long.MAX_VALUE : lists.nanosUntilAll();

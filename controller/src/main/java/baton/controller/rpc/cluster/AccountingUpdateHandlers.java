@@ -46,15 +46,20 @@ public final class AccountingUpdateHandlers {
 
   private final RpcContext context;
   private final Function<List<AccountingUpdate>, CompletionStage<Void>> listsChanged;
+  private final Runnable registrationRequested;
 
   /**
    * @param listsChanged has what was changed read, or all if it is told of nothing, and tells when
    *     that counts
+   * @param registrationRequested makes the controller register with a slurmdbd that has started
    */
   public AccountingUpdateHandlers(
-      RpcContext context, Function<List<AccountingUpdate>, CompletionStage<Void>> listsChanged) {
+      RpcContext context,
+      Function<List<AccountingUpdate>, CompletionStage<Void>> listsChanged,
+      Runnable registrationRequested) {
     this.context = context;
     this.listsChanged = listsChanged;
+    this.registrationRequested = registrationRequested;
   }
 
   /** Adds the handlers to a table. */
@@ -75,6 +80,7 @@ public final class AccountingUpdateHandlers {
   /** Usage that is reset is told here alone; all else is read from slurmdbd. */
   private CompletionStage<Void> take(Object body) {
     if (!(body instanceof AccountingUpdateRequest told)) {
+      registrationRequested.run();
       return listsChanged.apply(List.of());
     }
     List<AssociationId> associations = new ArrayList<>();

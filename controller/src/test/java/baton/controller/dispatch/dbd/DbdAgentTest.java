@@ -1034,6 +1034,45 @@ class DbdAgentTest {
     assertTrue(association(7).isPresent());
   }
 
+  /** Until then, it would start jobs against limits that are set meanwhile. */
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void registersAtOnceWhenSlurmdbdAsks(boolean outageWasNoticed) {
+    work();
+    if (outageWasNoticed) {
+      slurmdbd.isAway = true;
+      work();
+      work();
+      slurmdbd.isAway = false;
+    }
+    slurmdbd.restarts++;
+    slurmdbd.told.clear();
+
+    agent.registrationRequested();
+    workInSteps(3);
+
+    assertEquals(1, timesTold(MessageType.DBD_REGISTER_CTLD));
+  }
+
+  @Test
+  void triesOnlyAFewTimesIfSlurmdbdAsksButDoesNotListen() {
+    slurmdbd.isAway = true;
+    work();
+    slurmdbd.missedConnections = 0;
+
+    agent.registrationRequested();
+    workInSteps(90);
+
+    assertEquals(3, slurmdbd.missedConnections);
+  }
+
+  private void workInSteps(int tenthsOfSeconds) {
+    for (int i = 0; i < tenthsOfSeconds; i++) {
+      time.pass(Duration.ofMillis(100));
+      agent.doWork();
+    }
+  }
+
   /** In an idle group the proof could be stale at each look. */
   @Test
   void looksAgainSoonAfterItHasAskedForAProofOfItsLead() {

@@ -63,11 +63,15 @@ public final class FakeSlurmdbd implements Slurmdbd {
   /** Sessions from before the last restart are closed. */
   int restarts;
 
+  /** Attempts to connect while it was away. */
+  int missedConnections;
+
   private long lastIndex = 100;
 
   @Override
   public DbdSession connect() throws IOException {
     if (isAway) {
+      missedConnections++;
       throw new IOException("nobody there");
     }
     return new Session();
@@ -100,7 +104,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
 
     @Override
     public Bytes call(Bytes message) throws IOException {
-      if (isAway) {
+      if (!isOpen()) {
         throw new IOException("gone");
       }
       Message read = read(message);

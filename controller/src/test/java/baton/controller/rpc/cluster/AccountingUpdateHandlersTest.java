@@ -47,12 +47,17 @@ final class AccountingUpdateHandlersTest {
   private final ClusterState state = Fixture.withNodes(1).state();
   private final List<ForgetUsage> forgotten = new ArrayList<>();
   private int read;
+  private int registrations;
 
   private void push(Release release, AccountingUpdate... updates) throws Exception {
     assertEquals(Answer.success(), push(release, Uid.ROOT, updates));
   }
 
   private Answer push(Release release, Uid uid, AccountingUpdate... updates) throws Exception {
+    return handle(request(release, uid, updates));
+  }
+
+  private Answer handle(Request request) throws Exception {
     Quarantine quarantine = new Quarantine(new RecordingFaultHandler(), System::nanoTime);
     RpcContext context =
         new RpcContext(
@@ -73,20 +78,25 @@ final class AccountingUpdateHandlersTest {
             told -> {
               read++;
               return CompletableFuture.completedStage(null);
-            })
+            },
+            () -> registrations++)
         .register(table);
-    return table
-        .build(Gate.OPEN, quarantine)
-        .handle(request(release, uid, updates))
-        .toCompletableFuture()
-        .get();
+    return table.build(Gate.OPEN, quarantine).handle(request).toCompletableFuture().get();
   }
 
   private static Request request(Release release, Uid uid, AccountingUpdate... updates) {
+    return request(
+        release,
+        uid,
+        MessageType.ACCOUNTING_UPDATE_MSG,
+        AccountingUpdateRequest.builder().updates(List.of(updates)).build());
+  }
+
+  private static Request request(Release release, Uid uid, MessageType type, Object body) {
     return new Request(
         release,
-        MessageType.ACCOUNTING_UPDATE_MSG,
-        AccountingUpdateRequest.builder().updates(List.of(updates)).build(),
+        type,
+        body,
         new Caller(uid, Gid.of(0), Optional.empty()),
         new InetSocketAddress(0),
         Optional.empty(),
@@ -107,6 +117,16 @@ final class AccountingUpdateHandlersTest {
     push(Release.V22_05, CHANGED_USERS);
     assertEquals(1, read);
     assertEquals(List.of(), forgotten);
+  }
+
+  @Test
+  void onlyAnAdministratorsRequestCausesARegistration() throws Exception {
+    MessageType type = MessageType.ACCOUNTING_REGISTER_CTLD;
+    push(Release.V22_05, CHANGED_USERS);
+    handle(request(Release.V22_05, Uid.of(2001), type, null));
+    assertEquals(0, registrations);
+    handle(request(Release.V22_05, Uid.ROOT, type, null));
+    assertEquals(1, registrations);
   }
 
   /** slurmdbd keeps nothing of it: the message is all there is. */
