@@ -15,6 +15,7 @@ public final class PairPattern {
   public static final String NO_MORE = "NO_MORE";
 
   private static final String ANY = "ANY ";
+  private static final String QUEUE = "QUEUE ";
   private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?");
 
   /**
@@ -22,8 +23,10 @@ public final class PairPattern {
    *
    * @param agreed the fields of the same record that both sides printed
    * @param output all fields that slurmctld's side printed
+   * @param queue the fields of slurmctld's job states when the player last asked for them
    */
-  public record Pair(String theirs, String ours, List<String> agreed, List<String> output) {}
+  public record Pair(
+      String theirs, String ours, List<String> agreed, List<String> output, List<String> queue) {}
 
   private PairPattern() {}
 
@@ -44,6 +47,10 @@ public final class PairPattern {
     if (text.startsWith(ANY)) {
       Predicate<String> field = Pattern.compile(text.substring(ANY.length())).asPredicate();
       return pair -> pair.output().stream().anyMatch(field);
+    }
+    if (text.startsWith(QUEUE)) {
+      Predicate<String> field = Pattern.compile(text.substring(QUEUE.length())).asPredicate();
+      return pair -> pair.queue().stream().anyMatch(field);
     }
     return switch (text) {
       case "LARGER" -> pair -> exceeds(pair.ours(), pair.theirs());

@@ -36,17 +36,25 @@ final class Comparison {
   private final Session played;
   private final Session context;
   private final List<String> output;
+  private final List<String> queue;
   private final Map<Set<String>, SessionLines> linesByJobs = new HashMap<>();
 
   /**
    * @param context the steps of {@code played} that may make a row apply
    * @param output all lines of slurmctld's side, even if only some are compared
+   * @param queue slurmctld's last answer to {@link JobStates#QUERY}; empty before the first
    */
-  Comparison(AcceptedDifferences accepted, Session played, Session context, List<String> output) {
+  Comparison(
+      AcceptedDifferences accepted,
+      Session played,
+      Session context,
+      List<String> output,
+      List<String> queue) {
     this.accepted = accepted;
     this.played = played;
     this.context = context;
     this.output = Fields.of(output);
+    this.queue = queue.isEmpty() ? queue : Fields.of(queue);
   }
 
   Outcome of(List<String> expected, List<String> actual) {
@@ -91,7 +99,8 @@ final class Comparison {
                                 field,
                                 other,
                                 agreed.getOrDefault(Fields.recordOf(field), List.of()),
-                                output)))
+                                output,
+                                queue)))
             .map(Fields::recordOf)
             .collect(Collectors.toSet());
     Finding finding = new Finding(played, difference.expected(), difference.actual(), allTheirs);
@@ -116,7 +125,8 @@ final class Comparison {
     String theirs = finding.expected().get(0);
     String ours = finding.actual().get(0);
     boolean isListed =
-        accepted.acceptsOrder(linesFor(theirs + ours), new Pair(theirs, ours, List.of(), output));
+        accepted.acceptsOrder(
+            linesFor(theirs + ours), new Pair(theirs, ours, List.of(), output, queue));
     return new Outcome(isListed ? Optional.empty() : Optional.of(finding), false);
   }
 
@@ -157,7 +167,8 @@ final class Comparison {
     String field = isMissing ? ours : theirs;
     return accepted.acceptsInstead(
         linesFor(field),
-        new Pair(theirs, ours, agreed.getOrDefault(Fields.recordOf(field), List.of()), output));
+        new Pair(
+            theirs, ours, agreed.getOrDefault(Fields.recordOf(field), List.of()), output, queue));
   }
 
   private static Map<String, Deque<String>> byName(List<String> fields) {

@@ -246,7 +246,8 @@ final class ComparisonTest {
             AcceptedDifferences.readForRandomSessions(file, "22.05"),
             session,
             session,
-            List.of(theirs.split(";")))
+            List.of(theirs.split(";")),
+            List.of())
         .of(List.of(theirs.split(";")), List.of(ours.split(";")))
         .finding()
         .isEmpty();

@@ -11,8 +11,10 @@ record JobStates(List<String> output) {
   static final Step QUERY = new Step("root squeue -a -r -t all -S i -j {JOBS} -o '%i|%T|%N|%r|%o'");
 
   /** The job script programs/brief ends by itself. */
+  private static final Pattern SHORT_SCRIPT = Pattern.compile("\\|RUNNING\\|.*/brief");
+
   private static final Pattern IN_PROGRESS =
-      Pattern.compile("\\|(COMPLETING|CONFIGURING|Prolog)\\||\\|RUNNING\\|.*/brief");
+      Pattern.compile("\\|(COMPLETING|CONFIGURING|Prolog)\\||" + SHORT_SCRIPT.pattern());
 
   private static final Pattern MAY_START = Pattern.compile("\\|PENDING\\|\\|(?!JobHeld|BeginTime)");
 
@@ -25,6 +27,10 @@ record JobStates(List<String> output) {
 
   boolean isInProgress() {
     return output.stream().anyMatch(IN_PROGRESS.asPredicate());
+  }
+
+  boolean runsShortScript() {
+    return output.stream().anyMatch(SHORT_SCRIPT.asPredicate());
   }
 
   boolean hasJobThatMayStart() {

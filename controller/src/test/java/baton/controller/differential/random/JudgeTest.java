@@ -55,13 +55,38 @@ final class JudgeTest {
     assertTrue(pausesAfter("Nodes=n1", "RESUME"));
   }
 
+  @Test
+  void thePlayerWaitsLongerForALateScript() throws IOException {
+    String states = "JOBID|STATE|NODELIST|REASON|COMMAND\n{a}|%s|n1|None|programs/brief";
+    assertTrue(catchesUp("squeue", states.formatted("COMPLETED"), states.formatted("RUNNING")));
+    assertFalse(catchesUp("squeue", states.formatted("COMPLETED"), states.formatted("COMPLETING")));
+    assertTrue(catchesUp("show-processes", "JOBID|PROCESSES\n{a}|1", "JOBID|PROCESSES\n{a}|0"));
+  }
+
+  /** Baton's side gives the right answer only after seven seconds of the player's pauses. */
+  private boolean catchesUp(String query, String right, String early) throws IOException {
+    int[] pausedMillis = {0};
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer(query, side -> right);
+    ours.answer(query, side -> pausedMillis[0] < 7000 ? early : right);
+    Player player =
+        new Player(theirs, ours, noRows(), Runnable::run, millis -> pausedMillis[0] += millis);
+    Session session =
+        Session.parse(List.of("a = alice sbatch programs/brief", "root programs/show-processes"));
+    return player.play(session, Player.Pace.FAST).findings().isEmpty();
+  }
+
+  private AcceptedDifferences noRows() throws IOException {
+    return AcceptedDifferences.readForRandomSessions(
+        Files.writeString(folder.resolve("none.md"), ""), "22.05");
+  }
+
   private boolean pausesAfter(String reserved, String state) throws IOException {
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
-    AcceptedDifferences none =
-        AcceptedDifferences.readForRandomSessions(
-            Files.writeString(folder.resolve("none.md"), ""), "22.05");
-    Player player = new Player(theirs, ours, none, Runnable::run, millis -> ours.played += "pause");
+    Player player =
+        new Player(theirs, ours, noRows(), Runnable::run, millis -> ours.played += "pause");
     Session session =
         Session.parse(
             List.of(

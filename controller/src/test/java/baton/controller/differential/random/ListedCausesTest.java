@@ -807,6 +807,37 @@ final class ListedCausesTest {
     assertFalse(variable.passAfter("bob srun --ntasks=2 x"));
   }
 
+  @Test
+  void onlyAWaitingHeterogeneousJobExcusesALaterJobsReason() throws IOException {
+    String job = "JobId={b} JobName=x;   JobState=PENDING Reason=";
+    Results reason = new Results("24.11", job + "Resources", job + "Priority");
+    String steps = "a = bob sbatch -n1 : -n2 x;b = bob sbatch x;root scontrol show job {b}";
+    String queue = "JOBID|STATE|NODELIST|REASON;{a}+1|";
+    assertTrue(reason.passAfter(steps, queue + "PENDING||Resources"));
+    assertFalse(reason.passAfter(steps, queue + "RUNNING|n1|None"));
+  }
+
+  @Test
+  void onlyAnEarlierGpuJobExcusesAMissingDefault() throws IOException {
+    String job = "JobId={b} JobName=x;   JobState=PENDING";
+    Results cpus = new Results("24.11", job, job + ";   CpusPerTres=gpu:2");
+    String earlier = "a = bob sbatch --gpus=1 x;";
+    String update = "root scontrol update PartitionName=main JobDefaults=DefCpuPerGPU=2;";
+    String later = "b = bob sbatch --gpus=1 x";
+    assertTrue(cpus.passAfter(earlier + update + later));
+    assertFalse(cpus.passAfter(update + later));
+  }
+
+  @Test
+  void onlyTwoRestartsExcuseTheCpusOfAJobThatNeverRan() throws IOException {
+    String record = "JobID|State|AllocTRES|NodeList;{a}|CANCELLED|%s|None assigned";
+    Results cpus =
+        new Results("24.11", record.formatted("billing=1,cpu=1,mem=100M"), record.formatted(""));
+    String steps = "a = bob sbatch x;bob scancel {a};%sroot sacct -P";
+    assertTrue(cpus.passAfter(steps.formatted("event restart controller;".repeat(2))));
+    assertFalse(cpus.passAfter(steps.formatted("event restart controller;")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
@@ -818,13 +849,18 @@ final class ListedCausesTest {
 
   private record Results(String release, String theirs, String ours) {
     boolean passAfter(String steps) throws IOException {
+      return passAfter(steps, "");
+    }
+
+    boolean passAfter(String steps, String queue) throws IOException {
       Path manual = Path.of("../docs/reference/differences.md");
       Session session = Session.parse(List.of(steps.split(";")));
       return new Comparison(
               AcceptedDifferences.readForRandomSessions(manual, release),
               session,
               session,
-              List.of(theirs.split(";")))
+              List.of(theirs.split(";")),
+              List.of(queue.split(";")))
           .of(List.of(theirs.split(";")), List.of(ours.split(";")))
           .finding()
           .isEmpty();

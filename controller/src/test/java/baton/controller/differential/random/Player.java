@@ -24,8 +24,11 @@ final class Player {
 
   private static final List<Integer> POLL_MILLIS = List.of(150, 350, 500, 500, 1000, 1000, 1500);
 
-  /** slurmctld sends some accounting records only every five seconds. */
-  private static final List<Integer> ACCOUNTING_POLL_MILLIS = List.of(500, 1500, 2000, 4000);
+  /** Baton delays a restarted job's script while another script starts on its node (NodeWatch). */
+  private static final int LATE_SCRIPT_MILLIS = 3000;
+
+  /** For such a script, and for the records that slurmctld sends only every five seconds. */
+  private static final List<Integer> SLOW_POLL_MILLIS = List.of(500, 1500, 2000, 4000);
 
   private static final List<Integer> QUERY_POLL_MILLIS = List.of(500, 700, 900, 1100);
 
@@ -128,6 +131,7 @@ final class Player {
 
     private final List<Finding> findings = new ArrayList<>();
     private List<String> lastOutput = List.of();
+    private List<String> lastQueue = List.of();
     private boolean endedByRow;
     private int unnamedJobs;
 
@@ -241,7 +245,9 @@ final class Player {
     private void query(Step step) {
       Optional<Finding> finding = compare(played, run(step));
       for (int millis :
-          step.program().matches("sacct.*|sreport") ? ACCOUNTING_POLL_MILLIS : QUERY_POLL_MILLIS) {
+          step.program().matches("sacct.*|sreport|programs/show-processes")
+              ? SLOW_POLL_MILLIS
+              : QUERY_POLL_MILLIS) {
         if (finding.isPresent()) {
           sleepMillis.accept(millis);
           finding = compare(played, run(step));
@@ -254,6 +260,7 @@ final class Player {
       boolean agreedBefore = false;
       for (int poll = 0; ; poll++) {
         Outputs outputs = run(JobStates.QUERY);
+        lastQueue = outputs.expected();
         JobStates theirs = new JobStates(outputs.expected());
         JobStates ours = new JobStates(outputs.actual());
         boolean isLast = poll == POLL_MILLIS.size();
@@ -268,6 +275,9 @@ final class Player {
               .ifPresent(this::found);
           return diverged();
         }
+        if (!agree && poll == POLL_MILLIS.size() - 1 && ours.runsShortScript()) {
+          sleepMillis.accept(LATE_SCRIPT_MILLIS);
+        }
         int confirmMillis = wait == Pace.CAREFUL ? SCHEDULER_MILLIS : POLL_MILLIS.get(0);
         sleepMillis.accept(agree ? confirmMillis : POLL_MILLIS.get(poll));
         agreedBefore = agree;
@@ -278,7 +288,11 @@ final class Player {
       Session sofar = session.withSteps(steps);
       Comparison.Outcome outcome =
           new Comparison(
-                  accepted, sofar, session.withSteps(append(effective, sofar.last())), lastOutput)
+                  accepted,
+                  sofar,
+                  session.withSteps(append(effective, sofar.last())),
+                  lastOutput,
+                  lastQueue)
               .of(outputs.expected(), outputs.actual());
       endedByRow = outcome.endsSession();
       return outcome.finding();
