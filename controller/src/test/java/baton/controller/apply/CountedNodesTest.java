@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which of six idle nodes of one Weight a reservation with a NodeCnt gets. */
+/** Which of six nodes of one Weight a reservation with a NodeCnt gets. */
 final class CountedNodesTest {
   private final Fixture cluster = Fixture.withNodes(6);
 
@@ -50,22 +50,69 @@ final class CountedNodesTest {
     assertEquals(expected, reserved(count));
   }
 
+  @ParameterizedTest
+  @CsvSource({"22.05, n1", "24.11, n4", "26.05, n1"})
+  void aLaterStartMayPreferTheNodeThatIsFreeSoonest(String release, String expected) {
+    cluster.configure(config -> config.release(release));
+    for (int node = 1; node <= 6; node++) {
+      cluster.accepted(
+          Fixture.batch().requiredNodes("n" + node).timeLimitMinutes(node == 4 ? 10L : 20L));
+    }
+    cluster.schedule();
+    submit(wish().start(cluster.now().plusSeconds(25 * 60)).nodeCount(1), true);
+    assertEquals(expected, nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n1 n2", "24.11, n1 n3", "26.05, n1 n2"})
+  void aFurtherNodeIsTheOneWithTheFewestCores(String release, String expected) {
+    giveThreadsToN3(release);
+    reserved(1);
+    submit(ReservationChanges.builder().name("hers").nodeCount(2), false);
+    assertEquals(expected, nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n2", "24.11, n3", "26.05, n2"})
+  void aReplacementIsTheNodeWithTheFewestCores(String release, String expected) {
+    giveThreadsToN3(release);
+    reserved(1);
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    cluster.schedule();
+    assertEquals(expected, nodes());
+  }
+
+  /** It has as many CPUs as the others. */
+  private void giveThreadsToN3(String release) {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.set(2, nodes.get(2).toBuilder().coresPerSocket(2).threadsPerCore(2).build());
+    cluster.configure(config -> config.release(release).nodes(nodes));
+  }
+
   private String reserved(int count) {
-    ReservationChanges wish =
-        ReservationChanges.builder()
-            .name("hers")
-            .users("alice")
-            .start(cluster.now())
-            .durationMinutes(60)
-            .nodeCount(count)
-            .build();
+    submit(wish().nodeCount(count), true);
+    return nodes();
+  }
+
+  private ReservationChanges.Builder wish() {
+    return ReservationChanges.builder()
+        .name("hers")
+        .users("alice")
+        .start(cluster.now())
+        .durationMinutes(60);
+  }
+
+  private void submit(ReservationChanges.Builder changes, boolean create) {
     cluster.apply(
         UpdateReservation.builder()
             .time(cluster.now())
             .caller(Fixture.ROOT)
-            .create(true)
-            .changes(wish)
+            .create(create)
+            .changes(changes.build())
             .build());
+  }
+
+  private String nodes() {
     return Reservations.find(cluster.state().reservations(), "hers").orElseThrow().nodes().stream()
         .map(NodeName::value)
         .collect(Collectors.joining(" "));

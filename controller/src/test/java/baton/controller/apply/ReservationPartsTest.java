@@ -20,6 +20,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.ReservationFlag;
@@ -31,6 +32,7 @@ import baton.controller.scheduler.reservation.PartSearch;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -312,6 +314,46 @@ class ReservationPartsTest {
     cluster.schedule();
     long flags = ReservationFlag.IGNORE_JOBS.bit();
     assertEquals(given, make(wish("r").nodes("n1").coreCount(1).flags(flags), null));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n1:0", "24.11, n2:0", "26.05, n1:0"})
+  void aLaterStartMayPreferCoresThatAreFreeNow(String release, String given) {
+    configure(release);
+    fill("n1", 10);
+    assertEquals(given, make(wish("r").start(inMinutes(25)).coreCount(1), null, 1, 0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25, false, n2:0", "0, true, n2:0", "5, false, ESLURM_NODES_BUSY"})
+  void withoutFreeCoresThoseOfTheFirstJobToEndAreTaken(int start, boolean ignores, String given) {
+    configure("24.11");
+    fill("n1", 20);
+    fill("n2", 10);
+    long flags = ignores ? ReservationFlag.IGNORE_JOBS.bit() : 0;
+    assertEquals(given, make(wish("r").start(inMinutes(start)).flags(flags).coreCount(1), null));
+  }
+
+  private void fill(String node, long minutes) {
+    cluster.configure(config -> config.defaultMemoryMiB(10));
+    cluster.accepted(batch().requiredNodes(node).minCpus(8).memoryMiB(1).timeLimitMinutes(minutes));
+    cluster.schedule();
+  }
+
+  private Instant inMinutes(long minutes) {
+    return cluster.now().plusSeconds(60 * minutes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05", "24.11", "26.05"})
+  void maintenanceTakesCoresOfDrainedNodesAndThenOfDownOnes(String release) {
+    configure(release);
+    cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    long flags = ReservationFlag.MAINTENANCE.bit();
+    assertEquals("ESLURM_NODES_BUSY", make(wish("a").coreCount(1), null, 1, 0));
+    assertEquals("n2:0", make(wish("b").flags(flags).coreCount(1), null, 1, 0));
+    assertEquals("n2:0 n1:0", make(wish("c").flags(flags).nodes("n1").coreCount(1), null, 1, 0));
   }
 
   @ParameterizedTest

@@ -5,9 +5,11 @@ import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
+import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
@@ -19,10 +21,12 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.DefaultPartition;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.reservation.TrialMoments;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
@@ -35,6 +39,8 @@ import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Finds cores and generic resources for a reservation that is not to have whole nodes: from 23.11
@@ -115,14 +121,35 @@ public final class PartSearch {
       return Found.SENSELESS;
     }
     ReservedNodes reserved = ReservedNodes.besides(state, draft, now);
-    List<ReservedCores> parts = parts(partition, named, nodes, reserved, asJob);
+    List<ReservedCores> parts = parts(state, partition, named, nodes, reserved, asJob);
     if (parts.isEmpty() && state.facts().format().atLeast(Format.V5)) {
-      parts = parts(partition, named, nodes, ReservedNodes.withShared(state, draft, now), asJob);
+      reserved = ReservedNodes.withShared(state, draft, now);
+      parts = parts(state, partition, named, nodes, reserved, asJob);
     }
-    boolean shares = has(ReservationFlag.MAINTENANCE) || has(ReservationFlag.OVERLAP);
-    return parts.isEmpty() && shares
-        ? new Found(parts(partition, named, nodes, ReservedNodes.NONE, asJob), null)
-        : new Found(parts, null);
+    if (parts.isEmpty() && (has(ReservationFlag.MAINTENANCE) || has(ReservationFlag.OVERLAP))) {
+      parts = parts(state, partition, named, nodes, ReservedNodes.NONE, asJob);
+    }
+    if (parts.isEmpty() && has(ReservationFlag.MAINTENANCE)) {
+      ClusterState undrained = inService(partition, node -> node.baseState() == NodeState.IDLE);
+      parts = parts(undrained, partition, named, nodes, ReservedNodes.NONE, asJob);
+    }
+    if (parts.isEmpty() && has(ReservationFlag.MAINTENANCE)) {
+      ClusterState allUp = inService(partition, node -> true);
+      parts = parts(allUp, partition, named, nodes, ReservedNodes.NONE, asJob);
+    }
+    return new Found(parts, null);
+  }
+
+  /** The cluster as if these nodes took jobs. */
+  private ClusterState inService(Partition partition, Predicate<Node> which) {
+    ClusterState seen = state;
+    for (NodeName name : partition.members()) {
+      Node node = state.nodes().require(name);
+      if (which.test(node) && !NodeLifecycle.isAvailable(node)) {
+        seen = seen.with(node.toBuilder().baseState(NodeState.IDLE).flags(0).build());
+      }
+    }
+    return seen;
   }
 
   private boolean isPossible(long nodes, List<NodeName> named, boolean asJob) {
@@ -136,27 +163,28 @@ public final class PartSearch {
   }
 
   private List<ReservedCores> parts(
+      ClusterState seen,
       Partition partition,
       List<NodeName> named,
       long nodes,
       ReservedNodes reserved,
       boolean asJob) {
     if (!has(ReservationFlag.IGNORE_JOBS)) {
-      return parts(state, partition, named, nodes, reserved, asJob);
+      return besideJobs(seen, partition, named, nodes, reserved, asJob);
     }
     List<ReservedCores> free =
-        asJob ? parts(state, partition, named, nodes, reserved, true) : List.of();
+        asJob ? besideJobs(seen, partition, named, nodes, reserved, true) : List.of();
     boolean mustBeFree =
         isCounted()
             && Behaviour.RESERVED_CORES_NEED_FREE_MEMORY.in(EmulatedRelease.of(state.config()));
     if (!free.isEmpty() || mustBeFree) {
       return free;
     }
-    ClusterState withoutJobs = state.toBuilder().jobs(SortedTable.empty()).build();
-    return parts(withoutJobs, partition, named, nodes, reserved, asJob);
+    ClusterState withoutJobs = seen.toBuilder().jobs(SortedTable.empty()).build();
+    return besideJobs(withoutJobs, partition, named, nodes, reserved, asJob);
   }
 
-  private List<ReservedCores> parts(
+  private List<ReservedCores> besideJobs(
       ClusterState seen,
       Partition partition,
       List<NodeName> named,
@@ -204,14 +232,35 @@ public final class PartSearch {
             : partition;
     JobRequest usual =
         wanted.gres() == null ? PartitionMemory.defaultOf(state, defaults, request) : request;
-    Allocation found = counted(seen, usual, partition, reserved);
+    Allocation found = soonest(seen, usual, partition, reserved);
     if (found != null
         || Behaviour.RESERVED_CORES_NEED_FREE_MEMORY.in(EmulatedRelease.of(state.config()))
         || NodeSelector.find(pool(seen).idle(), usual, partition, reserved) == null) {
       return found;
     }
     JobRequest noMemory = request.toBuilder().memoryMiB(0).memoryPerCpu(true).build();
-    return counted(seen, noMemory, partition, reserved);
+    return soonest(seen, noMemory, partition, reserved);
+  }
+
+  /** Only with IGNORE_JOBS may it get the cores of jobs that end after its start. */
+  private Allocation soonest(
+      ClusterState seen, JobRequest request, Partition partition, ReservedNodes reserved) {
+    for (Instant moment : TrialMoments.on(seen, partition.members())) {
+      if (!moment.isBefore(draft.start()) && !has(ReservationFlag.IGNORE_JOBS)) {
+        break;
+      }
+      Allocation found = counted(seen, one -> poolAt(one, moment), request, partition, reserved);
+      if (found != null) {
+        return found;
+      }
+    }
+    return counted(seen, this::pool, request, partition, reserved);
+  }
+
+  private NodePool poolAt(ClusterState seen, Instant moment) {
+    return pool(seen)
+        .besidesWhatRuns(draft.start(), draft.end())
+        .withoutJobs(id -> TrialMoments.hasEnded(seen, id, moment));
   }
 
   private NodePool pool(ClusterState seen) {
@@ -223,16 +272,21 @@ public final class PartSearch {
    * One that begins now gets those last.
    */
   private Allocation counted(
-      ClusterState seen, JobRequest request, Partition partition, ReservedNodes reserved) {
+      ClusterState seen,
+      Function<ClusterState, NodePool> pools,
+      JobRequest request,
+      Partition partition,
+      ReservedNodes reserved) {
     boolean mayMix =
         Behaviour.ONLY_SHARING_SEPARATES_PARTITIONS.in(EmulatedRelease.of(state.config()));
     Allocation apart =
         mayMix && draft.start().isAfter(now)
             ? null
-            : NodeSelector.find(pool(seen), request, partition, reserved);
+            : NodeSelector.find(pools.apply(seen), request, partition, reserved);
     return apart != null || !mayMix
         ? apart
-        : NodeSelector.find(pool(sharingOnlyIn(seen, partition)), request, partition, reserved);
+        : NodeSelector.find(
+            pools.apply(sharingOnlyIn(seen, partition)), request, partition, reserved);
   }
 
   private static ClusterState sharingOnlyIn(ClusterState seen, Partition own) {

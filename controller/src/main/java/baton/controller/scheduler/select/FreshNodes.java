@@ -11,11 +11,14 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
+import baton.controller.model.topology.Topology;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.reservation.TrialNodes;
+import baton.controller.rules.topology.Topologies;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import java.time.Instant;
@@ -156,13 +159,31 @@ final class FreshNodes {
         Reservations.hasAny(one, ReservationFlag.OVERLAPPING)
             ? ReservedNodes.NONE
             : ReservedNodes.withShared(nodes.snapshot(), one, nodes.now());
-    Stream<NodeName> open = candidates(one, others);
     Predicate<NodeName> isUsed = name -> isUsedAt(nodes.placeOf(name), start);
+    List<NodeName> tried = byTrial(one, count, isUsed);
+    if (!tried.isEmpty()) {
+      return tried;
+    }
+    Stream<NodeName> open = candidates(one, others);
     return (ignores
             ? open.sorted(Comparator.comparing(isUsed::test))
             : open.filter(isUsed.negate()))
         .limit(count)
         .toList();
+  }
+
+  /**
+   * Among nodes that nobody uses or has reserved; none if they are too few, or under a topology.
+   */
+  private List<NodeName> byTrial(Reservation one, int count, Predicate<NodeName> isUsed) {
+    ClusterState state = nodes.snapshot();
+    if (!ReservedNodes.goByWeight(state.config(), one)
+        || partition(one) == null
+        || !(Topologies.of(state, partition(one)) instanceof Topology.Flat)) {
+      return List.of();
+    }
+    Stream<NodeName> open = candidates(one, ReservedNodes.besides(state, one, nodes.now()));
+    return new TrialNodes(state, one, true).take(open.filter(isUsed.negate()).toList(), count);
   }
 
   /** Other nodes that a reservation could have, whoever uses them; the best first. */

@@ -113,8 +113,8 @@ public enum Behaviour {
   COUNTED_NODES_MAY_BE_SHARED(V24_05),
   /** That no longer holds for MAINT (reservation.c). */
   COUNTED_NODES_AVOID_MAINTENANCE(V25_11),
-  /** A reservation that begins later still prefers nodes that are idle now (reservation.c). */
-  COUNTED_NODES_PREFER_IDLE_NOW(V23_11, V25_05),
+  /** Whenever it starts, a reservation gets what is free soonest (reservation.c). */
+  RESERVATIONS_TAKE_THE_SOONEST_ROOM(V23_11, V25_05),
   /** A partition's unknown QOS is an error also where its nodes are given (partition_mgr.c). */
   UNKNOWN_QOS_ARE_REPORTED_BESIDE_NODES(V23_11),
   /**

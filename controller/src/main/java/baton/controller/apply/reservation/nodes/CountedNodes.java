@@ -17,6 +17,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.ReservationOverlap;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.reservation.TrialNodes;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +51,7 @@ final class CountedNodes {
   /**
    * @param firstJob the lowest id of the jobs that are in the way; 0 for none
    */
-  private record Candidate(NodeName name, Tier tier, long firstJob, long weight) {
+  private record Candidate(NodeName name, Tier tier, long firstJob) {
     boolean isIdle() {
       return firstJob == 0;
     }
@@ -113,13 +114,6 @@ final class CountedNodes {
 
   /** The idle nodes, and with IGNORE_JOBS those of the oldest jobs until there are enough. */
   private List<Candidate> usable(List<Candidate> open, int count) {
-    if (Behaviour.COUNTED_NODES_PREFER_IDLE_NOW.in(EmulatedRelease.of(change.config()))) {
-      List<Candidate> vacant =
-          open.stream().filter(one -> change.holdingsOn(one.name()).isEmpty()).toList();
-      if (vacant.size() >= count) {
-        return vacant;
-      }
-    }
     long lastJob =
         ignoresJobs
             ? open.stream().mapToLong(Candidate::firstJob).sorted().toArray()[count - 1]
@@ -128,26 +122,9 @@ final class CountedNodes {
   }
 
   private List<NodeName> choose(List<Candidate> usable, int count) {
-    if (usable.size() < count) {
-      return List.of();
-    }
-    List<NodeName> near = NearNodes.take(change, wanted, names(usable.stream()), count);
-    if (near != null) {
-      return near;
-    }
-    if (!ReservedNodes.goByWeight(change.config(), wanted)) {
-      return names(usable.stream().limit(count));
-    }
-    long weight = usable.stream().mapToLong(Candidate::weight).sorted().toArray()[count - 1];
-    List<NodeName> equals = names(usable.stream().filter(one -> one.weight() == weight));
-    if (count == 1
-        && Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(EmulatedRelease.of(change.config()))) {
-      return equals.subList(0, 1);
-    }
-    List<NodeName> chosen =
-        new ArrayList<>(names(usable.stream().filter(one -> one.weight() < weight)));
-    chosen.addAll(TightestRuns.take(change, equals, count - chosen.size()));
-    return chosen;
+    // Only a reservation that exists has nodes.
+    return new TrialNodes(change.state(), wanted, !wanted.nodes().isEmpty())
+        .take(names(usable.stream()), count, open -> NearNodes.take(change, wanted, open, count));
   }
 
   private static List<NodeName> names(Stream<Candidate> some) {
@@ -167,7 +144,7 @@ final class CountedNodes {
       if (node != null
           && !own.contains(name)
           && (features.isNone() || features.accepts(NodeLifecycle.activeFeatures(node)))) {
-        found.add(new Candidate(name, tier(node, reserved), firstJob(name), node.weight()));
+        found.add(new Candidate(name, tier(node, reserved), firstJob(name)));
       }
     }
     return found.stream().filter(one -> one.tier().compareTo(last) <= 0).toList();

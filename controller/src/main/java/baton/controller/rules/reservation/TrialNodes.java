@@ -1,0 +1,104 @@
+package baton.controller.rules.reservation;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Reservation;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
+import baton.protocol.type.Behaviour;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * Chooses among the nodes that a reservation may have. From 23.11, slurmctld gives it the nodes of
+ * a trial job. That job asks for whole nodes if the reservation is new, and otherwise for one core
+ * of each. The reservation gets whole nodes either way.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/reservation.c.
+ */
+public final class TrialNodes {
+  private final ClusterState state;
+  private final Reservation wanted;
+  private final boolean asksForCores;
+
+  public TrialNodes(ClusterState state, Reservation wanted, boolean asksForCores) {
+    this.state = state;
+    this.wanted = wanted;
+    this.asksForCores = asksForCores && !SelectPlugin.isLinear(state.config());
+  }
+
+  /** Takes {@code count} of the nodes, without regard to a topology; none if there are too few. */
+  public List<NodeName> take(List<NodeName> usable, int count) {
+    return take(usable, count, open -> null);
+  }
+
+  /**
+   * The same under a topology.
+   *
+   * @param near the topology's choice: null if it makes none, empty if it finds too few
+   */
+  public List<NodeName> take(List<NodeName> usable, int count, UnaryOperator<List<NodeName>> near) {
+    List<Instant> moments = new ArrayList<>(TrialMoments.on(state, usable));
+    moments.add(Instant.MAX);
+    for (Instant moment : moments) {
+      List<NodeName> open = usable.stream().filter(name -> hasRoom(name, moment)).toList();
+      List<NodeName> taken = open.size() < count ? List.of() : near.apply(open);
+      if (taken == null) {
+        return lightest(open, count, moment);
+      }
+      if (!taken.isEmpty()) {
+        return taken;
+      }
+    }
+    return List.of();
+  }
+
+  private List<NodeName> lightest(List<NodeName> open, int count, Instant moment) {
+    if (!ReservedNodes.goByWeight(state.config(), wanted)) {
+      return open.subList(0, count);
+    }
+    long weight = open.stream().mapToLong(this::weight).sorted().toArray()[count - 1];
+    List<NodeName> equals = open.stream().filter(name -> weight(name) == weight).toList();
+    if (count == 1 && Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(EmulatedRelease.of(state.config()))) {
+      return equals.subList(0, 1);
+    }
+    List<NodeName> chosen =
+        new ArrayList<>(open.stream().filter(name -> weight(name) < weight).toList());
+    TightestRuns runs = new TightestRuns(state.order(), name -> size(name, moment));
+    chosen.addAll(runs.take(equals, count - chosen.size()));
+    return chosen;
+  }
+
+  private long weight(NodeName name) {
+    return state.nodes().require(name).weight();
+  }
+
+  private boolean hasRoom(NodeName name, Instant moment) {
+    return holdings(name, moment).isEmpty() || (asksForCores && size(name, moment) > 0);
+  }
+
+  /** What the trial job could use. Specialized cores do not count, because no job gets them. */
+  private long size(NodeName name, Instant moment) {
+    NodeDefinition node = state.nodes().require(name).definition();
+    if (!asksForCores) {
+      return NodeResources.effectiveCpus(node);
+    }
+    long used =
+        holdings(name, moment).stream()
+            .flatMapToInt(holding -> holding.taken().cores().indices())
+            .distinct()
+            .count();
+    return NodeResources.coreCount(node) - NodeResources.keptCoreCount(node) - used;
+  }
+
+  private List<Holding> holdings(NodeName name, Instant moment) {
+    return state.holdingsOn(name).stream()
+        .filter(holding -> !TrialMoments.hasEnded(state, holding.jobId(), moment))
+        .toList();
+  }
+}
