@@ -137,6 +137,19 @@ final class PlacementTest {
     assertEquals("n[1-4]", placed(id));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {"Dragonfly; 2; n[1,4]", "Dragonfly; 3;", "TopoOptional; 2;"})
+  void dragonflyCountsNoLeavesIfRequiredNodesSuffice(String option, int count, String expected) {
+    Parameter param = Parameter.builder().name("TopologyParam").value(option).build();
+    cluster.configure(config -> config.parameters(List.of(param)));
+    use("24.11", TREE);
+    assertEquals(
+        expected,
+        placed(nodes(count).requiredNodes("n[1,4]").nodeSwitches(1).waitForSwitchesSeconds(60)));
+  }
+
   /** Such a start ignores the tree, so the search must not give up on the job's switches. */
   @Test
   void busyNodesGiveALaterStartAfterAnyNumberOfFailedTries() {

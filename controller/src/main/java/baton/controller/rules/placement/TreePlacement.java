@@ -32,6 +32,9 @@ record TreePlacement(SwitchTree tree, Release release, boolean dragonfly, long m
   public <C extends Candidate> Misfit place(Demand<C> demand, Supply<C> supply) {
     int mark = supply.mark();
     Misfit misfit = onAnyLeaves(demand, supply);
+    if (dragonfly && demand.required().containsAll(demand.taken().keySet())) {
+      return misfit; // slurmctld counts leaves only if it has to choose nodes
+    }
     int wanted = Integer.MAX_VALUE;
     while (misfit == null && maxLeaves > 0 && usedLeaves(demand).length > maxLeaves) {
       wanted =
