@@ -253,6 +253,20 @@ class AllocationTest {
         cluster.submit(Fixture.batch().memoryMiB(5000).build()) instanceof Reply.JobAccepted);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    ", ESLURM_PARTITION_DOWN, Memory specification can not be satisfied",
+    "defer, ESLURM_DEFER,"
+  })
+  void aRefusalAfterTheTrialSaysWhyNoNodeSuits(String option, SlurmError error, String text) {
+    Partition down = cluster.state().config().partitions().get(0).toBuilder().stateUp(1).build();
+    cluster.configure(
+        config -> config.release("24.11").schedulerParameters(option).partitions(List.of(down)));
+    assertEquals(
+        new Reply.JobFailed(JobId.of(1), error, text),
+        immediateFailure(job -> job.memoryMiB(5000)));
+  }
+
   @Test
   void anArrayAtItsThrottleDoesNotGoFirst() {
     cluster.accepted(Fixture.batch().arrayIndexes("1-4%1"));
@@ -295,11 +309,15 @@ class AllocationTest {
   }
 
   private SlurmError immediateError(UnaryOperator<JobRequest.Builder> options) {
+    return immediateFailure(options).error();
+  }
+
+  private Reply.JobFailed immediateFailure(UnaryOperator<JobRequest.Builder> options) {
     SubmitJob plain = command(1, true);
     SubmitJob asked =
         plain.toBuilder().request(options.apply(plain.request().toBuilder()).build()).build();
     Reply reply = cluster.apply(StartNow.with(cluster.state(), asked)).reply();
-    return assertInstanceOf(Reply.JobFailed.class, reply).error();
+    return assertInstanceOf(Reply.JobFailed.class, reply);
   }
 
   @Test

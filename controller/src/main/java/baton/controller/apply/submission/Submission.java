@@ -214,7 +214,9 @@ public final class Submission {
                 .endTime(change.now()));
       }
       SlurmError error = hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance;
-      return new Reply.JobFailed(job.id(), error, null);
+      // An error about the queue comes before any trial, and so has no detail.
+      String text = FirstAttempt.letsJobWait(error) ? accepted.text() : null;
+      return new Reply.JobFailed(job.id(), error, text);
     }
     if (triesEach && hindrance != null) {
       return new Reply.JobAccepted(job.id(), FirstAttempt.note(hindrance));

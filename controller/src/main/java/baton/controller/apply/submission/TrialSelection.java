@@ -31,7 +31,7 @@ final class TrialSelection implements FirstAttempt.Selection {
    * What becomes of a new job.
    *
    * @param refusal why it is recorded as failed; null if it is queued
-   * @param text the refusal's detail; null for none
+   * @param text the detail of this refusal, or of a later one for --immediate; null for none
    * @param note what the client of a queued job is told; null for nothing
    * @param limit what keeps a queued job out of all its partitions; null for nothing
    * @param sorts whether the job's partitions are to be sorted once it is stored
@@ -44,6 +44,10 @@ final class TrialSelection implements FirstAttempt.Selection {
     static Verdict queued(SlurmError note, PartitionAdmission.Denial denial) {
       return new Verdict(
           null, null, note, denial == null || denial.isForOthers() ? null : denial.reason(), false);
+    }
+
+    Verdict withText(String detail) {
+      return new Verdict(refusal, detail, note, limit, sorts);
     }
 
     Verdict sorting() {
@@ -77,7 +81,8 @@ final class TrialSelection implements FirstAttempt.Selection {
     }
     boolean isSilent = job.request().batch() && result.error() == SlurmError.ESLURM_PARTITION_DOWN;
     Verdict queued =
-        Verdict.queued(isSilent ? null : FirstAttempt.note(result.error()), result.denial());
+        Verdict.queued(isSilent ? null : FirstAttempt.note(result.error()), result.denial())
+            .withText(trial.text);
     return result.error() == SlurmError.SLURM_SUCCESS && job.request().batch()
         ? queued.sorting()
         : queued;

@@ -73,9 +73,7 @@ public final class FirstAttempt {
       PartitionAdmission.Denial denial) {
     /** True if the job is refused even without --immediate. */
     public boolean isFatal(ClusterConfig config) {
-      return error == DENIED
-          ? config.enforcePartLimits() != 0
-          : !CONCLUSIVE.contains(error) && !BUSY.contains(error);
+      return error == DENIED ? config.enforcePartLimits() != 0 : !letsJobWait(error);
     }
   }
 
@@ -95,6 +93,11 @@ public final class FirstAttempt {
 
   public static boolean needsAllPartitions(ClusterConfig config) {
     return config.enforcePartLimits() == ALL_LIMITS;
+  }
+
+  /** True for an answer that refuses only a job with --immediate, whatever the configuration. */
+  public static boolean letsJobWait(SlurmError error) {
+    return CONCLUSIVE.contains(error) || BUSY.contains(error);
   }
 
   /** What a waiting client prints for this answer; null for nothing. */
