@@ -53,6 +53,9 @@ public final class StoredCounts {
 
   private static void count(Change change, Job.Builder next, boolean hasFailedToStart) {
     Job job = next.build();
+    if (hasFailedToStart && NodeTrial.staysUntried(change.state(), job)) {
+      return;
+    }
     Partition partition = JobsPartition.of(change.state(), job, change.partition(job.partition()));
     if (job.trialNodes() != 0 && (partition == null || !NodeTrial.isAffordable(partition))) {
       return; // Baton would count among the same nodes again.

@@ -55,6 +55,29 @@ public final class NodeTrial {
     return partition.members().size() <= MOST_SEARCHED_NODES;
   }
 
+  /** True if a job has had no trial, and gets none while so few nodes of its partition are up. */
+  public static boolean staysUntried(ClusterState state, Job job) {
+    if (job.trialNodes() != 0) {
+      return false;
+    }
+    long wanted = Math.max(1, job.request().minNodes());
+    return state
+        .partitions()
+        .get(job.partition())
+        .filter(NodeTrial::isAffordable)
+        .map(partition -> partition.members().stream().filter(node -> isUp(state, node)))
+        .filter(up -> up.limit(wanted).count() < wanted)
+        .isPresent();
+  }
+
+  private static boolean isUp(ClusterState state, NodeName name) {
+    return state
+        .nodes()
+        .get(name)
+        .filter(node -> NodeLifecycle.isAvailable(state, node))
+        .isPresent();
+  }
+
   /** True if a required node is outside the partition, too small, or lacks a feature. */
   public static boolean namesWrongNode(
       ClusterState state, JobRequest request, Partition partition) {
@@ -143,11 +166,7 @@ public final class NodeTrial {
     return reserved.hindrance() == null
         && reserved.isOpen(name)
         && (!needsAllCores || reserved.closedPart(name).isNothing())
-        && state
-            .nodes()
-            .get(name)
-            .filter(node -> NodeLifecycle.isAvailable(state, node))
-            .isPresent();
+        && isUp(state, name);
   }
 
   private boolean isBusy(NodeName name) {

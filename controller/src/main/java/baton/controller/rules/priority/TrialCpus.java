@@ -12,6 +12,7 @@ import baton.controller.model.resource.Counts;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.StartLimits;
@@ -52,8 +53,10 @@ public final class TrialCpus {
 
   /** Only backfill finds a place on busy or reserved nodes. */
   private static boolean isSelectedFor(ClusterState state, Job job) {
-    if (job.trialNodes() != 0 && job.restartCount() == 0 && SelectPlugin.isLinear(state.config())) {
-      return JobLifecycle.isPending(job); // it counts CPUs even in the trial at submission
+    // select/linear counts CPUs in every trial, even in that at submission
+    boolean followsTrials = job.restartCount() == 0 && SelectPlugin.isLinear(state.config());
+    if (followsTrials && job.trialNodes() != 0) {
+      return JobLifecycle.isPending(job);
     }
     boolean awaitsNodes =
         job.reason() == JobReason.RESOURCES
@@ -64,6 +67,7 @@ public final class TrialCpus {
     return JobLifecycle.isPending(job)
         && (awaitsNodes
             ? !state.config().schedulerType().endsWith("builtin")
+                && !(followsTrials && NodeTrial.staysUntried(state, job))
             : StartLimits.followsSelection(job.reason()));
   }
 

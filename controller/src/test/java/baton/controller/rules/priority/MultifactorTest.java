@@ -29,8 +29,10 @@ import baton.controller.model.TresKind;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.tres.TresId;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
@@ -211,6 +213,24 @@ class MultifactorTest {
     JobId held = cluster.accepted(Fixture.batch().priorityAsked(0));
     assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(later)));
     assertEquals(0, TrialCpus.of(cluster.state(), cluster.job(held)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 4", "2, 0"})
+  void selectLinearCountsNothingForReleasedJobsWhileTooFewNodesAreUp(int nodes, long counted) {
+    Fixture cluster = weighingSize();
+    cluster.configure(config -> config.selectType("select/linear"));
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    JobId running = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(running).state());
+    for (JobReason reason : List.of(JobReason.RESOURCES, JobReason.PRIORITY)) {
+      JobId id = cluster.accepted(Fixture.batch().minNodes(nodes).minCpus(nodes).priorityAsked(0));
+      cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
+      cluster.schedule();
+      assertEquals(reason, cluster.job(id).reason());
+      assertEquals(counted, TrialCpus.of(cluster.state(), cluster.job(id)));
+    }
   }
 
   @ParameterizedTest
