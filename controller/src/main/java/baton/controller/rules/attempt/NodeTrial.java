@@ -6,6 +6,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.LinearFit;
@@ -55,15 +56,17 @@ public final class NodeTrial {
     return partition.members().size() <= MOST_SEARCHED_NODES;
   }
 
-  /** True if a job has had no trial, and gets none while so few nodes of its partition are up. */
+  /** True if a job has had no trial, and gets none while so few nodes of each partition are up. */
   public static boolean staysUntried(ClusterState state, Job job) {
-    if (job.trialNodes() != 0) {
-      return false;
-    }
     long wanted = Math.max(1, job.request().minNodes());
+    return job.trialNodes() == 0
+        && job.request().partitions().stream().allMatch(name -> hasFewerUp(state, name, wanted));
+  }
+
+  private static boolean hasFewerUp(ClusterState state, PartitionName name, long wanted) {
     return state
         .partitions()
-        .get(job.partition())
+        .get(name)
         .filter(NodeTrial::isAffordable)
         .map(partition -> partition.members().stream().filter(node -> isUp(state, node)))
         .filter(up -> up.limit(wanted).count() < wanted)

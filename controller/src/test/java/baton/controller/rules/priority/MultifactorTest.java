@@ -234,6 +234,27 @@ class MultifactorTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onePartitionWithEnoughNodesGivesAReleasedJobItsTrial(boolean drainedFirst) {
+    Fixture cluster = weighingSize();
+    Partition all = cluster.state().config().partitions().get(0);
+    NodeName node = NodeName.of("n1");
+    Partition drained =
+        Partition.builder().name(PartitionName.of("drained")).members(List.of(node)).build();
+    cluster.configure(
+        config -> config.selectType("select/linear").partitions(List.of(all, drained)));
+    cluster.setNode(node, NodeFlag.DRAIN.bit());
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    List<PartitionName> both =
+        drainedFirst ? List.of(drained.name(), all.name()) : List.of(all.name(), drained.name());
+    JobId id = cluster.accepted(Fixture.batch().partitions(both).priorityAsked(0));
+    cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
+    cluster.schedule();
+    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(id)));
+  }
+
+  @ParameterizedTest
   @CsvSource({"1, 1, 3", "2, 2, 7", "1, 7, 7"})
   void allOfUnequalNodesCountAsAllCpus(int nodes, int cpus, long counted) {
     Fixture cluster = weighingSize();
