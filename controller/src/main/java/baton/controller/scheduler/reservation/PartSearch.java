@@ -39,6 +39,7 @@ import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -245,16 +246,23 @@ public final class PartSearch {
   /** Only with IGNORE_JOBS may it get the cores of jobs that end after its start. */
   private Allocation soonest(
       ClusterState seen, JobRequest request, Partition partition, ReservedNodes reserved) {
-    for (Instant moment : TrialMoments.on(seen, partition.members())) {
-      if (!moment.isBefore(draft.start()) && !has(ReservationFlag.IGNORE_JOBS)) {
-        break;
-      }
-      Allocation found = counted(seen, one -> poolAt(one, moment), request, partition, reserved);
-      if (found != null) {
-        return found;
-      }
+    List<Instant> moments =
+        TrialMoments.on(seen, partition.members()).stream()
+            .filter(moment -> moment.isBefore(draft.start()) || has(ReservationFlag.IGNORE_JOBS))
+            .toList();
+    Function<Instant, Allocation> at =
+        moment -> counted(seen, one -> poolAt(one, moment), request, partition, reserved);
+    // Each search passes over all nodes. If the last moment has no room, no earlier one has.
+    Allocation latest = moments.isEmpty() ? null : at.apply(moments.get(moments.size() - 1));
+    if (latest == null) {
+      return counted(seen, this::pool, request, partition, reserved);
     }
-    return counted(seen, this::pool, request, partition, reserved);
+    return moments.stream()
+        .limit(moments.size() - 1)
+        .map(at)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(latest);
   }
 
   private NodePool poolAt(ClusterState seen, Instant moment) {

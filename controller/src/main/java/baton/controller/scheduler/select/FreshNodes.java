@@ -42,6 +42,9 @@ final class FreshNodes {
   private static final long FIXED =
       ReservationFlag.NAMED_NODES.bit() | ReservationFlag.STATIC.bit();
 
+  /** With REPLACE, each job's start costs a trial, so that sees few more nodes than it takes. */
+  private static final long MOST_SPARE_NODES = 64;
+
   private final PlannedNodes nodes;
   private final boolean followsPartitions;
 
@@ -160,30 +163,27 @@ final class FreshNodes {
             ? ReservedNodes.NONE
             : ReservedNodes.withShared(nodes.snapshot(), one, nodes.now());
     Predicate<NodeName> isUsed = name -> isUsedAt(nodes.placeOf(name), start);
-    List<NodeName> tried = byTrial(one, count, isUsed);
-    if (!tried.isEmpty()) {
-      return tried;
-    }
     Stream<NodeName> open = candidates(one, others);
-    return (ignores
-            ? open.sorted(Comparator.comparing(isUsed::test))
-            : open.filter(isUsed.negate()))
-        .limit(count)
-        .toList();
+    List<NodeName> best =
+        (ignores ? open.sorted(Comparator.comparing(isUsed::test)) : open.filter(isUsed.negate()))
+            .limit(count + MOST_SPARE_NODES)
+            .toList();
+    if (best.size() <= count) {
+      return best;
+    }
+    List<NodeName> tried = byTrial(one, count, best.stream().filter(isUsed.negate()));
+    return tried.isEmpty() ? best.subList(0, count) : tried;
   }
 
-  /**
-   * Among nodes that nobody uses or has reserved; none if they are too few, or under a topology.
-   */
-  private List<NodeName> byTrial(Reservation one, int count, Predicate<NodeName> isUsed) {
+  /** Among unused nodes that nobody has reserved; none if they are too few, or under a topology. */
+  private List<NodeName> byTrial(Reservation one, int count, Stream<NodeName> unused) {
     ClusterState state = nodes.snapshot();
     if (!ReservedNodes.goByWeight(state.config(), one)
-        || partition(one) == null
         || !(Topologies.of(state, partition(one)) instanceof Topology.Flat)) {
       return List.of();
     }
-    Stream<NodeName> open = candidates(one, ReservedNodes.besides(state, one, nodes.now()));
-    return new TrialNodes(state, one, true).take(open.filter(isUsed.negate()).toList(), count);
+    ReservedNodes reserved = ReservedNodes.besides(state, one, nodes.now());
+    return new TrialNodes(state, one, true).take(unused.filter(reserved::isOpen).toList(), count);
   }
 
   /** Other nodes that a reservation could have, whoever uses them; the best first. */
