@@ -819,13 +819,16 @@ final class ListedCausesTest {
 
   @Test
   void onlyAnEarlierGpuJobExcusesAMissingDefault() throws IOException {
-    String job = "JobId={b} JobName=x;   JobState=PENDING";
+    String plain = "JobId={b} JobName=x;   JobState=PENDING";
+    String job = plain + ";   TresPerJob=gres/gpu:1";
     Results cpus = new Results("24.11", job, job + ";   CpusPerTres=gpu:2");
     String earlier = "a = bob sbatch --gpus=1 x;";
     String update = "root scontrol update PartitionName=main JobDefaults=DefCpuPerGPU=2;";
     String later = "b = bob sbatch --gpus=1 x";
     assertTrue(cpus.passAfter(earlier + update + later));
     assertFalse(cpus.passAfter(update + later));
+    Results noGpus = new Results("24.11", plain, plain + ";   CpusPerTres=gpu:2");
+    assertFalse(noGpus.passAfter(earlier + update + "b = bob sbatch x"));
   }
 
   @Test
