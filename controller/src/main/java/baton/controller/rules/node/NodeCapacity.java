@@ -99,13 +99,6 @@ public record NodeCapacity(
     return Math.max(request.minCpus(), ofTasks);
   }
 
-  /** A range of CPUs, which an update may set, gives the tasks their CPUs as far as it reaches. */
-  public static JobRequest withCpusOfTasks(JobRequest request) {
-    long cpus =
-        request.maxCpus() == NoVal.NO_VAL ? 0 : Math.min(request.maxCpus(), cpusAsked(request));
-    return cpus > request.minCpus() ? request.toBuilder().minCpus(cpus).build() : request;
-  }
-
   /** Whether a number of tasks per socket or core is set. */
   public static boolean isLimit(int tasks) {
     return tasks > 0 && tasks < NoVal.NO_VAL16;

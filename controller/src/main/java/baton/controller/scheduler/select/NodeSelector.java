@@ -107,7 +107,7 @@ public final class NodeSelector {
   static JobRequest asked(NodePool pool, Job job, Partition partition) {
     ClusterState state = pool.nodes().snapshot();
     JobRequest sized = RequiredNodes.covered(state, NodeRanges.within(state, job, partition));
-    sized = NodeCapacity.withCpusOfTasks(PartitionMemory.in(state, partition, sized));
+    sized = TaskCount.withCpus(state, PartitionMemory.in(state, partition, sized));
     JobRequest request = RebootChoice.afterDelay(pool, job, sized);
     if (SwitchWait.isOver(job, pool.isIdle() ? Instant.MAX : pool.nodes().now())) {
       request = request.toBuilder().waitForSwitchesSeconds(0).build();

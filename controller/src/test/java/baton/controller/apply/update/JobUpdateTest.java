@@ -67,8 +67,16 @@ final class JobUpdateTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 8, 3", "1, 2, 2", "4, 8, 4"})
-  void aRangeOfCpusCoversTheTasksAsFarAsItReaches(long least, long most, long cpus) {
+  @CsvSource({
+    "24.11, 2, 8, 3",
+    "24.11, 1, 2, 2",
+    "22.05, 4, 8, 4",
+    "26.05, 2, 8, 3",
+    "22.05, 2, 8, 2"
+  })
+  void aRangeOfCpusCoversTheTasksAsFarAsItReaches(
+      String release, long least, long most, long cpus) {
+    cluster.configure(config -> config.release(release));
     JobId job = cluster.accepted(Fixture.batch().taskCount(3).minCpus(3));
     assertEquals(
         Reply.ACCEPTED, cluster.update(job, JobChanges.builder().minCpus(least).maxCpus(most)));
