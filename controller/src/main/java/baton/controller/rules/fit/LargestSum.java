@@ -3,7 +3,7 @@ package baton.controller.rules.fit;
 import java.util.PriorityQueue;
 
 /** The sum of the largest amounts so far, as a job may have only so many nodes. */
-public final class LargestSum {
+final class LargestSum {
   private final long most;
   private final PriorityQueue<Long> amounts = new PriorityQueue<>();
   private long sum;
@@ -11,11 +11,11 @@ public final class LargestSum {
   /**
    * @param most how many amounts count together
    */
-  public LargestSum(long most) {
+  LargestSum(long most) {
     this.most = most;
   }
 
-  public void add(long amount) {
+  void add(long amount) {
     sum += amount;
     amounts.add(amount);
     if (amounts.size() > most) {
@@ -23,7 +23,7 @@ public final class LargestSum {
     }
   }
 
-  public long sum() {
+  long sum() {
     return sum;
   }
 }

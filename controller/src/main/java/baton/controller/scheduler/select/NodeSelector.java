@@ -45,6 +45,7 @@ import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.Topologies;
 import baton.controller.scheduler.profile.NodeDemand;
+import baton.controller.scheduler.select.strategy.Amount;
 import baton.controller.scheduler.select.strategy.ConsecutiveNodeCache;
 import baton.controller.scheduler.select.strategy.FeatureChoice;
 import baton.controller.scheduler.select.strategy.NodeChoice;
@@ -470,14 +471,9 @@ public final class NodeSelector {
 
   /** With fewer of these nodes the job lacks CPUs; more than there are if it does with all. */
   private int fewestForCpus(List<NodeOffer> offers) {
-    int[] cpus = offers.stream().mapToInt(NodeOffer::cpus).sorted().toArray();
-    long missing = request.overcommit() ? 0 : request.minCpus();
-    int count = 0;
-    while (missing > 0 && count < cpus.length) {
-      count++;
-      missing -= cpus[cpus.length - count];
-    }
-    return missing > 0 ? count + 1 : count;
+    long cpus = request.overcommit() ? 0 : request.minCpus();
+    return Math.min(
+        offers.size() + 1, new Amount(cpus, NodeOffer::cpus).fewestNodes(offers, Set.of()));
   }
 
   private Allocation allocate(boolean share) {

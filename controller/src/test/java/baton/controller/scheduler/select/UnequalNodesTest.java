@@ -7,6 +7,7 @@ import baton.controller.model.GresLine;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Parameter;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -22,10 +23,20 @@ final class UnequalNodesTest {
   private final Fixture cluster = Fixture.withNodes(WEIGHTS.size());
 
   private List<String> nodesOf(String release, JobRequest.Builder request) {
+    return nodesOf(release, List.of(4, 4, 4, 4), request);
+  }
+
+  private List<String> nodesOf(String release, List<Integer> cpus, JobRequest.Builder request) {
     List<NodeDefinition> nodes = new ArrayList<>();
     for (NodeDefinition node : cluster.state().config().nodes()) {
       int i = nodes.size();
-      nodes.add(node.toBuilder().weight(WEIGHTS.get(i)).gres("gpu:" + GPUS.get(i)).build());
+      nodes.add(
+          node.toBuilder()
+              .cpus(cpus.get(i))
+              .coresPerSocket(cpus.get(i))
+              .weight(WEIGHTS.get(i))
+              .gres("gpu:" + GPUS.get(i))
+              .build());
     }
     Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
     cluster.configure(config -> config.release(release).nodes(nodes).parameters(List.of(types)));
@@ -63,5 +74,18 @@ final class UnequalNodesTest {
     JobRequest.Builder request =
         Fixture.batch().contiguous(true).minNodes(2).minCpus(2).taskCount(2).excludedNodes("n3");
     assertEquals(List.of("n1", "n2"), nodesOf(release, request));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  void aRangeOfNodesKeepsASmallNodeBesideTheLargeOne(String release) {
+    JobRequest.Builder request =
+        Fixture.batch()
+            .minNodes(1)
+            .maxNodes(2)
+            .minCpus(5)
+            .taskCount(5)
+            .bitFlags(RequestFlag.SPREAD.bit());
+    assertEquals(List.of("n1", "n4"), nodesOf(release, List.of(4, 1, 1, 1), request));
   }
 }

@@ -1,13 +1,13 @@
 package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.JobRequest;
-import baton.controller.rules.fit.LargestSum;
 import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** What a job asks for as a whole of generic resources, while its nodes are chosen one by one. */
 final class GresQuota {
@@ -73,16 +73,8 @@ final class GresQuota {
     return needs.stream().mapToLong(need -> Math.min(need.perJob(), offer.share().of(need))).sum();
   }
 
-  /** False if no choice of so many nodes has the job's devices. */
-  boolean fitsLargest(List<NodeOffer> offers, int nodes) {
-    for (GresNeed need : needs) {
-      LargestSum largest = new LargestSum(nodes);
-      offers.forEach(offer -> largest.add(offer.share().of(need)));
-      if (largest.sum() < need.perJob()) {
-        return false;
-      }
-    }
-    return true;
+  Stream<Amount> amounts() {
+    return needs.stream().map(need -> new Amount(need.perJob(), offer -> offer.share().of(need)));
   }
 
   /** True if these nodes have all that is missing. */

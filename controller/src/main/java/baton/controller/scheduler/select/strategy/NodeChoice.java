@@ -1,8 +1,10 @@
 package baton.controller.scheduler.select.strategy;
 
+import baton.controller.model.JobRequest;
 import baton.controller.rules.placement.SmallNodes;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Chooses a job's nodes: runs a {@link SelectionStrategy} until the {@link Tally} is met. */
 public final class NodeChoice {
@@ -26,7 +28,7 @@ public final class NodeChoice {
     }
     List<NodeOffer> rest = offers;
     while (rest != null && !findsCpus(rest)) {
-      rest = mayRetry(rest) ? withMoreDevices(rest) : null;
+      rest = withMoreDevices(rest);
     }
     return rest == null ? null : tally.taken();
   }
@@ -34,10 +36,7 @@ public final class NodeChoice {
   private boolean findsCpus(List<NodeOffer> offers) {
     List<NodeOffer> rest = offers;
     while (rest != null && !attempt(rest)) {
-      rest =
-          mayRetry(offers)
-              ? SmallNodes.without(rest, NodeOffer::cpus, tally.required(), tally.minNodes())
-              : null;
+      rest = mayRetry(offers) && mayHold(rest) ? withMoreCpus(rest) : null;
     }
     return rest != null;
   }
@@ -46,14 +45,41 @@ public final class NodeChoice {
     return strategy.retriesWithoutSmallNodes() && offers.stream().noneMatch(NodeOffer::isNear);
   }
 
+  /** False if no choice of these nodes does. A busy cluster has many sizes, each worth a retry. */
+  private boolean mayHold(List<NodeOffer> offers) {
+    List<Amount> amounts = Stream.concat(Stream.of(cpus()), tally.gres().amounts()).toList();
+    List<NodeOffer> useful = offers;
+    for (Amount amount : amounts) {
+      useful = amount.useful(useful, tally.maxNodes());
+    }
+    for (Amount amount : amounts) {
+      if (amount.fewestNodes(useful, tally.required()) > tally.maxNodes()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Amount cpus() {
+    JobRequest request = tally.request();
+    return new Amount(
+        request.minCpus(), offer -> Math.max(offer.cpus(), offer.cpusOfDevices(request)));
+  }
+
+  /** Keeps the small nodes that a job with a range of nodes needs beside the large ones. */
+  private List<NodeOffer> withMoreCpus(List<NodeOffer> offers) {
+    int kept = Math.max(tally.minNodes(), cpus().fewestNodes(offers, tally.required()));
+    return SmallNodes.without(offers, NodeOffer::cpus, tally.required(), kept);
+  }
+
   /**
    * Light nodes with few devices can use up the job's node limit; null if that is not the cause.
    */
   private List<NodeOffer> withMoreDevices(List<NodeOffer> offers) {
     GresQuota gres = tally.gres();
-    return gres.isNone() || !gres.fitsLargest(offers, tally.maxNodes())
-        ? null
-        : SmallNodes.without(offers, gres::offeredBy, tally.required(), tally.maxNodes());
+    return !gres.isNone() && mayRetry(offers) && mayHold(offers)
+        ? SmallNodes.without(offers, gres::offeredBy, tally.required(), tally.maxNodes())
+        : null;
   }
 
   /**
