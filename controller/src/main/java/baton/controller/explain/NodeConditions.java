@@ -92,10 +92,12 @@ final class NodeConditions {
           ? found
           : List.of(condition(JobReason.MAX_POWERED_NODES));
     }
-    if (new Feasibility(state).check(job.request(), partition) != null
+    boolean isUnplaceable = job.reason() == JobReason.BAD_CONSTRAINTS && job.priority() != 0;
+    if ((isUnplaceable || new Feasibility(state).check(job.request(), partition) != null)
         && inquiry.prospect(job, partition).isEmpty()) {
       boolean byExtra =
-          ExtraFilter.concerns(state, plain)
+          !isUnplaceable
+              && ExtraFilter.concerns(state, plain)
               && new Feasibility(state).check(plain.request(), partition) == null;
       return List.of(byExtra ? condition(JobReason.CONSTRAINTS) : misfit());
     }

@@ -54,6 +54,7 @@ final class MainScheduler {
   private final NodePool pool;
   private final BackfillSchedule schedule;
   private final PartitionFilter partitionFilter;
+  private final PartitionFilter.UnplaceableJobs unplaceable;
   private final LimitsAndLicenses limits;
   private final ArrayRun arrays;
   private final PlannedStarts starts;
@@ -84,6 +85,7 @@ final class MainScheduler {
     this.pool = cycle.pool;
     this.schedule = cycle.schedule;
     this.partitionFilter = cycle.partitionFilter;
+    this.unplaceable = partitionFilter.unplaceableIn(pool);
     this.limits = cycle.limits;
     this.arrays = cycle.arrays;
     this.starts = cycle.starts;
@@ -325,6 +327,14 @@ final class MainScheduler {
   private void waitForNodes(JobQueue.Entry entry, Stage stage, NodeSelector.Selected answer) {
     Job job = entry.job();
     PendingReasons.Shown shown = reasons.of(entry, stage, answer);
+    // a job with several partitions also shows Resources in one that it never fits
+    boolean isFutile =
+        shown.reason() == JobReason.RESOURCES
+            && (partitionFilter.neverFits(entry.asked(), entry.partition())
+                || unplaceable.has(entry));
+    if (isFutile && !entry.prefers() && unplaceable.hasEverywhere(job)) {
+      shown = shownIfUnplaceable(answer);
+    }
     waiting.of(job).refused(entry, shown.reason(), shown.text());
     if (shown.reason() != JobReason.RESOURCES && limits.stillHolds(entry)) {
       // slurmctld checks limits after a failed selection too, with the CPUs of the last good one
@@ -337,10 +347,9 @@ final class MainScheduler {
     if (awaitsRoom && !(backfill && isBesideOthers(entry))) {
       preemptions.claim(entry, blocked.awaited());
     }
-    // a job with several partitions also shows Resources in one that it never fits
     boolean blocks =
         shown.reason() == JobReason.RESOURCES
-            && !partitionFilter.neverFits(entry.asked(), entry.partition())
+            && !isFutile
             && !(entry.prefers() && preferringHoldsNobodyUp);
     // slurmctld counts whole cores and nodes even while they are busy, and then blames the limit
     JobReason limit = blocks ? likelyLimit(entry) : null;
@@ -360,6 +369,13 @@ final class MainScheduler {
         && !entry.prefers()) {
       blocked.blockNamedIfLeft(job.request());
     }
+  }
+
+  /** While nodes are out of service, the selection might succeed with them. */
+  private static PendingReasons.Shown shownIfUnplaceable(NodeSelector.Selected answer) {
+    return answer.reason() == JobReason.NODE_NOT_AVAILABLE
+        ? new PendingReasons.Shown(answer.reason(), answer.text())
+        : new PendingReasons.Shown(JobReason.BAD_CONSTRAINTS, null);
   }
 
   /**

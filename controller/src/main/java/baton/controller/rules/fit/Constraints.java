@@ -2,6 +2,7 @@ package baton.controller.rules.fit;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.error.SlurmError;
@@ -74,6 +75,16 @@ public final class Constraints {
   public record Count(Part part, int nodes, boolean apart, boolean endsApart) {
     public boolean accepts(Set<String> features) {
       return part.accepts(features);
+    }
+
+    /** What is asked of these nodes when they are selected before the job's others. */
+    public JobRequest partOf(JobRequest whole) {
+      JobRequest.Builder own =
+          whole.toBuilder().minCpus(nodes).minNodes(nodes).requiredNodes(null).nodeCounts(null);
+      if (whole.tasksPerNode() > 0) {
+        own.taskCount((long) nodes * whole.tasksPerNode());
+      }
+      return own.build();
     }
   }
 
@@ -263,6 +274,25 @@ public final class Constraints {
   /** True if a node with these features is of an alternative. */
   public boolean isOf(int alternative, Set<String> features) {
     return alternatives.get(alternative).accepts(features);
+  }
+
+  /**
+   * The alternatives that are tried for a job with required nodes, in order. Each of these nodes
+   * must be of that alternative, or of one that was passed over since the last trial.
+   *
+   * @param required the features of each required node
+   */
+  public List<Integer> alternativesWith(List<Set<String>> required) {
+    List<Integer> tried = new ArrayList<>();
+    List<Set<String>> unseen = new ArrayList<>(required);
+    for (int i = 0; i < alternatives.size(); i++) {
+      unseen.removeIf(alternatives.get(i)::accepts);
+      if (unseen.isEmpty()) {
+        tried.add(i);
+        unseen.addAll(required);
+      }
+    }
+    return tried;
   }
 
   private static List<Part> parts(List<Term> terms) {

@@ -71,6 +71,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Chooses nodes and cores for one job out of what is free in a span of time. */
@@ -449,21 +450,21 @@ public final class NodeSelector {
 
   /** The largest listed number of nodes that fits, even where a smaller would need no sharing. */
   private Allocation allocate(NodeCounts listed) {
-    List<List<NodeOffer>> ways = new ArrayList<>();
+    List<Way> ways = new ArrayList<>();
     for (boolean share : mayShare() ? List.of(false, true) : List.of(false)) {
       if (wantsDevices) {
-        ways.add(offers(share, true));
+        ways.add(way(share, true));
       }
-      ways.add(offers(share, false));
+      ways.add(way(share, false));
     }
     Numbers numbers = numbers(Math.max(leastNodes(), required.size()));
-    int offered = ways.stream().mapToInt(List::size).max().orElseThrow();
-    int forCpus = ways.stream().mapToInt(this::fewestForCpus).min().orElseThrow();
+    int offered = ways.stream().mapToInt(way -> way.offers().size()).max().orElseThrow();
+    int forCpus = ways.stream().map(Way::offers).mapToInt(this::fewestForCpus).min().orElseThrow();
     return CountSearch.largest(
         listed.between(Math.max(numbers.least(), forCpus), Math.min(numbers.most(), offered)),
         count ->
             ways.stream()
-                .map(offers -> allocate(offers, count))
+                .map(way -> allocate(way, count))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null));
@@ -491,7 +492,23 @@ public final class NodeSelector {
   private Allocation allocate(boolean share, boolean near) {
     ConsecutiveNodeCache standing = share ? null : standing(near);
     Allocation first = standing != null && isAboutNumbers() ? allocate(standing) : null;
-    return first == null ? allocate(offers(share, near)) : first;
+    return first == null ? allocate(way(share, near), ANY_COUNT) : first;
+  }
+
+  /** What nodes offer with or without shared cores, and with any cores or those near devices. */
+  private record Way(boolean share, boolean near, List<NodeOffer> offers) {}
+
+  private Way way(boolean share, boolean near) {
+    return new Way(share, near, offers(share, near));
+  }
+
+  /** How many devices a node offers depends on the nodes and tasks that are asked for. */
+  private List<NodeOffer> offersTo(JobRequest part, Way way) {
+    return wantsDevices
+        ? at(
+            new NodeSelector(pool, part, partition, reserved).offers(way.share(), way.near()),
+            way.offers().stream().map(NodeOffer::index).collect(Collectors.toSet()))
+        : way.offers();
   }
 
   /** What each node can give beside devices, in the cluster's node order. */
@@ -596,14 +613,11 @@ public final class NodeSelector {
     return missing == 0 ? allocation(request, at(offers, taken.keySet()), taken) : null;
   }
 
-  private Allocation allocate(List<NodeOffer> offers) {
-    return allocate(offers, ANY_COUNT);
-  }
-
   /**
    * @param count of nodes that it must be; {@link #ANY_COUNT} for as the job's least and most say
    */
-  private Allocation allocate(List<NodeOffer> offers, int count) {
+  private Allocation allocate(Way way, int count) {
+    List<NodeOffer> offers = way.offers();
     int most = count == ANY_COUNT ? mostNodes() : count;
 
     // where devices are wanted, they decide how many CPUs a node gives
@@ -617,7 +631,7 @@ public final class NodeSelector {
     Constraints constraints = Constraints.of(request.features());
     FeatureChoice features =
         new FeatureChoice(pool.nodes()::featuresOf, constraints, exclusive, strategy, offers);
-    Set<Integer> counted = features.counted(request, most);
+    Set<Integer> counted = features.counted(request, most, part -> offersTo(part, way));
     if (counted == null) {
       return null;
     }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Chooses nodes where the constraint says more than which nodes will do: how many of a kind there
@@ -39,22 +38,24 @@ public final class FeatureChoice {
     this.offers = offers;
   }
 
-  /** Places in the cluster of the nodes that counts want; null if there are too few. */
-  public Set<Integer> counted(JobRequest request, int most) {
+  /**
+   * Places in the cluster of the nodes that counts want; null if there are too few.
+   *
+   * @param offersTo what the nodes offer to one count's part of the request
+   */
+  public Set<Integer> counted(
+      JobRequest request, int most, Function<JobRequest, List<NodeOffer>> offersTo) {
     Set<Integer> all = new HashSet<>();
     Set<Integer> needed = new HashSet<>();
     for (Constraints.Count count : wanted.counts()) {
-      JobRequest.Builder part = request.toBuilder().minCpus(count.nodes()).minNodes(count.nodes());
-      if (request.tasksPerNode() > 0) {
-        part.taskCount((long) count.nodes() * request.tasksPerNode());
-      }
+      JobRequest part = count.partOf(request);
       List<NodeOffer> fit =
-          select(
-              offer ->
-                  count.accepts(features.apply(offer.node()))
-                      && !(count.apart() && all.contains(offer.index())));
+          offersTo.apply(part).stream()
+              .filter(offer -> count.accepts(features.apply(offer.node())))
+              .filter(offer -> !(count.apart() && all.contains(offer.index())))
+              .toList();
       int nodes = count.nodes();
-      Map<Integer, Integer> taken = among(fit, part.build(), needed, nodes, most, nodes, false);
+      Map<Integer, Integer> taken = among(fit, part, needed, nodes, most, nodes, false);
       if (taken == null) {
         return null;
       }
@@ -89,34 +90,26 @@ public final class FeatureChoice {
       return new NodeChoice(strategy, new Tally(request, exclusive, required, least, most, wish))
           .choose(some);
     }
-    Set<Integer> seen = new HashSet<>();
-    for (int i = 0; i < wanted.alternatives(); i++) {
-      int alternative = i;
-      Set<Integer> found = new HashSet<>();
-      for (NodeOffer offer : some) {
-        if (wanted.isOf(alternative, features.apply(offer.node()))) {
-          found.add(offer.index());
-        }
-      }
-      // Required nodes may be of alternatives that were looked at before.
-      seen.addAll(found);
-      if (found.isEmpty() || !seen.containsAll(required)) {
-        continue;
-      }
-      found.addAll(required);
-      List<NodeOffer> fit = some.stream().filter(one -> found.contains(one.index())).toList();
+    List<Set<String>> ofRequired =
+        some.stream()
+            .filter(offer -> required.contains(offer.index()))
+            .map(offer -> features.apply(offer.node()))
+            .toList();
+    for (int alternative : wanted.alternativesWith(ofRequired)) {
+      List<NodeOffer> fit =
+          some.stream()
+              .filter(
+                  offer ->
+                      required.contains(offer.index())
+                          || wanted.isOf(alternative, features.apply(offer.node())))
+              .toList();
       NodeChoice choice =
           new NodeChoice(strategy, new Tally(request, exclusive, required, least, most, wish));
       Map<Integer, Integer> taken = choice.choose(fit);
       if (taken != null) {
         return taken;
       }
-      seen.clear();
     }
     return null;
-  }
-
-  private List<NodeOffer> select(Predicate<NodeOffer> fits) {
-    return offers.stream().filter(fits).toList();
   }
 }

@@ -1,0 +1,145 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
+import baton.controller.model.GresLine;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.gres.GresFlag;
+import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Requests for which enough nodes exist, but whose selection may still fail. n1 has feature b and
+ * three GPUs, n2 has a and two GPUs, n3 has neither, and n4 has a and the lowest weight.
+ */
+final class CountedFeaturesTest {
+  private static final List<String> FEATURES = List.of("b", "a", "c", "a");
+  private static final List<Integer> GPUS = List.of(3, 2, 0, 0);
+
+  private final Fixture cluster = Fixture.withNodes(4);
+
+  @BeforeEach
+  void configure() {
+    List<NodeDefinition> nodes = new ArrayList<>();
+    for (NodeDefinition node : cluster.state().config().nodes()) {
+      int i = nodes.size();
+      nodes.add(
+          node.toBuilder()
+              .features(FEATURES.get(i))
+              .gres(GPUS.get(i) == 0 ? null : "gpu:" + GPUS.get(i))
+              .weight(i == 3 ? 1 : 2)
+              .build());
+    }
+    Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
+    cluster.configure(
+        config ->
+            config
+                .release("24.11")
+                .schedulerType("sched/builtin")
+                .nodes(nodes)
+                .parameters(List.of(types)));
+    reportGpus(1);
+  }
+
+  @Test
+  void countedNodesMayHaveAllGpusOfTheJob() {
+    reportGpus(2);
+    JobRequest.Builder request = twoNodes("[a*1&b*1]").tresPerJob("gres/gpu:2");
+    assertEquals(JobState.RUNNING, scheduled(request).state());
+  }
+
+  @Test
+  void countedNodesNeedOnlyTheGpusOfTheirOwnTasks() {
+    reportGpus(2);
+    JobRequest.Builder request = twoNodes("[a*1&b*1]").tasksPerNode(1).tresPerTask("gres/gpu:1");
+    assertEquals(JobState.RUNNING, scheduled(request).state());
+  }
+
+  @Test
+  void anUnplaceableJobBlocksNobodyAndStartsOnceItCan() {
+    makeIslands();
+    JobId id = scheduled(twoNodes("[a*1&b*1]")).id();
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(id).reason());
+    assertNotEquals(0, cluster.job(id).priority());
+
+    assertEquals(
+        JobState.RUNNING, scheduled(Fixture.batch().requiredNodes("n4").minCpus(4)).state());
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void aJobThatIsUnplaceableInOnlyOnePartitionWaitsForTheOther() {
+    makeIslands();
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition left =
+        main.toBuilder()
+            .name(PartitionName.of("left"))
+            .flags(0)
+            .nodes("n[1-2]")
+            .members(main.members().subList(0, 2))
+            .priorityTier(2)
+            .build();
+    cluster.configure(config -> config.partitions(List.of(main, left)));
+    scheduled(Fixture.batch().requiredNodes("n2").minCpus(4));
+    Job job = scheduled(twoNodes("[a*1&b*1]").partitions(List.of(left.name(), main.name())));
+    assertNotEquals(JobReason.BAD_CONSTRAINTS, job.reason());
+    assertEquals(JobState.PENDING, job.state());
+  }
+
+  @Test
+  void anUnplaceableJobBlamesNodesThatAreOutOfService() {
+    makeIslands();
+    cluster.setNode(NodeName.of("n3"), NodeFlag.DRAIN.bit());
+    scheduled(Fixture.batch().requiredNodes("n2").shareMode(0));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, scheduled(twoNodes("[a*1&b*1]")).reason());
+    assertEquals(JobState.RUNNING, scheduled(Fixture.batch()).state());
+  }
+
+  @Test
+  void aJobKeepsItsTurnUntilItsNodeHasReportedGpus() {
+    Job job = scheduled(Fixture.batch().features("a").tresPerNode("gres/gpu:1"));
+    assertEquals(JobReason.RESOURCES, job.reason());
+  }
+
+  private void reportGpus(int node) {
+    GresLine gpus =
+        GresLine.builder()
+            .name("gpu")
+            .count(GPUS.get(node - 1))
+            .flags(GresFlag.HAS_FILE.bit())
+            .build();
+    cluster.register(NodeName.of("n" + node), told -> told.gres(List.of(gpus)));
+  }
+
+  /** n1 and n2 share a switch, and so do n3 and n4. */
+  private void makeIslands() {
+    reportGpus(2);
+    cluster.configure(config -> config.topologies(List.of(TestTopologies.islands(4, 2))));
+  }
+
+  private static JobRequest.Builder twoNodes(String features) {
+    return Fixture.batch().features(features).minNodes(2).maxNodes(2).taskCount(2).minCpus(2);
+  }
+
+  private Job scheduled(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return cluster.job(id);
+  }
+}
