@@ -116,6 +116,15 @@ final class WillRunTest {
   }
 
   @Test
+  void aReservationsPartitionsAreCheckedBeforeItsStart() {
+    Instant start = Instant.now().plusSeconds(86_400);
+    reserve(ReservationChanges.builder().nodes("n1").start(start).allowedPartitions("-main"));
+    assertEquals(
+        Message.returnCode(SlurmError.ESLURM_INVALID_PARTITION_NAME),
+        ask(job().reservation("later").timeLimit(10)));
+  }
+
+  @Test
   void thereMustBeNodesForIt() {
     assertEquals(
         Message.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE),

@@ -82,19 +82,13 @@ public final class WillRunHandlers {
     if (reply instanceof Reply.Rejected) {
       return Replies.submitted(reply, submission.request(), state);
     }
-    if (isBeforeItsReservations(state, submission)) {
-      return Answer.returnCode(SlurmError.ESLURM_INVALID_TIME_VALUE);
-    }
     ClusterState open = UnrestrictedCluster.of(state);
     SubmitJob free =
         submission.toBuilder().request(UnrestrictedCluster.freed(submission.request())).build();
     Outcome outcome = StateMachine.apply(open, free);
-    if (outcome.reply() instanceof Reply.JobFailed failed
-        && Reservations.PROBLEM.equals(failed.text())) {
-      SlurmError bar =
-          ReservationAccess.denialEverywhere(
-              open, JobQos.each(open, outcome.next().jobs().require(failed.jobId())));
-      return Answer.returnCode(bar == null ? SlurmError.ESLURM_RESERVATION_INVALID : bar);
+    SlurmError refusal = refusalByReservations(state, submission, outcome);
+    if (refusal != null) {
+      return Answer.returnCode(refusal);
     }
     List<PartitionName> asked = submission.request().partitions();
     return recorded(outcome.reply())
@@ -107,6 +101,26 @@ public final class WillRunHandlers {
                     .map(start -> Answer.of(MessageType.RESPONSE_JOB_WILL_RUN, start))
                     .orElseGet(() -> Answer.returnCode(WillRun.refusal(open, job, free.time()))))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
+  }
+
+  /** slurmctld checks a reservation's QOS and partitions before its times. Null for none. */
+  private static SlurmError refusalByReservations(
+      ClusterState state, SubmitJob submission, Outcome trial) {
+    SlurmError problem = null;
+    if (trial.reply() instanceof Reply.JobFailed failed
+        && Reservations.PROBLEM.equals(failed.text())) {
+      ClusterState tried = trial.next();
+      SlurmError bar =
+          ReservationAccess.denialEverywhere(
+              tried, JobQos.each(tried, tried.jobs().require(failed.jobId())));
+      if (bar != null) {
+        return bar;
+      }
+      problem = SlurmError.ESLURM_RESERVATION_INVALID;
+    }
+    return isBeforeItsReservations(state, submission)
+        ? SlurmError.ESLURM_INVALID_TIME_VALUE
+        : problem;
   }
 
   /** The trial may have moved the job on, but slurmctld makes none for an estimate. */
