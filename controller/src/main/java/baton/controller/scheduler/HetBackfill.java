@@ -445,10 +445,16 @@ final class HetBackfill {
     }
   }
 
+  /** What keeps a component out of the queue before any partition or limit; null for nothing. */
+  private JobReason notYet(Job component) {
+    JobReason reason = Eligibility.reason(run.config(), component, now);
+    return reason == null && run.isBeforeItsReservation(component) ? JobReason.RESERVATION : reason;
+  }
+
   /** After a component at a limit on jobs or wall time, slurmctld's backfill skips the others. */
   private boolean endsTurns(Job component) {
     if (!SlotPolicy.hasBackfill(run.config())
-        || Eligibility.reason(run.config(), component, now) != null
+        || notYet(component) != null
         || run.denial(component).isPresent()) {
       return false;
     }
@@ -465,7 +471,7 @@ final class HetBackfill {
    * @param isSkipped whether it shows only a limit that its submission or an earlier turn has found
    */
   private void tellObstacle(Job job, boolean isSkipped) {
-    JobReason notYet = Eligibility.reason(run.config(), job, now);
+    JobReason notYet = notYet(job);
     if (notYet != null) {
       boolean isHeld = job.priority() == 0 && notYet == job.reason();
       pendingReport.put(job, notYet, isHeld ? job.stateDescription() : null);

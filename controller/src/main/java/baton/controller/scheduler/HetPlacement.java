@@ -14,6 +14,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.partition.TierOrder;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
@@ -119,6 +120,11 @@ final class HetPlacement {
         places(components, (job, where) -> blocked.test(where) ? null : chooser.find(job, where));
     JobReason reason = open.stream().anyMatch(blocked) ? JobReason.PRIORITY : JobReason.RESOURCES;
     return new Attempt(places, components, places.isEmpty() ? reason : null, open);
+  }
+
+  /** True if a component's reservation has not begun. */
+  boolean isBeforeItsReservation(Job job) {
+    return !Reservations.haveBegun(snapshot.reservations(), job.request(), now);
   }
 
   /** Why no partition admits a component; empty if one does. */

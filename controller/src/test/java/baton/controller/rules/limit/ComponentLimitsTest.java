@@ -3,8 +3,10 @@ package baton.controller.rules.limit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -87,6 +89,29 @@ final class ComponentLimitsTest {
     JobId later = cluster.accepted(job().requiredNodes("n1").timeLimitMinutes(20));
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(later).state());
+  }
+
+  @Test
+  void aReservationThatHasNotBegunComesBeforeAPartitionsLimit() {
+    ReservationChanges later =
+        ReservationChanges.builder()
+            .name("later")
+            .nodes("ALL")
+            .accounts("lab")
+            .start(cluster.now().plusSeconds(1500))
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(later)
+            .build());
+    limited.partition(main -> main.maxTimeMinutes(5));
+    assertEquals(
+        List.of(JobReason.RESERVATION, JobReason.PARTITION_TIME_LIMIT),
+        reasons(1, job().reservation("later"), job()));
   }
 
   private static JobRequest.Builder job() {
