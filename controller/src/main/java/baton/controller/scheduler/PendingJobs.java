@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import baton.controller.fault.Failures;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.PartitionName;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.scheduler.PendingReasons.Stage;
 import baton.controller.scheduler.queue.ArrayRun;
@@ -27,11 +28,15 @@ final class PendingJobs {
   private final boolean backfill;
   private final Map<JobId, PendingJob> waiting = new LinkedHashMap<>();
 
-  /** Jobs that show their limit only if backfill has a place for them. */
-  private final List<Limited> unconfirmed = new ArrayList<>();
+  /** The turns of jobs that may show their limit only if backfill has a place for them. */
+  private final Map<JobId, List<Limited>> unconfirmed = new LinkedHashMap<>();
+
+  /** Excluded jobs whose reason depends on the room that the slots of others leave them. */
+  private final List<JobQueue.Entry> excludedBehindOthers = new ArrayList<>();
 
   private boolean tellsReasons = true;
 
+  /** A turn that ends at a limit. {@code otherwise} is null if it leaves no other reason. */
   private record Limited(JobQueue.Entry entry, JobReason limit, PendingReasons.Shown otherwise) {}
 
   PendingJobs(CycleContext cycle) {
@@ -63,8 +68,19 @@ final class PendingJobs {
   /** The turn of a job in a partition whose access lists exclude it. It keeps no place. */
   void showExcluded(PendingJob known, JobQueue.Entry entry, Stage stage) {
     known.excluded(entry);
-    PendingReasons.Shown shown =
-        tellsReasons ? reasons.ofDenied(entry, stage, known.reason(), backfill) : null;
+    if (!tellsReasons) {
+      return;
+    }
+    // with several partitions, the next turn needs this one's reason
+    if (stage == Stage.BEHIND_OTHERS && !PendingJob.hasSeveralPartitions(entry.job())) {
+      excludedBehindOthers.add(entry);
+    } else {
+      deny(known, entry, stage);
+    }
+  }
+
+  private void deny(PendingJob known, JobQueue.Entry entry, Stage stage) {
+    PendingReasons.Shown shown = reasons.ofDenied(entry, stage, known.reason(), backfill);
     if (shown != null) {
       known.denied(shown.reason(), shown.text());
     }
@@ -93,47 +109,68 @@ final class PendingJobs {
    */
   PendingReasons.Shown showUnconfirmed(JobQueue.Entry entry, Stage stage, JobReason limit) {
     showLimit(entry, limit);
-    PendingReasons.Shown otherwise = tellsReasons ? reasons.insteadOf(entry, stage, limit) : null;
-    if (otherwise != null) {
-      unconfirmed.add(new Limited(entry, limit, otherwise));
+    if (!tellsReasons) {
+      return null;
+    }
+    boolean several = PendingJob.hasSeveralPartitions(entry.job());
+    // a lack of nodes replaces whatever the job's earlier partitions have said
+    PendingReasons.Shown otherwise =
+        several && stage == Stage.TOO_FEW_NODES
+            ? reasons.of(entry, stage, null)
+            : reasons.insteadOf(entry, stage, limit);
+    if (otherwise != null || several) {
+      unconfirmed
+          .computeIfAbsent(entry.job().id(), id -> new ArrayList<>(1))
+          .add(new Limited(entry, limit, otherwise));
     }
     return otherwise;
   }
 
   /** Writes the reason and expected start of each job to the report, after all turns. */
   void report(boolean isBackfillOver) {
-    unconfirmed.forEach(held -> confirm(held, isBackfillOver));
-    waiting.values().forEach(this::tell);
+    for (JobQueue.Entry entry : excludedBehindOthers) {
+      attempt(entry.job(), () -> deny(of(entry.job()), entry, Stage.BEHIND_OTHERS));
+    }
+    for (List<Limited> turns : unconfirmed.values()) {
+      attempt(turns.get(0).entry().job(), () -> confirm(turns, isBackfillOver));
+    }
+    for (PendingJob behind : waiting.values()) {
+      attempt(behind.job(), () -> tell(behind.job(), behind));
+    }
   }
 
-  /** Without backfill, a job shows the limit that it has shown before. */
-  private void confirm(Limited held, boolean isBackfillOver) {
-    Job job = held.entry().job();
+  private void attempt(Job job, Runnable work) {
     try {
-      boolean shows =
-          (backfill && !isBackfillOver)
-              ? reasons.backfillFinds(held.entry(), held.limit())
-              : job.reason() == held.limit();
-      if (!shows && !starts.has(job)) {
-        pendingReport.put(job, held.otherwise().reason(), held.otherwise().text());
-      }
+      work.run();
     } catch (RuntimeException | StackOverflowError cause) {
       failures.add(JobQueue.TASK, job.id(), job, cause);
     }
+  }
+
+  /** The last turn's other reason shows, unless any turn confirms the limit. */
+  private void confirm(List<Limited> turns, boolean isBackfillOver) {
+    Limited last = turns.get(turns.size() - 1);
+    Job job = last.entry().job();
+    PendingReasons.Shown shown = last.otherwise();
+    if (shown != null
+        && !starts.has(job)
+        && turns.stream().noneMatch(turn -> isConfirmed(turn, isBackfillOver))) {
+      PartitionName tried = PendingJob.hasSeveralPartitions(job) ? last.entry().name() : null;
+      pendingReport.put(job, shown.reason(), shown.text(), null, null, tried);
+    }
+  }
+
+  /** Without backfill, a job shows the limit that it has shown before. */
+  private boolean isConfirmed(Limited turn, boolean isBackfillOver) {
+    return (backfill && !isBackfillOver)
+        ? reasons.backfillFinds(turn.entry(), turn.limit())
+        : turn.entry().job().reason() == turn.limit();
   }
 
   /**
    * Tells why a job waits, and for how long. Of one that its partitions passed over in silence
    * nothing is said.
    */
-  private void tell(PendingJob behind) {
-    try {
-      tell(behind.job(), behind);
-    } catch (RuntimeException | StackOverflowError cause) {
-      failures.add(JobQueue.TASK, behind.job().id(), behind.job(), cause);
-    }
-  }
-
   private void tell(Job job, PendingJob behind) {
     if (starts.has(job) || behind.reason() == null) {
       return;

@@ -259,6 +259,21 @@ final class ExcludedJobsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"5, PARTITION_CONFIG", "90, PRIORITY"})
+  void anUpdatedJobLearnsOfAllowGroupsOnlyIfItFitsBeforeTheSlotInFront(
+      long minutes, JobReason expected) {
+    cluster.configure(
+        config ->
+            config.release("26.05").schedulerType("sched/backfill").accountingStorageEnforce(0));
+    scheduled(Fixture.batch().timeLimitMinutes(10));
+    scheduledForRoot(everything());
+    limited.partition(main -> main.allowGroups("staff"));
+    JobId id = scheduled(Fixture.batch().timeLimitMinutes(minutes));
+    cluster.update(id, JobChanges.builder().comment("new"));
+    assertEquals(expected, reason(id));
+  }
+
+  @ParameterizedTest
   @CsvSource({"22.05", "24.11", "26.05"})
   void behindOthersPartitionConfigOutlastsItsCause(String release) {
     cluster.configure(config -> config.release(release).accountingStorageEnforce(0));

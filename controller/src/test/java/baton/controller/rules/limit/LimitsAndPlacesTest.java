@@ -17,6 +17,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.rules.job.JobLifecycle;
@@ -279,6 +280,22 @@ final class LimitsAndPlacesTest {
     Job job = sbatch(Fixture.batch().qos("ofmain,normal").partitions(BOTH));
     assertEquals(JobState.RUNNING, job.state());
     assertEquals(20, job.timeLimitMinutes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1 n2, RESOURCES", "n2, ASSOC_GRP_CPU", "n1, ASSOC_GRP_CPU"})
+  void tooFewNodesHideALimitOnlyIfAllPartitionsLackThem(String drained, JobReason expected) {
+    Partition main = cluster.state().config().partitions().get(0);
+    List<Partition> apart =
+        List.of(
+            main.toBuilder().members(List.of(NodeName.of("n1"))).build(),
+            Partition.builder().name(DEBUG).members(List.of(N2)).build());
+    limited.configure(config -> config.schedulerType("sched/backfill").partitions(apart));
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("1=0")));
+    for (String node : drained.split(" ", -1)) {
+      cluster.setNode(NodeName.of(node), NodeFlag.DRAIN.bit());
+    }
+    assertEquals(expected, sbatch(job().partitions(BOTH)).reason());
   }
 
   @Test
