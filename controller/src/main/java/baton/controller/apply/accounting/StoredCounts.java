@@ -41,14 +41,26 @@ public final class StoredCounts {
     }
   }
 
-  /** A job at the head of the queue, at a TRES limit or without available nodes is tried anew. */
+  /**
+   * A job at the head of the queue is tried anew, as is one that comes to lack available nodes. One
+   * at a TRES limit gets its first trial.
+   */
   public static void waits(Change change, Job.Builder next) {
     if (next.reason() == JobReason.RESOURCES && areKept(change)) {
       count(change, next, true);
+    } else if (beginsToLackNodes(change, next) && areKept(change)) {
+      count(change, next, false);
     } else if (next.reason() == JobReason.NODE_NOT_AVAILABLE
         || StartLimits.isOnTres(next.reason())) {
       tried(change, next);
     }
+  }
+
+  /** An update ends this reason, so the next plan brings the updated job here again. */
+  private static boolean beginsToLackNodes(Change change, Job.Builder next) {
+    Job before = change.jobBefore(next.id());
+    return next.reason() == JobReason.NODE_NOT_AVAILABLE
+        && (before == null || before.reason() != JobReason.NODE_NOT_AVAILABLE);
   }
 
   private static void count(Change change, Job.Builder next, boolean hasFailedToStart) {
@@ -59,6 +71,11 @@ public final class StoredCounts {
     Partition partition = JobsPartition.of(change.state(), job, change.partition(job.partition()));
     if (job.trialNodes() != 0 && (partition == null || !NodeTrial.isAffordable(partition))) {
       return; // Baton would count among the same nodes again.
+    }
+    if (job.trialNodes() != 0
+        && job.request().requiredNodes() != null
+        && new NodeTrial(change.state(), job, partition, change.now()).missesNamedNode()) {
+      return; // slurmctld gives up before it selects nodes.
     }
     JobRequest allowed =
         partition == null ? job.request() : NodeRanges.within(change.state(), job, partition);

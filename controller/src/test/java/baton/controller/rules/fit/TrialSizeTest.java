@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
@@ -19,6 +21,8 @@ import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The nodes that slurmctld shows for a pending job, on nodes of 2, 8 and 2 CPUs. */
 final class TrialSizeTest {
@@ -87,6 +91,29 @@ final class TrialSizeTest {
     cluster.schedule();
     assertEquals(JobReason.RESOURCES, cluster.job(range).reason());
     assertEquals(2, cluster.job(range).trialNodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n2, 2", "n[1-2], 1"})
+  void aJobBehindAReservationIsTriedAgainUnlessItNamesAReservedNode(String reserved, int shown) {
+    List<NodeDefinition> nodes = List.of(node("n1", 2), node("n2", 8), node("n3", 2));
+    cluster.configure(config -> config.nodes(nodes));
+    ReservationChanges.Builder forRoot =
+        ReservationChanges.builder().name("r").users("root").nodes(reserved).durationMinutes(600);
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(forRoot.start(cluster.now()).build())
+            .build());
+    JobId id = cluster.accepted(tasks(6));
+    cluster.schedule();
+    assertEquals(1, cluster.job(id).trialNodes());
+    cluster.update(id, JobChanges.builder().requiredNodes("n1"));
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+    assertEquals(shown, cluster.job(id).trialNodes());
   }
 
   @Test
