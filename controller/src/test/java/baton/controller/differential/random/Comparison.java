@@ -52,7 +52,7 @@ final class Comparison {
       List<String> queue) {
     this.accepted = accepted;
     this.played = played;
-    this.context = context;
+    this.context = OversizedJobs.noted(context);
     this.output = Fields.of(output);
     this.queue = queue.isEmpty() ? queue : Fields.of(queue);
   }

@@ -53,6 +53,7 @@ final class JudgeTest {
   @Test
   void thePlayerWaitsUntilSlurmctldHasPingedAResumedNode() throws IOException {
     assertTrue(pausesAfter("Nodes=n1", "RESUME"));
+    assertTrue(pausesAfter("Nodes=n1", "UNDRAIN"));
   }
 
   @Test

@@ -730,6 +730,56 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyMoreCpusThanTheSiteHasExcuseALowerPriority() throws IOException {
+    String job = "JobId={a} JobName=x;   Priority=";
+    Results priority = new Results("26.05", job + "10010", job + "10");
+    String steps =
+        "conf PriorityFavorSmall=YES;conf PriorityWeightJobSize=10000"
+            + ";conf NodeName=n1 Sockets=1 CoresPerSocket=2 ThreadsPerCore=%d"
+            + ";conf NodeName=n[2-3] CPUs=4;%s = bob sbatch --nodes=4 --cpus-per-task=3 x";
+    assertTrue(priority.passAfter(steps.formatted(1, "a")));
+    assertFalse(priority.passAfter(steps.formatted(2, "a")));
+    assertFalse(priority.passAfter(steps.formatted(1, "b")));
+  }
+
+  @Test
+  void onlyAWaitingOversizedJobExcusesAnImmediateStart() throws IOException {
+    Results start =
+        new Results(
+            "26.05",
+            "salloc: error: Unable to allocate resources: Immediate execution impossible,"
+                + " insufficient priority;exit code 1",
+            "exit code 0");
+    String steps =
+        "conf PriorityFavorSmall=YES;conf PriorityWeightJobSize=1000"
+            + ";a = bob sbatch --ntasks=%d x;b = bob salloc --immediate";
+    assertTrue(start.passAfter(steps.formatted(13), STATES + "PENDING||PartitionConfig"));
+    assertFalse(start.passAfter(steps.formatted(12), STATES + "PENDING||PartitionConfig"));
+    assertFalse(start.passAfter(steps.formatted(13), STATES + "CANCELLED||PartitionConfig"));
+  }
+
+  @Test
+  void onlyAReplaceableNodeMayLeaveItsReservationAtAReboot() throws IOException {
+    String node = "NodeName=n2 Arch=x;   State=DOWN+DRAIN+REBOOT_ISSUED";
+    Results state = new Results("26.05", node + "+RESERVED", node);
+    String steps = "root scontrol create ReservationName=one %s;root scontrol reboot ASAP n2";
+    assertTrue(state.passAfter(steps.formatted("NodeCnt=1")));
+    assertFalse(state.passAfter(steps.formatted("Nodes=n2")));
+    assertFalse(state.passAfter(steps.formatted("NodeCnt=1 Flags=STATIC_ALLOC")));
+  }
+
+  @Test
+  void aShrinkExcusesOnlyABillingOfAllCpusInTheNextRun() throws IOException {
+    String run = "JobID|AllocTRES;{a}|billing=%d,cpu=2,node=2";
+    String steps = "a = bob sbatch --nodes=2 x;%sbob scontrol requeue {a}";
+    String shrunk = steps.formatted("root scontrol update JobId={a} NumNodes=1;");
+    Results billing = new Results("26.05", run.formatted(1), run.formatted(2));
+    assertTrue(billing.passAfter(shrunk));
+    assertFalse(billing.passAfter(steps.formatted("")));
+    assertFalse(new Results("26.05", run.formatted(1), run.formatted(3)).passAfter(shrunk));
+  }
+
+  @Test
   void newGpusExcuseFewerNodesOnlyAfterAnotherUpdate() throws IOException {
     String ours = STATES + "RUNNING|n[1-2]|None";
     String theirs = STATES + "RUNNING|n1|None";

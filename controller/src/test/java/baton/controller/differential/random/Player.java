@@ -245,7 +245,7 @@ final class Player {
     private void query(Step step) {
       Optional<Finding> finding = compare(played, run(step));
       for (int millis :
-          step.program().matches("sacct.*|sreport|programs/show-processes")
+          step.program().matches("sacct.*|sreport|programs/show-(processes|sizes)")
               ? SLOW_POLL_MILLIS
               : QUERY_POLL_MILLIS) {
         if (finding.isPresent()) {

@@ -89,7 +89,7 @@ record Step(String text) {
   }
 
   boolean resumesNodes() {
-    return command().matches("scontrol update NodeName=.* State=RESUME\\b.*");
+    return command().matches("scontrol update NodeName=.* State=(RESUME|UNDRAIN)\\b.*");
   }
 
   /** Whether the controller chooses the reservation's nodes, and so may replace them. */
