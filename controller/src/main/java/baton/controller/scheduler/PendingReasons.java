@@ -7,6 +7,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.FirstAttempt;
@@ -24,7 +25,6 @@ import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -78,8 +78,10 @@ final class PendingReasons {
   /** Jobs whose reason an earlier turn has replaced. */
   private final Set<JobId> restated = new HashSet<>();
 
-  /** A job has a turn in each partition. By identity, because turns with another QOS differ. */
-  private final IdentityHashMap<Job, Boolean> admittedEverywhere = new IdentityHashMap<>();
+  /** What may differ between the turns of one job, apart from the partition. */
+  private record Variant(JobId job, QosId qos, long minutes, String reservation) {}
+
+  private final Map<Variant, Boolean> admittedEverywhere = new HashMap<>();
 
   private final Map<PartitionName, String> missingNodes = new HashMap<>();
   private final Map<PartitionName, Shown> notLeft = new HashMap<>();
@@ -368,7 +370,7 @@ final class PendingReasons {
 
   private boolean isAdmittedEverywhere(Job job) {
     return admittedEverywhere.computeIfAbsent(
-        job,
+        new Variant(job.id(), job.qosId(), job.timeLimitMinutes(), job.request().reservation()),
         any ->
             JobQueue.byTier(snapshot, job).stream()
                 .allMatch(partition -> partitionFilter.of(job, partition) == null));

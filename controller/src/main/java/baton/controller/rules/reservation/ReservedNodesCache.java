@@ -6,12 +6,11 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
+import baton.controller.rules.LruCache;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -24,7 +23,7 @@ public final class ReservedNodesCache {
 
   private final ClusterState state;
   private final Instant now;
-  private final Map<Key, ReservedNodes> known = new HashMap<>();
+  private final LruCache<Key, ReservedNodes> known = new LruCache<>(MOST);
 
   private record Key(PartitionName partition, List<ReservationName> reservations) {}
 
@@ -71,10 +70,7 @@ public final class ReservedNodesCache {
   private ReservedNodes outside(
       Collection<Reservation> closed, Predicate<Reservation> inTheWay, Partition partition) {
     List<Reservation> met = closed.stream().filter(inTheWay).toList();
-    if (known.size() > MOST) {
-      known.clear();
-    }
     Key key = new Key(partition.name(), met.stream().map(Reservation::name).toList());
-    return known.computeIfAbsent(key, unknown -> ReservedNodes.outside(met, partition));
+    return known.get(key, () -> ReservedNodes.outside(met, partition));
   }
 }

@@ -1,5 +1,6 @@
 package baton.controller.scheduler.profile;
 
+import baton.controller.rules.LruCache;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;

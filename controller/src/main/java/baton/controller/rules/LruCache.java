@@ -1,4 +1,4 @@
-package baton.controller.scheduler.profile;
+package baton.controller.rules;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
