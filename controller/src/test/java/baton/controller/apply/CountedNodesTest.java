@@ -8,6 +8,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.tres.TresOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -79,6 +80,16 @@ final class CountedNodesTest {
     reserved(1);
     cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
     cluster.schedule();
+    assertEquals(expected, nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, n3", "26.05, n1"})
+  void aCountInTresTakesTheNodeWithTheFewestCores(String release, String expected) {
+    giveThreadsToN3(release);
+    submit(
+        TresOption.into(wish().build(), "node=1", cluster.state().config()).changes().toBuilder(),
+        true);
     assertEquals(expected, nodes());
   }
 

@@ -223,7 +223,8 @@ final class ReservationCreation {
       return SlurmError.ESLURM_INVALID_FEATURE;
     }
     made.features(ReservationUpdates.orNull(wanted.features()));
-    List<NodeName> chosen = ReservationNodes.resized(change, made.build(), wanted.nodeCount());
+    List<NodeName> chosen =
+        ReservationNodes.resized(change, made.build(), wanted.nodeCount(), wanted.tresGiven());
     made.nodes(chosen == null ? List.of() : chosen);
     return chosen == null
         ? ReservationNodes.shortage(change, made.build(), wanted.nodeCount())

@@ -254,7 +254,8 @@ public final class ReservationUpdates {
     }
     next.flags(
         draft.flags() & ~(ReservationFlag.PARTITION_NODES.bit() | ReservationFlag.ALL_NODES.bit()));
-    List<NodeName> chosen = ReservationNodes.resized(change, next.build(), count);
+    List<NodeName> chosen =
+        ReservationNodes.resized(change, next.build(), count, /* byCores= */ true);
     if (chosen == null) {
       return ReservationNodes.shortage(change, next.build(), count);
     }

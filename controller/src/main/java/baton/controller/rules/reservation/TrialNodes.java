@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Chooses among the nodes that a reservation may have. From 23.11, slurmctld gives it the nodes of
- * a trial job. That job asks for whole nodes if the reservation is new, and otherwise for one core
- * of each. The reservation gets whole nodes either way.
+ * a trial job. That job asks for whole nodes if the reservation is new and has no TRES, and
+ * otherwise for one core of each. The reservation gets whole nodes either way.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/reservation.c.
  */

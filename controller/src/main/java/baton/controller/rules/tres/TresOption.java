@@ -93,6 +93,7 @@ public final class TresOption {
             .nodeCount(nodes)
             .coreCount(ofAll ? Math.min(cores * nodes, NoVal.NO_VAL - 1) : cores)
             .gres(gres(amounts))
+            .tresGiven(true)
             .build(),
         null,
         null);

@@ -69,8 +69,12 @@ final class CountedNodes {
     this.candidates = candidates();
   }
 
-  /** Returns no node if there are too few. Up to 23.02 it may return fewer instead. */
-  List<NodeName> take(long count) {
+  /**
+   * Returns no node if there are too few. Up to 23.02 it may return fewer instead.
+   *
+   * @param byCores see {@link TrialNodes}
+   */
+  List<NodeName> take(long count, boolean byCores) {
     if (!change.follows(ReservationRule.COUNTED_NODES_FOLLOW_THE_RELEASE)) {
       return idleFirst(count);
     }
@@ -88,7 +92,7 @@ final class CountedNodes {
               .toList();
       int share = (int) Math.min(count - taken.size(), open.size());
       if (share > 0 && (share == count || !allAtOnce)) {
-        taken.addAll(choose(usable(open, share), share));
+        taken.addAll(choose(usable(open, share), share, byCores));
       }
     }
     return List.copyOf(taken);
@@ -121,9 +125,8 @@ final class CountedNodes {
     return open.stream().filter(one -> one.firstJob() <= lastJob).toList();
   }
 
-  private List<NodeName> choose(List<Candidate> usable, int count) {
-    // Only a reservation that exists has nodes.
-    return new TrialNodes(change.state(), wanted, !wanted.nodes().isEmpty())
+  private List<NodeName> choose(List<Candidate> usable, int count, boolean byCores) {
+    return new TrialNodes(change.state(), wanted, byCores)
         .take(names(usable.stream()), count, open -> NearNodes.take(change, wanted, open, count));
   }
 

@@ -82,9 +82,11 @@ public final class ReservationNodes {
    * Changes how many nodes a reservation has: idle ones go first, and those that nobody uses come
    * first.
    *
+   * @param byCores whether further nodes are compared by their free cores, and not as whole nodes
    * @return null if there are not enough
    */
-  public static List<NodeName> resized(Change change, Reservation reservation, long count) {
+  public static List<NodeName> resized(
+      Change change, Reservation reservation, long count, boolean byCores) {
     List<NodeName> nodes = new ArrayList<>(reservation.nodes());
     if (nodes.size() > count) {
       List<NodeName> idle =
@@ -94,7 +96,7 @@ public final class ReservationNodes {
       return nodes.size() > count ? List.copyOf(nodes.subList(0, (int) count)) : nodes;
     }
     long missing = count - nodes.size();
-    List<NodeName> taken = new CountedNodes(change, reservation).take(missing);
+    List<NodeName> taken = new CountedNodes(change, reservation).take(missing, byCores);
     nodes.addAll(taken);
     return missing > 0 && taken.isEmpty() ? null : ordered(change, new HashSet<>(nodes));
   }
