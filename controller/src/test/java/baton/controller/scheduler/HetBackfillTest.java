@@ -13,6 +13,7 @@ import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.fault.Failures;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -348,6 +349,15 @@ class HetBackfillTest {
     reserve("n6", flag == null ? 0 : flag.bit(), inMinutes, minutes < 0 ? NoVal.INFINITE : minutes);
     submitted(wholeNodes("main", 4, 10), wholeNodes("side", 2, 10));
     assertEquals(expected, stateOfLaterJob());
+  }
+
+  @Test
+  void itKeepsNoNodesIfOnlyTheBootTimeReachesAFloatingReservation() {
+    FeatureHelpers helpers = FeatureHelpers.builder().bootTimeSeconds(20 * 60).build();
+    cluster.configure(config -> config.featureHelpers(helpers));
+    reserve("n6", ReservationFlag.FLOATING.bit(), 25, 120);
+    submitted(wholeNodes("main", 4, 10), wholeNodes("side", 2, 10));
+    assertEquals(JobState.RUNNING, stateOfLaterJob());
   }
 
   @Test

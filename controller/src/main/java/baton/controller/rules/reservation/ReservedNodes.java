@@ -90,7 +90,7 @@ public final class ReservedNodes {
       Instant from,
       Instant end,
       BiFunction<Collection<Reservation>, Instant, ReservedNodes> outside) {
-    Instant until = withBootTime(state.config(), Gang.latestEnd(state, partition, from, end));
+    Instant until = until(state, partition, from, end);
     JobRequest request = job.request();
     OrderedTable<ReservationName, Reservation> reservations = state.reservations();
     if (request.reservation() == null) {
@@ -119,6 +119,11 @@ public final class ReservedNodes {
         job.timeLimitMinutes() == NoVal.NO_VAL
             ? partition.maxTimeMinutes()
             : job.timeLimitMinutes());
+  }
+
+  /** Until when a job that runs from {@code from} to {@code end} needs its nodes unreserved. */
+  static Instant until(ClusterState state, Partition partition, Instant from, Instant end) {
+    return withBootTime(state.config(), Gang.latestEnd(state, partition, from, end));
   }
 
   /** With changeable features, a node must have time to reboot before its reservation begins. */
@@ -290,9 +295,11 @@ public final class ReservedNodes {
    */
   public static ReservedNodes atBest(
       ClusterState state, Job job, Partition partition, Instant now, Duration time) {
+    Instant until = until(state, partition, now, now.plus(time));
+    Duration needed = Duration.between(now, until);
     List<Reservation> lasting =
-        closedTo(state, job).stream().filter(one -> Reservations.leavesNoGap(one, time)).toList();
-    return outside(lasting, partition, now, now, now.plus(time));
+        closedTo(state, job).stream().filter(one -> Reservations.leavesNoGap(one, needed)).toList();
+    return outside(lasting, partition, now, now, until);
   }
 
   private void close(Reservation one) {

@@ -59,11 +59,12 @@ public final class ReservedNodesCache {
       List<Reservation> own = ReservedNodes.confining(state, job.request());
       return own.size() == 1 ? ReservedNodes.within(state, own.get(0)) : ReservedNodes.NONE;
     }
+    Instant until = ReservedNodes.until(state, partition, now, now.plus(time));
     return outside(
         ReservedNodes.closedTo(state, job),
         one ->
             (Reservations.isEndless(one) || ReservedNodes.endFloats(one))
-                && ReservedNodes.holdsNodes(one, now, now, now.plus(time)),
+                && ReservedNodes.holdsNodes(one, now, now, until),
         partition);
   }
 
