@@ -18,6 +18,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.gres.GresFlag;
@@ -47,7 +48,6 @@ public final class RandomCluster {
           ReservationFlag.REPLACE,
           ReservationFlag.FLEXIBLE,
           ReservationFlag.MAGNETIC);
-  private static final long MONTH_MINUTES = 30 * 24 * 60;
 
   private final Random random;
   private final int nodeCount;
@@ -184,6 +184,20 @@ public final class RandomCluster {
     fixture.pass(random.nextInt(600));
   }
 
+  /** Sometimes drains a node, or closes a partition to everybody. */
+  public void hinder() {
+    if (random.nextInt(4) == 0) {
+      int node = 1 + random.nextInt(nodeCount);
+      fixture.setNode(NodeName.of("n" + node), NodeFlag.DRAIN.bit());
+    }
+    if (random.nextInt(8) == 0) {
+      List<Partition> partitions = new ArrayList<>(fixture.state().config().partitions());
+      int one = random.nextInt(partitions.size());
+      partitions.set(one, partitions.get(one).toBuilder().allowGroups("nobody").build());
+      fixture.configure(config -> config.partitions(partitions));
+    }
+  }
+
   private long minutes() {
     return 1L + random.nextInt(chance(5) ? 20 : 300);
   }
@@ -295,7 +309,10 @@ public final class RandomCluster {
             .users(chance(7) ? "alice" : "root")
             .flags(reservationFlags())
             .start(fixture.now().plusSeconds(chance(3) ? 0 : random.nextInt(7200)))
-            .durationMinutes(chance(1) ? MONTH_MINUTES : 10 + random.nextInt(100));
+            .durationMinutes(10 + random.nextInt(100));
+    if (chance(1) && !ReservationFlag.DAILY.isIn(changes.flags())) {
+      changes.durationMinutes(NoVal.INFINITE);
+    }
     if (chance(7)) {
       changes.nodes("n" + (1 + random.nextInt(nodeCount)));
     } else {

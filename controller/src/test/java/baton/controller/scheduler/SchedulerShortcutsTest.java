@@ -6,13 +6,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
-import baton.controller.model.ClusterConfig;
-import baton.controller.model.Parameter;
-import baton.controller.model.flag.PreemptFlag;
-import baton.controller.model.flag.SelectTypeParameter;
-import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.rules.job.HetGroups;
-import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.scheduler.select.NodePool;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,36 +35,9 @@ class SchedulerShortcutsTest {
             seed, config -> config.topologies(List.of(TestTopologies.blocks(covered, size)))));
   }
 
-  @Property(tries = 200)
-  void bothAgreeInRingsAndToruses(@ForAll long seed, @ForAll boolean rings) {
-    TopologyDefinition topology = rings ? TestTopologies.rings(8, 4) : TestTopologies.torus(4, 2);
-    assertSamePlans(new RandomCluster(seed, config -> config.topologies(List.of(topology))));
-  }
-
-  @Property(tries = 200)
-  void bothAgreeUnderSelectLinear(@ForAll long seed) {
-    assertSamePlans(new RandomCluster(seed, SchedulerShortcutsTest::linear));
-  }
-
-  @Property(tries = 200)
-  void bothAgreeUnderGangScheduling(
-      @ForAll long seed, @ForAll boolean linear, @ForAll boolean suspends) {
-    Parameter type =
-        Parameter.builder().name("PreemptType").value("preempt/partition_prio").build();
-    assertSamePlans(
-        new RandomCluster(
-            seed,
-            config ->
-                (linear ? linear(config) : config)
-                    .preemptMode(
-                        PreemptFlag.GANG.bit() | (suspends ? PreemptMode.SUSPEND.bit() : 0))
-                    .parameters(suspends ? List.of(type) : List.of())));
-  }
-
-  private static ClusterConfig.Builder linear(ClusterConfig.Builder config) {
-    return config
-        .selectType("select/linear")
-        .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit());
+  @Property(tries = 800)
+  void bothAgreeOnOtherSites(@ForAll long seed, @ForAll RandomSite site) {
+    assertSamePlans(new RandomCluster(seed, site::configure));
   }
 
   private static void assertSamePlans(RandomCluster cluster) {
