@@ -26,6 +26,7 @@ import baton.controller.rules.node.PlannedOutage;
 import baton.controller.rules.node.PoweredNodes;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.tres.JobTres;
+import baton.controller.scheduler.UnplaceableJobs;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
@@ -92,12 +93,15 @@ final class NodeConditions {
           ? found
           : List.of(condition(JobReason.MAX_POWERED_NODES));
     }
-    boolean isUnplaceable = job.reason() == JobReason.BAD_CONSTRAINTS && job.priority() != 0;
-    if ((isUnplaceable || new Feasibility(state).check(job.request(), partition) != null)
+    // the reason alone may be that of another partition
+    if (job.reason() == JobReason.BAD_CONSTRAINTS
+        && UnplaceableJobs.in(state, inquiry.now, inquiry.pool()).has(job, partition)) {
+      return List.of(misfit());
+    }
+    if (new Feasibility(state).check(job.request(), partition) != null
         && inquiry.prospect(job, partition).isEmpty()) {
       boolean byExtra =
-          !isUnplaceable
-              && ExtraFilter.concerns(state, plain)
+          ExtraFilter.concerns(state, plain)
               && new Feasibility(state).check(plain.request(), partition) == null;
       return List.of(byExtra ? condition(JobReason.CONSTRAINTS) : misfit());
     }

@@ -74,11 +74,12 @@ final class BackfillSchedule {
   /**
    * @param window how far ahead a place is looked for
    */
-  BackfillSchedule(ClusterState snapshot, NodePool pool, Instant now, Duration window) {
+  BackfillSchedule(
+      ClusterState snapshot, NodePool pool, IdleClusterFit idle, Instant now, Duration window) {
     this.pool = pool;
     this.now = now;
     this.window = window;
-    this.idle = new IdleClusterFit(pool);
+    this.idle = idle;
     this.licenses = new LicenseSchedule(snapshot, now);
     this.qosStops = new QosStops(snapshot);
     this.fragmentation = new Fragmentation(snapshot);

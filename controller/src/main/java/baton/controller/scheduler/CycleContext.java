@@ -26,6 +26,7 @@ final class CycleContext {
   final BackfillSchedule schedule;
   final BackfillLimits places;
   final PartitionFilter partitionFilter;
+  final UnplaceableJobs unplaceable;
   final LimitsAndLicenses limits;
   final ArrayRun arrays;
   final PlannedStarts starts;
@@ -51,12 +52,14 @@ final class CycleContext {
     this.config = snapshot.config();
     this.now = now;
     this.pool = pool;
+    IdleClusterFit idle = new IdleClusterFit(pool);
     this.schedule =
         new BackfillSchedule(
-            snapshot, pool, now, SchedulerParameters.BF_WINDOW.in(snapshot.config()));
+            snapshot, pool, idle, now, SchedulerParameters.BF_WINDOW.in(snapshot.config()));
     this.places = new BackfillLimits(snapshot, now, schedule);
-    this.partitionFilter = new PartitionFilter(snapshot, now);
-    this.limits = new LimitsAndLicenses(snapshot, pool, now);
+    this.partitionFilter = new PartitionFilter(snapshot, now, idle);
+    this.unplaceable = new UnplaceableJobs(snapshot, now, pool, idle, partitionFilter);
+    this.limits = new LimitsAndLicenses(snapshot, idle, now);
     this.arrays = new ArrayRun(snapshot);
     this.starts = new PlannedStarts(snapshot, arrays, pool);
     this.preemptions = new PlannedPreemptions(snapshot, now, pool, schedule, limits, arrays);

@@ -48,12 +48,12 @@ final class LimitsAndLicenses {
   private final IdleClusterFit idle;
   private final PoweredNodes powered;
 
-  LimitsAndLicenses(ClusterState snapshot, NodePool pool, Instant now) {
+  LimitsAndLicenses(ClusterState snapshot, IdleClusterFit idle, Instant now) {
     this.snapshot = snapshot;
     this.config = snapshot.config();
     this.now = now;
     this.powered = new PoweredNodes(snapshot);
-    this.idle = new IdleClusterFit(pool);
+    this.idle = idle;
     this.limits = new StartLimits(snapshot, now, idle);
     this.licenses = FreeLicenses.of(snapshot, now);
   }

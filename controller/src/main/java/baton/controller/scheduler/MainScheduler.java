@@ -54,7 +54,7 @@ final class MainScheduler {
   private final NodePool pool;
   private final BackfillSchedule schedule;
   private final PartitionFilter partitionFilter;
-  private final PartitionFilter.UnplaceableJobs unplaceable;
+  private final UnplaceableJobs unplaceable;
   private final LimitsAndLicenses limits;
   private final ArrayRun arrays;
   private final PlannedStarts starts;
@@ -85,7 +85,7 @@ final class MainScheduler {
     this.pool = cycle.pool;
     this.schedule = cycle.schedule;
     this.partitionFilter = cycle.partitionFilter;
-    this.unplaceable = partitionFilter.unplaceableIn(pool);
+    this.unplaceable = cycle.unplaceable;
     this.limits = cycle.limits;
     this.arrays = cycle.arrays;
     this.starts = cycle.starts;

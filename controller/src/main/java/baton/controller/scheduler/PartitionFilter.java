@@ -9,9 +9,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Feasibility;
-import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.ReservationFit;
-import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
@@ -71,6 +69,11 @@ final class PartitionFilter {
     boolean isKnownToBackfill() {
       return reason == JobReason.QOS_NOT_ALLOWED;
     }
+  }
+
+  PartitionFilter(ClusterState snapshot, Instant now, IdleClusterFit idle) {
+    this(snapshot, now);
+    this.idle = idle;
   }
 
   PartitionFilter(ClusterState snapshot, Instant now) {
@@ -311,62 +314,5 @@ final class PartitionFilter {
       }
     }
     return pending;
-  }
-
-  UnplaceableJobs unplaceableIn(NodePool pool) {
-    return new UnplaceableJobs(pool);
-  }
-
-  /**
-   * Jobs that pass the check of {@link Feasibility}, although the selection finds them nothing on
-   * the idle partition. It takes the nodes of counted features first, for example, and never
-   * revises that choice. No job's end helps them, so they must not block others. They are not held
-   * either: the selection may choose better while some nodes are busy.
-   */
-  final class UnplaceableJobs {
-    private final IdleClusterFit fit;
-    private final Map<PartitionName, Boolean> unheard = new HashMap<>();
-
-    private UnplaceableJobs(NodePool pool) {
-      this.fit = new IdleClusterFit(pool);
-    }
-
-    /** Searches once for each kind of job, and not for a job that the last plan had a place for. */
-    boolean has(JobQueue.Entry entry) {
-      Job job = entry.asked();
-      boolean hadPlaceHere =
-          job.expectedStart() != null && !entry.prefers() && !PendingJob.hasSeveralPartitions(job);
-      return !hadPlaceHere && has(job, entry.partition());
-    }
-
-    /** True if the job fits some of its partitions, and is unplaceable in all of those. */
-    boolean hasEverywhere(Job job) {
-      List<Partition> fitting =
-          JobQueue.byTier(snapshot, job).stream()
-              .filter(partition -> !neverFits(job, partition))
-              .toList();
-      return !fitting.isEmpty() && fitting.stream().allMatch(partition -> has(job, partition));
-    }
-
-    private boolean has(Job job, Partition partition) {
-      return !neverFits(job, partition)
-          && fit.of(job, partition).isEmpty()
-          && fit.atBest(job, partition).isEmpty()
-          && !mayGainNodes(job, partition);
-    }
-
-    /** Nodes return to service, become able to reboot, and report their devices. */
-    private boolean mayGainNodes(Job job, Partition partition) {
-      return needsUnavailableNodes(job, partition)
-          || FeatureRequest.of(snapshot.config(), job.request()).mayReboot()
-          || unheard.computeIfAbsent(partition.name(), name -> awaitsDevices(partition));
-    }
-
-    private boolean awaitsDevices(Partition partition) {
-      return partition.members().stream()
-          .flatMap(name -> snapshot.nodes().get(name).stream())
-          .anyMatch(
-              node -> NodeLifecycle.isAvailable(snapshot, node) && !GresInventory.isTold(node));
-    }
   }
 }

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
+import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
+import baton.controller.explain.Explainer;
+import baton.controller.explain.Outlook;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -86,18 +91,9 @@ final class CountedFeaturesTest {
   @Test
   void aJobThatIsUnplaceableInOnlyOnePartitionWaitsForTheOther() {
     makeIslands();
-    Partition main = cluster.state().config().partitions().get(0);
-    Partition left =
-        main.toBuilder()
-            .name(PartitionName.of("left"))
-            .flags(0)
-            .nodes("n[1-2]")
-            .members(main.members().subList(0, 2))
-            .priorityTier(2)
-            .build();
-    cluster.configure(config -> config.partitions(List.of(main, left)));
+    List<PartitionName> both = addPartitionOfFirst(2, 2);
     scheduled(Fixture.batch().requiredNodes("n2").minCpus(4));
-    Job job = scheduled(twoNodes("[a*1&b*1]").partitions(List.of(left.name(), main.name())));
+    Job job = scheduled(twoNodes("[a*1&b*1]").partitions(both));
     assertNotEquals(JobReason.BAD_CONSTRAINTS, job.reason());
     assertEquals(JobState.PENDING, job.state());
   }
@@ -115,6 +111,81 @@ final class CountedFeaturesTest {
   void aJobKeepsItsTurnUntilItsNodeHasReportedGpus() {
     Job job = scheduled(Fixture.batch().features("a").tresPerNode("gres/gpu:1"));
     assertEquals(JobReason.RESOURCES, job.reason());
+  }
+
+  @Test
+  void aJobKeepsItsTurnWhileAReservationCorrectsTheChoice() {
+    makeIslands();
+    ReservationChanges changes =
+        ReservationChanges.builder()
+            .name("r")
+            .users("root")
+            .nodes("n4")
+            .start(cluster.now())
+            .durationMinutes(30 * 24 * 60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(changes)
+            .build());
+    JobId first = scheduled(Fixture.batch().requiredNodes("n2").minCpus(4)).id();
+    Job job = scheduled(twoNodes("[a*1&b*1]"));
+    assertEquals(JobReason.RESOURCES, job.reason());
+    assertEquals(JobState.PENDING, scheduled(Fixture.batch().requiredNodes("n1")).state());
+
+    cluster.end(first, 0);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job.id()).state());
+  }
+
+  @Test
+  void anUnplaceableJobKeepsItsPriorityWhenItIsCorrected() {
+    makeIslands();
+    JobId id = scheduled(twoNodes("[a*1&b*1]")).id();
+    cluster.update(id, JobChanges.builder().priority(7));
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(id).reason());
+
+    cluster.update(id, JobChanges.builder().excludedNodes("n4"));
+    assertEquals(7, cluster.job(id).priority());
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void waitingDoesNotHelpAnUnplaceableJob() {
+    makeIslands();
+    assertEquals(Outlook.NEVER, outlook(scheduled(twoNodes("[a*1&b*1]"))));
+  }
+
+  @Test
+  void theReasonFromOnePartitionDoesNotExplainAnother() {
+    List<PartitionName> both = addPartitionOfFirst(1, 0);
+    cluster.setNode(NodeName.of("n3"), NodeFlag.DRAIN.bit());
+    Job job = scheduled(Fixture.batch().features("c").partitions(both));
+    assertEquals(JobReason.BAD_CONSTRAINTS, job.reason());
+    assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(job));
+  }
+
+  private Outlook outlook(Job job) {
+    return Explainer.outlook(cluster.state(), job, cluster.now());
+  }
+
+  /** Returns the names of both partitions. */
+  private List<PartitionName> addPartitionOfFirst(int nodes, int tier) {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition left =
+        main.toBuilder()
+            .name(PartitionName.of("left"))
+            .flags(0)
+            .nodes("n[1-" + nodes + "]")
+            .members(main.members().subList(0, nodes))
+            .priorityTier(tier)
+            .build();
+    cluster.configure(config -> config.partitions(List.of(main, left)));
+    return List.of(left.name(), main.name());
   }
 
   private void reportGpus(int node) {

@@ -165,10 +165,14 @@ final class PlacementTest {
     Partition main = cluster.state().config().partitions().get(0);
     NodePool triesEachEnd = NodePool.exhaustive(cluster.state(), cluster.now());
     BackfillSchedule.PlannedStart place =
-        new BackfillSchedule(cluster.state(), triesEachEnd, cluster.now(), Duration.ofDays(1))
-            .place(job, main, RequestShape.of(job, main), true);
+        scheduleOf(triesEachEnd).place(job, main, RequestShape.of(job, main), true);
     assertNotNull(place);
     assertEquals(200, Duration.between(cluster.now(), place.start()).toMinutes());
+  }
+
+  private BackfillSchedule scheduleOf(NodePool pool) {
+    return new BackfillSchedule(
+        cluster.state(), pool, new IdleClusterFit(pool), cluster.now(), Duration.ofDays(1));
   }
 
   @Test
@@ -218,12 +222,7 @@ final class PlacementTest {
                 .minCpus(cpus == null ? count : cpus)
                 .requiredNodes(named)
                 .timeLimitMinutes(60));
-    BackfillSchedule schedule =
-        new BackfillSchedule(
-            cluster.state(),
-            new NodePool(cluster.state(), cluster.now()),
-            cluster.now(),
-            Duration.ofDays(1));
+    BackfillSchedule schedule = scheduleOf(new NodePool(cluster.state(), cluster.now()));
     Partition main = cluster.state().config().partitions().get(0);
     Job job = cluster.job(id);
     Instant start = schedule.place(job, main, RequestShape.of(job, main), true).start();

@@ -89,7 +89,10 @@ public enum JobUpdateRule implements FormatRule {
   UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5),
 
   /** An owner's hold of a job with BadConstraints lasts, as an administrator's; it was ignored. */
-  OWNERS_HOLD_UNFIT_JOBS(Format.V5);
+  OWNERS_HOLD_UNFIT_JOBS(Format.V5),
+
+  /** An update leaves the priority of a job that fits, but shows BadConstraints without a hold. */
+  UNPLACEABLE_JOBS_KEEP_THEIR_PRIORITY(Format.V5);
 
   private final Format since;
 

@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.model.Job;
@@ -83,6 +84,25 @@ public final class BadConstraintsHold {
 
   public static boolean isHeld(Job job) {
     return JobLifecycle.isPending(job) && job.reason() == JobReason.BAD_CONSTRAINTS;
+  }
+
+  /**
+   * slurmctld gives any job with this reason a new priority, held or not. A job that fits, and for
+   * which only the selection fails, shows Resources there and keeps its priority.
+   */
+  public static boolean isReleasedByUpdate(Change change, Job job) {
+    return isHeld(job)
+        && (job.priority() == 0
+            || !change.follows(JobUpdateRule.UNPLACEABLE_JOBS_KEEP_THEIR_PRIORITY)
+            || !job.request().partitions().stream()
+                .allMatch(name -> fits(change, job, change.partition(name))));
+  }
+
+  private static boolean fits(Change change, Job job, Partition partition) {
+    return partition != null
+        && change.feasibility().check(job.request(), partition) == null
+        && new ReservationFit(change.state(), change.now()).reason(job.request(), partition)
+            == null;
   }
 
   public static void release(Change change, Job.Builder next) {

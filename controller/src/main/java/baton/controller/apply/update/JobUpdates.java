@@ -83,7 +83,7 @@ final class JobUpdates {
       boolean lowered = refusal == SlurmError.ESLURM_PRIO_RESET_FAIL;
       note = lowered ? refusal : null;
       refusal = lowered ? null : refusal;
-    } else if (BadConstraintsHold.isHeld(job)) {
+    } else if (BadConstraintsHold.isReleasedByUpdate(change, job)) {
       // Whatever is changed of it, it may have become possible.
       BadConstraintsHold.release(change, next);
     }

@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.rules.partition;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
