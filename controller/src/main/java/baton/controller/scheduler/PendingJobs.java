@@ -11,10 +11,12 @@ import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.PendingReport;
 import baton.protocol.type.JobId;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 
 /** The jobs that one cycle leaves waiting, and the reason that each shows in the end. */
 final class PendingJobs {
@@ -32,12 +34,16 @@ final class PendingJobs {
   private final Map<JobId, List<Limited>> unconfirmed = new LinkedHashMap<>();
 
   /** Excluded jobs whose reason depends on the room that the slots of others leave them. */
-  private final List<JobQueue.Entry> excludedBehindOthers = new ArrayList<>();
+  private final Queue<Excluded> excludedBehindOthers = new ArrayDeque<>();
 
+  private int openTurns;
   private boolean tellsReasons = true;
 
   /** A turn that ends at a limit. {@code otherwise} is null if it leaves no other reason. */
   private record Limited(JobQueue.Entry entry, JobReason limit, PendingReasons.Shown otherwise) {}
+
+  /** The turn of an excluded job, and how many turns in front of it backfill has to settle. */
+  private record Excluded(JobQueue.Entry entry, int inFront) {}
 
   PendingJobs(CycleContext cycle) {
     this.partitionFilter = cycle.partitionFilter;
@@ -73,10 +79,26 @@ final class PendingJobs {
     }
     // with several partitions, the next turn needs this one's reason
     if (stage == Stage.BEHIND_OTHERS && !PendingJob.hasSeveralPartitions(entry.job())) {
-      excludedBehindOthers.add(entry);
+      excludedBehindOthers.add(new Excluded(entry, openTurns));
     } else {
       deny(known, entry, stage);
     }
+  }
+
+  /** Notes how many turns the main scheduler has left to backfill so far. */
+  void countOpenTurns(int turns) {
+    openTurns = turns;
+  }
+
+  /** True if an excluded job is next in the queue once backfill has settled so many turns. */
+  boolean isExcludedNext(int settled) {
+    return !excludedBehindOthers.isEmpty() && excludedBehindOthers.element().inFront() <= settled;
+  }
+
+  /** Finds that job's reason, before later jobs take the room that it has. */
+  void denyNextExcluded() {
+    JobQueue.Entry entry = excludedBehindOthers.remove().entry();
+    attempt(entry.job(), () -> deny(of(entry.job()), entry, Stage.BEHIND_OTHERS));
   }
 
   private void deny(PendingJob known, JobQueue.Entry entry, Stage stage) {
@@ -92,8 +114,15 @@ final class PendingJobs {
     of(entry.job()).refused(entry, shown.reason(), shown.text());
   }
 
-  /** A turn that ends at a limit counts as a try, unless the partition does not queue the job. */
+  /** Shows a limit that needs no confirmation. It replaces what earlier partitions have said. */
   void showLimit(JobQueue.Entry entry, JobReason limit) {
+    if (tellLimit(entry, limit)) {
+      unconfirmed.remove(entry.job().id());
+    }
+  }
+
+  /** True if the turn counts as a try of one of several partitions, which must queue the job. */
+  private boolean tellLimit(JobQueue.Entry entry, JobReason limit) {
     Job job = entry.job();
     boolean counts =
         PendingJob.hasSeveralPartitions(job) && partitionFilter.isQueuedIn(job, entry.partition());
@@ -102,13 +131,14 @@ final class PendingJobs {
     if (known != null && known.reason() == JobReason.RESERVATION) {
       known.denied(null, null); // from its turn in a MAGNETIC reservation that has not begun
     }
+    return counts;
   }
 
   /**
    * Shows a limit, and returns what shows instead unless backfill confirms it; null for nothing.
    */
   PendingReasons.Shown showUnconfirmed(JobQueue.Entry entry, Stage stage, JobReason limit) {
-    showLimit(entry, limit);
+    tellLimit(entry, limit);
     if (!tellsReasons) {
       return null;
     }
@@ -128,8 +158,8 @@ final class PendingJobs {
 
   /** Writes the reason and expected start of each job to the report, after all turns. */
   void report(boolean isBackfillOver) {
-    for (JobQueue.Entry entry : excludedBehindOthers) {
-      attempt(entry.job(), () -> deny(of(entry.job()), entry, Stage.BEHIND_OTHERS));
+    while (!excludedBehindOthers.isEmpty()) {
+      denyNextExcluded();
     }
     for (List<Limited> turns : unconfirmed.values()) {
       attempt(turns.get(0).entry().job(), () -> confirm(turns, isBackfillOver));

@@ -134,11 +134,16 @@ final class SchedulingCycle implements Plan.Sequel {
       if (inTime) {
         examined++;
         attempt(queue.next(), main::consider);
+        waiting.countOpenTurns(main.open().size());
       }
     }
-    while (inTime && !isBackfillOver && settled < main.open().size()) {
+    while (inTime
+        && !isBackfillOver
+        && (settled < main.open().size() || waiting.isExcludedNext(settled))) {
       inTime = budget.allowsAnother();
-      if (inTime) {
+      if (inTime && waiting.isExcludedNext(settled)) {
+        waiting.denyNextExcluded();
+      } else if (inTime) {
         attempt(main.open().get(settled++), backfill::settle);
       }
     }

@@ -273,6 +273,24 @@ final class ExcludedJobsTest {
     assertEquals(expected, reason(id));
   }
 
+  @Test
+  void theSlotOfALaterJobDoesNotHideAllowGroups() {
+    cluster.configure(
+        config ->
+            config.release("26.05").schedulerType("sched/backfill").accountingStorageEnforce(0));
+    scheduled(allOfFirstNode());
+    assertEquals(JobReason.RESOURCES, reason(scheduledForRoot(allOfFirstNode())));
+    limited.partition(main -> main.allowGroups("staff"));
+    JobId id = scheduled(Fixture.batch().timeLimitMinutes(90));
+    scheduledForRoot(everything());
+    cluster.update(id, JobChanges.builder().comment("new"));
+    assertEquals(JobReason.PARTITION_CONFIG, reason(id));
+  }
+
+  private static JobRequest.Builder allOfFirstNode() {
+    return Fixture.batch().excludedNodes("n2").minCpus(4).taskCount(4).timeLimitMinutes(10);
+  }
+
   @ParameterizedTest
   @CsvSource({"22.05", "24.11", "26.05"})
   void behindOthersPartitionConfigOutlastsItsCause(String release) {

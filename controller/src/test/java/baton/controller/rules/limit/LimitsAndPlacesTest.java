@@ -299,6 +299,17 @@ final class LimitsAndPlacesTest {
   }
 
   @Test
+  void tooFewNodesDoNotHideALaterPartitionsLimitOnJobs() {
+    limited.partitionQos(qos -> qos.maxJobsPerUser(0));
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition first = Partition.builder().name(DEBUG).members(List.of(N2)).priorityTier(9).build();
+    limited.configure(config -> config.partitions(List.of(main, first)));
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("1=0")));
+    cluster.setNode(N2, NodeFlag.DRAIN.bit());
+    assertEquals(JobReason.QOS_MAX_JOB_PER_USER, sbatch(job().partitions(BOTH)).reason());
+  }
+
+  @Test
   void immediateReportsALimitBeforeTooFewNodes() {
     limited.qos(qos -> qos.maxTresPerUser(TresAmounts.of("1=2")));
     SubmitJob asked = placed(job().minCpus(5).maxNodes(1)).toBuilder().immediate(true).build();
