@@ -105,6 +105,18 @@ class ReservationTest {
     return fixture.job(id);
   }
 
+  @ParameterizedTest
+  @CsvSource({"a, NODE_NOT_AVAILABLE", "b, RESOURCES"})
+  void aJobThatNeedsReservedNodesCountsAnotherLabelsNodeAsBusy(String label, JobReason reason) {
+    Parameter select = Parameter.builder().name("MCSParameters").value("select").build();
+    fixture.configure(config -> config.mcsPlugin("mcs/label").parameters(List.of(select)));
+    made(wish("hers", "n[2-3]"));
+    JobId first = fixture.accepted(batch().mcsLabel("a").memoryMiB(1));
+    assertEquals(JobState.RUNNING, scheduled(first).state());
+    JobId wide = fixture.accepted(batch().mcsLabel(label).memoryMiB(1).minNodes(2).minCpus(2));
+    assertEquals(reason, scheduled(wide).reason());
+  }
+
   @Test
   void itsNodesAreForThoseWhoNameIt() {
     made(wish("hers", "n[1-2]"));

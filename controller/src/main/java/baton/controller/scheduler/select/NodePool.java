@@ -358,17 +358,20 @@ public final class NodePool {
   }
 
   /**
-   * True if a job has a whole node now, or any part of it if {@code anyPart}. Where preemption is
-   * enabled, slurmctld counts no node as taken, even if its jobs cannot be preempted.
+   * True if a job has a whole node now, or any part of it if {@code anyPart}, or if a user's or an
+   * MCS label's claim keeps the request off the node. Where preemption is enabled, slurmctld counts
+   * no node as taken, even if its jobs cannot be preempted.
    */
-  boolean isTakenNow(int place, boolean anyPart) {
+  boolean isTakenNow(int place, boolean anyPart, JobRequest request, Partition partition) {
     if (PreemptionPolicy.of(nodes.snapshot()).isEnabled()) {
       return false;
     }
     Instant now = nodes.now();
     for (Occupation occupation : nodes.occupationsOf(place)) {
       if (occupation.concerns(now, now, now)
-          && (anyPart || (occupation.holding().wholeNode() == 1 && !occupation.shares()))) {
+          && (anyPart
+              || (occupation.holding().wholeNode() == 1 && !occupation.shares())
+              || nodes.separates(occupation.holding(), request, partition))) {
         return true;
       }
     }

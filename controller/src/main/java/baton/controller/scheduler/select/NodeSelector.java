@@ -262,7 +262,7 @@ public final class NodeSelector {
             .filter(place -> !losesWholeNode(kept, pool.nodes().at(place).name()))
             .filter(
                 place -> Feasibility.isLargeEnough(request, pool.nodes().at(place).definition()))
-            .anyMatch(place -> pool.isTakenNow(place, exclusive));
+            .anyMatch(place -> pool.isTakenNow(place, exclusive, request, partition));
   }
 
   /** A reservation of a few cores closes their node to a job that counts as exclusive. */
