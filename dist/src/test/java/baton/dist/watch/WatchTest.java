@@ -173,10 +173,14 @@ class WatchTest {
   }
 
   @Test
-  void aWaitDoesNotKeepTheEventsOfItsTasks() throws IOException {
+  void aWaitDoesNotKeepTheEventsOfItsTasks() throws IOException, InterruptedException {
     AwaitedJobs awaited = new AwaitedJobs(List.of(JobSelector.parse("7").orElseThrow()));
     WeakReference<JobEvent> task = added(awaited, job(8, "COMPLETED", ",\"array_job_id\":7"));
-    System.gc();
+    // the JVM may skip a collection, as while another test is in native code
+    for (int round = 0; round < 50 && task.get() != null; round++) {
+      Thread.sleep(10);
+      System.gc();
+    }
 
     assertNull(task.get());
     assertTrue(awaited.haveEnded());
