@@ -332,7 +332,7 @@ final class MainScheduler {
         shown.reason() == JobReason.RESOURCES
             && (partitionFilter.neverFits(entry.asked(), entry.partition())
                 || unplaceable.has(entry));
-    if (isFutile && !entry.prefers() && unplaceable.hasEverywhere(job)) {
+    if (isFutile && !entry.prefers() && unplaceable.showsBadConstraints(job)) {
       shown = shownIfUnplaceable(answer);
     }
     waiting.of(job).refused(entry, shown.reason(), shown.text());

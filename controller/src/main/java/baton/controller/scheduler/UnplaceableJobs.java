@@ -4,6 +4,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.gres.GresInventory;
@@ -50,8 +51,14 @@ public final class UnplaceableJobs {
     return new UnplaceableJobs(snapshot, now, pool, idle, new PartitionFilter(snapshot, now, idle));
   }
 
-  /** True if the job fits some of its partitions, and is unplaceable in all of those. */
-  boolean hasEverywhere(Job job) {
+  /**
+   * True if the job fits some of its partitions, and is unplaceable in all of those. Under
+   * select/linear, slurmctld also accepts jobs that lack memory for good, and shows Resources.
+   */
+  boolean showsBadConstraints(Job job) {
+    if (SelectPlugin.isLinear(snapshot.config())) {
+      return false;
+    }
     List<Partition> fitting =
         JobQueue.byTier(snapshot, job).stream()
             .filter(partition -> !partitionFilter.neverFits(job, partition))

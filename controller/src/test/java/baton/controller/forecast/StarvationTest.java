@@ -7,6 +7,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -118,11 +119,15 @@ final class StarvationTest {
     return plan(state);
   }
 
-  /** As in slurmctld, components that fit only one at a time also show this reason. */
+  /**
+   * As in slurmctld, components that fit only one at a time also show this reason, and so do jobs
+   * that select/linear accepts without the memory for them.
+   */
   private boolean awaitsIdleNodes(Job job) {
     return job.reason() == JobReason.RESOURCES
         && cluster.state().reservations().isEmpty()
         && !HetGroups.isComponent(job)
+        && !SelectPlugin.isLinear(cluster.state().config())
         && planAlone(job).waits().stream().allMatch(told -> told.reason() == JobReason.RESOURCES);
   }
 
