@@ -39,9 +39,10 @@ import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Finds cores and generic resources for a reservation that is not to have whole nodes: from 23.11
@@ -131,26 +132,33 @@ public final class PartSearch {
       parts = parts(state, partition, named, nodes, ReservedNodes.NONE, asJob);
     }
     if (parts.isEmpty() && has(ReservationFlag.MAINTENANCE)) {
-      ClusterState undrained = inService(partition, node -> node.baseState() == NodeState.IDLE);
-      parts = parts(undrained, partition, named, nodes, ReservedNodes.NONE, asJob);
-    }
-    if (parts.isEmpty() && has(ReservationFlag.MAINTENANCE)) {
-      ClusterState allUp = inService(partition, node -> true);
-      parts = parts(allUp, partition, named, nodes, ReservedNodes.NONE, asJob);
+      parts = withUnavailableNodes(partition, named, nodes, asJob);
     }
     return new Found(parts, null);
   }
 
-  /** The cluster as if these nodes took jobs. */
-  private ClusterState inService(Partition partition, Predicate<Node> which) {
+  /** Searches again as if drained nodes took jobs, and then as if down ones did too. */
+  private List<ReservedCores> withUnavailableNodes(
+      Partition partition, List<NodeName> named, long nodes, boolean asJob) {
+    Map<Boolean, List<Node>> byIdleness =
+        partition.members().stream()
+            .map(state.nodes()::require)
+            .filter(node -> !NodeLifecycle.isAvailable(node))
+            .collect(Collectors.partitioningBy(node -> node.baseState() == NodeState.IDLE));
     ClusterState seen = state;
-    for (NodeName name : partition.members()) {
-      Node node = state.nodes().require(name);
-      if (which.test(node) && !NodeLifecycle.isAvailable(node)) {
+    for (List<Node> added : List.of(byIdleness.get(true), byIdleness.get(false))) {
+      for (Node node : added) {
         seen = seen.with(node.toBuilder().baseState(NodeState.IDLE).flags(0).build());
       }
+      List<ReservedCores> parts =
+          added.isEmpty()
+              ? List.of()
+              : parts(seen, partition, named, nodes, ReservedNodes.NONE, asJob);
+      if (!parts.isEmpty()) {
+        return parts;
+      }
     }
-    return seen;
+    return List.of();
   }
 
   private boolean isPossible(long nodes, List<NodeName> named, boolean asJob) {

@@ -26,17 +26,28 @@ public final class NodeChoice {
     if (offers.size() < tally.minNodes() || !offersRequired(offers)) {
       return null;
     }
-    List<NodeOffer> rest = offers;
-    while (rest != null && !findsCpus(rest)) {
-      rest = withMoreDevices(rest);
-    }
-    return rest == null ? null : tally.taken();
+    return attempt(offers) || (mayRetry(offers) && findsLargerNodes(offers)) ? tally.taken() : null;
   }
 
-  private boolean findsCpus(List<NodeOffer> offers) {
-    List<NodeOffer> rest = offers;
+  /** Leaves out ever more nodes with few devices, and each time ever more with few CPUs. */
+  private boolean findsLargerNodes(List<NodeOffer> failed) {
+    List<NodeOffer> rest = failed;
+    while (rest != null && mayHold(rest)) {
+      if (findsMoreCpus(rest)) {
+        return true;
+      }
+      rest = withMoreDevices(rest);
+      if (rest != null && attempt(rest)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean findsMoreCpus(List<NodeOffer> failed) {
+    List<NodeOffer> rest = withMoreCpus(failed);
     while (rest != null && !attempt(rest)) {
-      rest = mayRetry(offers) && mayHold(rest) ? withMoreCpus(rest) : null;
+      rest = mayHold(rest) ? withMoreCpus(rest) : null;
     }
     return rest != null;
   }
@@ -77,9 +88,9 @@ public final class NodeChoice {
    */
   private List<NodeOffer> withMoreDevices(List<NodeOffer> offers) {
     GresQuota gres = tally.gres();
-    return !gres.isNone() && mayRetry(offers) && mayHold(offers)
-        ? SmallNodes.without(offers, gres::offeredBy, tally.required(), tally.maxNodes())
-        : null;
+    return gres.isNone()
+        ? null
+        : SmallNodes.without(offers, gres::offeredBy, tally.required(), tally.maxNodes());
   }
 
   /**
