@@ -82,7 +82,8 @@ public final class BadConstraintsHold {
         });
   }
 
-  public static boolean isHeld(Job job) {
+  /** Unplaceable jobs and jobs with several partitions show the reason without being held. */
+  public static boolean showsReason(Job job) {
     return JobLifecycle.isPending(job) && job.reason() == JobReason.BAD_CONSTRAINTS;
   }
 
@@ -91,7 +92,7 @@ public final class BadConstraintsHold {
    * which only the selection fails, shows Resources there and keeps its priority.
    */
   public static boolean isReleasedByUpdate(Change change, Job job) {
-    return isHeld(job)
+    return showsReason(job)
         && (job.priority() == 0
             || !change.follows(JobUpdateRule.UNPLACEABLE_JOBS_KEEP_THEIR_PRIORITY)
             || !job.request().partitions().stream()

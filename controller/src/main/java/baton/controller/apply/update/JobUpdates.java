@@ -183,7 +183,7 @@ final class JobUpdates {
       if (asked == 0 && caller.may(Permission.FAVOUR_JOBS)) {
         next.reason(named ? JobReason.HELD_BY_USER : JobReason.HELD_BY_ADMIN);
       } else if (asked == 0
-          && BadConstraintsHold.isHeld(job)
+          && BadConstraintsHold.showsReason(job)
           && change.follows(JobUpdateRule.OWNERS_HOLD_UNFIT_JOBS)) {
         // As in slurmctld. With its old reason, the job would start as soon as nodes suit it.
         next.reason(JobReason.HELD_BY_ADMIN);
