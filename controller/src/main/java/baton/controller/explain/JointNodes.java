@@ -18,7 +18,7 @@ final class JointNodes {
 
   private JointNodes() {}
 
-  /** Looks at the nodes of each component's partitions, and at those of all. */
+  /** Looks at the nodes that suit each component, and at those that suit any. */
   static Optional<Condition> of(Inquiry inquiry, List<Job> components) {
     List<Need> needs = components.stream().map(part -> need(inquiry, part)).toList();
     Set<Set<NodeName>> groups = new LinkedHashSet<>();
@@ -44,7 +44,7 @@ final class JointNodes {
   private static Need need(Inquiry inquiry, Job part) {
     Set<NodeName> nodes = new HashSet<>();
     for (Partition partition : JobQueue.byTier(inquiry.state, part)) {
-      nodes.addAll(partition.members());
+      inquiry.suitable(part, inquiry.members(partition)).forEach(node -> nodes.add(node.name()));
     }
     return new Need(part.request().minNodes(), nodes);
   }
@@ -56,7 +56,7 @@ final class JointNodes {
             .allMatch(inquiry::showsNodes);
     return Inquiry.condition(
             JobReason.RESOURCES,
-            "The components share no node, and together need more than their partitions have.")
+            "The components share no node, and together need more suitable ones than exist.")
         .with(Advice.COMPONENTS_LACK_NODES)
         .with(Outlook.NEVER)
         .with(

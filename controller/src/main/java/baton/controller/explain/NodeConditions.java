@@ -93,8 +93,8 @@ final class NodeConditions {
           ? found
           : List.of(condition(JobReason.MAX_POWERED_NODES));
     }
-    // the reason alone may be that of another partition
-    if (job.reason() == JobReason.BAD_CONSTRAINTS
+    // such a job need not show BadConstraints: it may be behind others, or under select/linear
+    if (inquiry.prospect(job, partition).isEmpty()
         && UnplaceableJobs.in(state, inquiry.now, inquiry.pool()).has(job, partition)) {
       return List.of(misfit());
     }

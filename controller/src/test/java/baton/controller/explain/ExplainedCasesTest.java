@@ -760,6 +760,12 @@ class ExplainedCasesTest {
   }
 
   @Test
+  void componentsThatSuitOnlyOneNodeNeverStart() {
+    JobId id = components(job().requiredNodes("n2"), job().requiredNodes("n2"));
+    assertNeverStarts(id, "Resources");
+  }
+
+  @Test
   void componentsThatOtherNodesMightGiveLessAreNotHopeless() {
     JobId id = components(job().shareMode(0), job().shareMode(0));
     limited.account(one -> one.groupTres(TresAmounts.of("1=6")));
