@@ -188,9 +188,15 @@ public final class ImmediateStart {
         && SlotPolicy.isOldEnough(snapshot.config(), other, now)
         && !isKeptBack(snapshot, other.reason())
         && (other.request().partitions().size() > 1
-            || !isKeptBack(
-                snapshot,
-                partitionFilter.of(other, JobQueue.partition(snapshot, other, other.partition()))));
+            || !isKeptOutOfItsPartition(snapshot, partitionFilter, other));
+  }
+
+  /** slurmctld refuses most {@link UnplaceableJobs}, so there they are ahead of nobody. */
+  private static boolean isKeptOutOfItsPartition(
+      ClusterState snapshot, PartitionFilter partitionFilter, Job job) {
+    Partition partition = JobQueue.partition(snapshot, job, job.partition());
+    return job.reason() == JobReason.BAD_CONSTRAINTS
+        || isKeptBack(snapshot, partitionFilter.of(job, partition));
   }
 
   /** Only a plan knows which free cores a preemptor has claimed. */

@@ -2,6 +2,7 @@ package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
@@ -89,6 +90,14 @@ final class CountedFeaturesTest {
   }
 
   @Test
+  void anUnplaceableJobIsNotAheadOfAnImmediateOne() {
+    makeIslands();
+    scheduled(twoNodes("[a*1&b*1]"));
+    Job later = cluster.job(cluster.accepted(Fixture.batch()));
+    assertNull(ImmediateStart.whyNotNext(cluster.state(), later, cluster.now()));
+  }
+
+  @Test
   void aJobThatIsUnplaceableInOnlyOnePartitionWaitsForTheOther() {
     makeIslands();
     List<PartitionName> both = addPartitionOfFirst(2, 2);
@@ -158,6 +167,12 @@ final class CountedFeaturesTest {
   void waitingDoesNotHelpAnUnplaceableJob() {
     makeIslands();
     assertEquals(Outlook.NEVER, outlook(scheduled(twoNodes("[a*1&b*1]"))));
+  }
+
+  @Test
+  void waitingDoesNotHelpAnUnplaceableJobThatNoPlanHasSeen() {
+    makeIslands();
+    assertEquals(Outlook.NEVER, outlook(cluster.job(cluster.accepted(twoNodes("[a*1&b*1]")))));
   }
 
   @Test
