@@ -62,6 +62,10 @@ final class DbdSender {
   private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
   private static final int DATABASE_IS_AWAY = 7000;
 
+  /** For these, slurmdbd uses its database connection unchecked, and exits if that is closed. */
+  private static final Set<MessageType> UNCHECKED =
+      Set.of(MessageType.DBD_ADD_RESV, MessageType.DBD_MODIFY_RESV, MessageType.DBD_REMOVE_RESV);
+
   private final DbdSession session;
   private final ClusterLog log;
   private final Commits commits;
@@ -156,6 +160,9 @@ final class DbdSender {
    * before slurmdbd had answered its start.
    */
   private Bytes sendAlone(DbdMessage message) throws IOException {
+    if (isUnchecked(message)) {
+      return sendIfDatabaseAnswers(message);
+    }
     DbdJobComplete end = resizeWithoutIndex(message);
     if (end == null) {
       return session.call(packed(message));
@@ -168,6 +175,20 @@ final class DbdSender {
     Message indexed =
         new Message(MessageType.DBD_JOB_COMPLETE, end.toBuilder().databaseIndex(index).build());
     return session.call(PersistentMessage.encode(indexed, session.release()));
+  }
+
+  /** A query makes slurmdbd reconnect. If that fails, its answer stands for the message's. */
+  private Bytes sendIfDatabaseAnswers(DbdMessage message) throws IOException {
+    Bytes packed = packed(message);
+    Bytes answer = session.call(PersistentMessage.encode(SessionWatch.QUERY, session.release()));
+    boolean isAway =
+        session.read(answer).body() instanceof PersistReturnCode code
+            && code.returnCode() == DATABASE_IS_AWAY;
+    return isAway ? answer : session.call(packed);
+  }
+
+  private static boolean isUnchecked(DbdMessage message) {
+    return PackedMessages.type(message).filter(UNCHECKED::contains).isPresent();
   }
 
   private DbdJobComplete resizeWithoutIndex(DbdMessage message) {
@@ -202,7 +223,8 @@ final class DbdSender {
     List<DbdMessage> next = new ArrayList<>();
     long bytes = 0;
     for (DbdMessage message : state.dbdMessages().values()) {
-      boolean alone = isSuspension(message) || resizeWithoutIndex(message) != null;
+      boolean alone =
+          isSuspension(message) || isUnchecked(message) || resizeWithoutIndex(message) != null;
       bytes += message.message().length();
       if (next.size() == most || (!next.isEmpty() && (alone || bytes > MOST_BYTES))) {
         break;

@@ -12,6 +12,9 @@ import java.time.Duration;
  * tells of no change until the controller has registered again. For the agent's thread alone.
  */
 final class SessionWatch {
+  /** Cheap for slurmdbd, and it needs the database. */
+  static final Message QUERY = new Message(MessageType.DBD_GET_TRES, TresCondition.DEFAULT);
+
   private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** A host that lost its power has closed nothing: only a message finds that out. */
@@ -46,7 +49,7 @@ final class SessionWatch {
     }
     if (now - askedNanos >= ASK_NANOS) {
       askedNanos = now;
-      session.call(new Message(MessageType.DBD_GET_TRES, TresCondition.DEFAULT));
+      session.call(QUERY);
     }
   }
 

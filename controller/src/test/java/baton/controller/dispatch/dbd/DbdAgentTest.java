@@ -13,8 +13,10 @@ import baton.controller.command.Configure;
 import baton.controller.command.DbdAnswered;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.NodeRegistered;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateReservation;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
@@ -77,6 +79,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What slurmdbd hears of a controller that leads, whatever breaks between them. */
 class DbdAgentTest {
   private static final long SLURM_ERROR = 0xffffffffL;
+  private static final long DATABASE_IS_AWAY = 7000;
 
   private final HandTime time = new HandTime();
   private final LocalLog log = new LocalLog(time);
@@ -201,6 +204,44 @@ class DbdAgentTest {
     work();
     assertEquals(List.of(JobId.of(1), JobId.of(1), JobId.of(2)), started());
     assertTrue(log.state().dbdMessages().isEmpty());
+  }
+
+  /** slurmdbd exits if it gets one while its database connection is closed. */
+  @Test
+  void aReservationWaitsUntilSlurmdbdReachesItsDatabase() {
+    slurmdbd.associations.add(AssociationRecord.builder().id(7).account("physics").build());
+    // until the second registration is over, which reads all lists
+    for (int i = 0; i < 3; i++) {
+      work();
+    }
+    slurmdbd.refused.put(MessageType.DBD_GET_TRES, DATABASE_IS_AWAY);
+    submit();
+    ReservationChanges changes =
+        ReservationChanges.builder()
+            .name("r")
+            .users("root")
+            .nodes("n2")
+            .start(time.now())
+            .durationMinutes(60)
+            .build();
+    log.apply(
+        UpdateReservation.builder()
+            .time(time.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(changes)
+            .build());
+    submit();
+    for (int i = 0; i < 10; i++) {
+      work();
+    }
+    assertEquals(List.of(MessageType.DBD_JOB_START), slurmdbd.records());
+
+    slurmdbd.refused.clear();
+    work();
+    assertEquals(
+        List.of(MessageType.DBD_JOB_START, MessageType.DBD_ADD_RESV, MessageType.DBD_JOB_START),
+        slurmdbd.records());
   }
 
   @Test
