@@ -124,6 +124,10 @@ final class AllocationExport {
       if (isOutdated && JobLifecycle.isPending(now) && before.isEmpty()) {
         saved.totalNodes(trialNodes(now));
       }
+      if (before.isEmpty()
+          && !Objects.equals(now.lastRunTres(), SavedTresIds.count(was.tresAllocated()))) {
+        saved.tresAllocated(allocatedTres(now)); // it has run in between
+      }
       return;
     }
     JobResources held = JobHoldings.of(state, now, requester.release());
@@ -134,13 +138,17 @@ final class AllocationExport {
         .nodeBitmap(held.nodeBitmap())
         .totalCpus(none ? held.cpuCount() : JobTres.held(state, now).tres().cpus())
         .totalNodes(none ? trialNodes(now) : held.nodeCount())
-        .tresAllocated(JobTres.allocated(state, now).map(tres::held).orElse(null));
+        .tresAllocated(allocatedTres(now));
     if (differsInDevicesAlone(now.allocation(), before)) {
       // its nodes have changed places, and nothing else in the record shows it
       saved
           .gresAllocated(GresExport.allocated(now, StepExport.counted(state, now)))
           .gresRequested(GresExport.requested(now));
     }
+  }
+
+  private String allocatedTres(Job job) {
+    return JobTres.allocated(state, job).map(tres::held).orElse(null);
   }
 
   private static boolean differsInDevicesAlone(List<Allocation> one, List<Allocation> other) {
@@ -160,7 +168,10 @@ final class AllocationExport {
    * @param saved has all facts of the job by now
    */
   void count(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
-    boolean moved = own || !saved.resources().equals(was.resources());
+    boolean moved =
+        own
+            || !saved.resources().equals(was.resources())
+            || !Objects.equals(saved.tresAllocated(), was.tresAllocated());
     boolean elsewhere = moved || saved.jobState() != was.jobState();
     boolean resized = own || !sizes(saved.details()).equals(sizes(was.details()));
     boolean asksOthers =

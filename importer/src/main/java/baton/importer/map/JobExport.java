@@ -344,13 +344,9 @@ final class JobExport {
         .qosId(qosId)
         .licensesAllocated(
             Behaviour.LICENSES_MAY_BE_ALTERNATIVES.in(release)
-                    && !Objects.equals(now.heldLicenses(), heldLicenses(was))
+                    && !Objects.equals(now.heldLicenses(), JobImport.heldLicenses(was))
                 ? now.heldLicenses()
                 : was.licensesAllocated());
-  }
-
-  private static String heldLicenses(SavedJob was) {
-    return JobFacts.isPending(was) ? null : JobImport.licenses(was);
   }
 
   private void steps(Job now, SavedJob was, SavedJob.Builder saved) {

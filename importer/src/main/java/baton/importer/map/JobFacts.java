@@ -177,19 +177,18 @@ final class JobFacts {
               SavedJob.Builder::nodesInProlog,
               Job::prologNodes,
               Job.Builder::prologNodes)
-          // of a job that waits the same place tells when it may start
+          // one fact, or clearing one of the two times would erase the other
           .add(
-              saved -> isPending(saved) ? Conversion.TIME.read(saved.startTime()) : null,
-              (saved, time) -> saved.startTime(Conversion.TIME.write(time)),
-              Job::expectedStart,
-              Job.Builder::expectedStart)
+              Conversion.TIME,
+              SavedJob::startTime,
+              SavedJob.Builder::startTime,
+              job ->
+                  awaitsRun(job.state().value() | job.stateFlags())
+                      ? job.expectedStart()
+                      : job.startTime(),
+              JobFacts::takeStart)
           .add(
-              saved -> isPending(saved) ? null : Conversion.TIME.read(saved.startTime()),
-              (saved, time) -> saved.startTime(Conversion.TIME.write(time)),
-              Job::startTime,
-              Job.Builder::startTime)
-          .add(
-              saved -> isPending(saved) ? null : Conversion.TIME.read(saved.endTime()),
+              saved -> awaitsRun(saved.jobState()) ? null : Conversion.TIME.read(saved.endTime()),
               (saved, time) -> saved.endTime(Conversion.TIME.write(time)),
               Job::endTime,
               Job.Builder::endTime);
@@ -237,8 +236,7 @@ final class JobFacts {
   private static boolean isUntold(SavedJob saved) {
     Sluid sluid = JobImport.sluid(saved);
     return !DbdJobFlag.START_RECEIVED.isIn(saved.databaseFlags())
-        && isPending(saved)
-        && !JobFlag.COMPLETING.isIn(saved.jobState())
+        && awaitsRun(saved.jobState())
         && !sluid.isNone()
         && sluid.value() == saved.databaseIndex();
   }
@@ -313,6 +311,21 @@ final class JobFacts {
 
   static boolean isPending(SavedJob saved) {
     return (saved.jobState() & JobFlag.BASE_STATE) == JobState.PENDING.value();
+  }
+
+  /** False for a requeued job that is still completing: its record describes the last run. */
+  static boolean awaitsRun(long jobState) {
+    return (jobState & JobFlag.BASE_STATE) == JobState.PENDING.value()
+        && !JobFlag.COMPLETING.isIn(jobState);
+  }
+
+  /** The job has its state by now. */
+  private static void takeStart(Job.Builder job, Instant time) {
+    if (awaitsRun(job.state().value() | job.stateFlags())) {
+      job.expectedStart(time);
+    } else {
+      job.startTime(time);
+    }
   }
 
   private static JobState state(long value) {

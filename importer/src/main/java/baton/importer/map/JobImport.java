@@ -77,7 +77,7 @@ public final class JobImport {
         .qosId(QosId.of(saved.qosId()))
         .liftedLimits(LimitFacts.lifted(saved.limitSet()))
         .timeLimitFollows(LimitFacts.follows(saved))
-        .heldLicenses(waits ? null : licenses(saved))
+        .heldLicenses(heldLicenses(saved))
         .consumedJoules(waits ? NoVal.NO_VAL64 : SavedTresIds.joules(saved.tresAllocated()))
         .preferred(!waits && saved.details().featuresInUse() == PREFERRED)
         .dependencySatisfied(request.dependency() == null)
@@ -87,8 +87,11 @@ public final class JobImport {
         .build();
   }
 
-  /** Up to 24.11 a job holds just what it asked for. */
-  static String licenses(SavedJob saved) {
+  /** A requeued job holds them until its cleanup ends. Up to 24.11 they are those it asked for. */
+  static String heldLicenses(SavedJob saved) {
+    if (JobFacts.awaitsRun(saved.jobState())) {
+      return null;
+    }
     String held = Conversion.TEXT.read(saved.licensesAllocated());
     return held == null ? Conversion.TEXT.read(saved.licenses()) : held;
   }
