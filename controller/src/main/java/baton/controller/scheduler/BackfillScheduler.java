@@ -139,7 +139,8 @@ final class BackfillScheduler {
         tooLong = minutes;
       }
     }
-    return OptionalLong.of(fits);
+    // limits on TRES minutes may have admitted only its --time-min
+    return OptionalLong.of(Math.min(fits, limits.countedMinutes(entry)));
   }
 
   /** A job with --deadline has a --time-min of one minute that it did not ask for. */

@@ -39,11 +39,16 @@ final class CycleContext {
   final Map<Held, JobReason> heldBack = new HashMap<>();
 
   /** Jobs that limits keep from having what they would get: within a plan no more becomes free. */
-  record Held(RequestShape shape, AssociationId association, QosId qos) {
+  record Held(
+      RequestShape shape, AssociationId association, QosId qos, String licenses, int liftedLimits) {
     static Held of(JobQueue.Entry entry) {
       Job job = entry.job();
       return new Held(
-          RequestShape.of(entry.asked(), entry.partition()), job.associationId(), job.qosId());
+          RequestShape.of(entry.asked(), entry.partition()),
+          job.associationId(),
+          job.qosId(),
+          job.request().licenses(),
+          job.liftedLimits());
     }
   }
 

@@ -138,6 +138,11 @@ final class LimitsAndLicenses {
     return limits.ofRequest(job, partition, tried) == job.reason();
   }
 
+  /** The time limit with which limits judge the job. */
+  long countedMinutes(JobQueue.Entry entry) {
+    return limits.minutes(entry.job(), entry.name());
+  }
+
   /** The limits that let it have no further node; null for none. */
   NodeLimit nodeLimit(JobQueue.Entry entry) {
     return limits.onNodes(entry.job(), entry.partition());

@@ -74,6 +74,9 @@ final class MainScheduler {
   /** Jobs at a limit on nodes that wait for nodes which count already. */
   private final Set<Held> awaitingCounted = new HashSet<>();
 
+  /** Jobs in {@link #heldBack} that limits might allow on the nodes that others await. */
+  private final Set<Held> heldBesideOthers = new HashSet<>();
+
   private final List<JobQueue.Entry> open = new ArrayList<>();
   private final Set<JobId> inFront = new HashSet<>();
   private int tried;
@@ -268,6 +271,7 @@ final class MainScheduler {
     JobReason held = heldBack.isEmpty() ? null : heldBack.get(Held.of(entry));
     if (held != null) {
       waitForLimit(entry, held);
+      leaveAwaitedNodesToBackfill(entry);
       return false;
     }
     if (job.request().reservation() != null && exceedsReservation(entry)) {
@@ -572,13 +576,24 @@ final class MainScheduler {
     Partition partition = entry.partition();
     JobReason limit = limits.refusal(job, partition, allocation);
     if (limit != null) {
+      if (backfill && !blocked.awaited().isEmpty() && !limits.holdOnAnyNodes(entry)) {
+        heldBesideOthers.add(Held.of(entry));
+      }
       holdBack(entry, limit);
+      leaveAwaitedNodesToBackfill(entry);
       return false;
     }
     schedule.started(job, partition, allocation);
     starts.add(job, partition, allocation, entry.prefers());
     limits.started(job, partition, allocation);
     return true;
+  }
+
+  /** The job in front may never start, so the nodes that it awaits must not be ruled out. */
+  private void leaveAwaitedNodesToBackfill(JobQueue.Entry entry) {
+    if (!heldBesideOthers.isEmpty() && heldBesideOthers.contains(Held.of(entry))) {
+      waiting.of(entry.job()).reserved(entry);
+    }
   }
 
   private NodeSelector.Selected choose(Job job, Partition partition) {

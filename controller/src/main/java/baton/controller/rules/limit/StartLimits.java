@@ -334,7 +334,8 @@ public final class StartLimits {
     return LimitedJob.of(books, job, partition, minutes(job, partition));
   }
 
-  private long minutes(Job job, PartitionName partition) {
+  /** The time limit that the job would start with. */
+  public long minutes(Job job, PartitionName partition) {
     Partition there = state.partitions().get(partition).orElse(null);
     long minutes = LimitedJob.minutes(job, there);
     // JobRule.TIME_LIMITS_SHRINK_TO_THE_PARTITION

@@ -1,0 +1,109 @@
+package baton.controller.rules.limit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateJob;
+import baton.controller.command.UpdateReservation;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.TresAmounts;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A limit that one selection exceeds says nothing about other jobs, nodes or time limits. */
+final class LimitsAfterSelectionTest {
+  private static final NodeName N1 = NodeName.of("n1");
+  private static final NodeName N2 = NodeName.of("n2");
+
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  private static JobRequest.Builder wholeNode() {
+    return Fixture.batch().shareMode(0).timeLimitMinutes(10);
+  }
+
+  @Test
+  void aJobThatAnOperatorHasFreedPassesItsHeldTwin() {
+    limited.qos(qos -> qos.maxTresPerJob(TresAmounts.of("1=3")));
+    JobId held = cluster.accepted(wholeNode().maxCpus(4));
+    JobId freed = cluster.accepted(wholeNode());
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(freed)
+            .changes(JobChanges.builder().minCpus(1).maxCpus(4).build())
+            .build());
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_CPU_PER_JOB, cluster.job(held).reason());
+    assertEquals(JobState.RUNNING, cluster.job(freed).state());
+  }
+
+  @Test
+  void backfillFindsAllowedNodesAmongThoseThatAHeldJobBlocks() {
+    limited.qos(qos -> qos.maxTresPerJob(TresAmounts.of("1=4")).maxWallMinutesPerJob(60));
+    Partition main = cluster.state().config().partitions().get(0);
+    PartitionName small = PartitionName.of("small");
+    List<NodeDefinition> nodes = cluster.state().config().nodes();
+    NodeDefinition large = nodes.get(1).toBuilder().cpus(8).coresPerSocket(8).build();
+    limited.configure(
+        config ->
+            config
+                .nodes(List.of(nodes.get(0), large))
+                .partitions(
+                    List.of(
+                        main, main.toBuilder().name(small).flags(0).members(List.of(N1)).build())));
+    cluster.register(N2, node -> node.cpus(8).coresPerSocket(8));
+    JobRequest.Builder tooLong = Fixture.batch().partitions(List.of(small)).timeLimitMinutes(90);
+    submitTogether(tooLong.build(), tooLong.batch(false).script(null).build());
+    List<JobId> jobs = List.of(cluster.accepted(wholeNode()), cluster.accepted(wholeNode()));
+    cluster.schedule();
+    assertEquals(N1, cluster.job(jobs.get(0)).batchHost());
+    cluster.end(jobs.get(0), 0);
+    cluster.schedule();
+    assertEquals(N1, cluster.job(jobs.get(1)).batchHost());
+  }
+
+  private void submitTogether(JobRequest... requests) {
+    SubmitJob.Builder submit = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
+    List<SubmitJob> all = Stream.of(requests).map(one -> submit.request(one).build()).toList();
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(all).build());
+  }
+
+  @Test
+  void jobsInAGapRunNoLongerThanLimitsHaveCounted() {
+    limited.qos(qos -> qos.usageFactor(1).groupTresRunMinutes(TresAmounts.of("1=100")));
+    ReservationChanges all =
+        ReservationChanges.builder()
+            .name("upkeep")
+            .users("alice")
+            .nodes("ALL")
+            .start(cluster.now().plusSeconds(90 * 60))
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(all)
+            .build());
+    JobRequest.Builder request = Fixture.batch().timeMinMinutes(10).timeLimitMinutes(500);
+    List<JobId> jobs = List.of(cluster.accepted(request), cluster.accepted(request));
+    cluster.schedule();
+    assertEquals(
+        List.of(10L, 10L), jobs.stream().map(id -> cluster.job(id).timeLimitMinutes()).toList());
+  }
+}
