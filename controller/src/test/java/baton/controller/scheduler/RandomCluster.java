@@ -2,6 +2,7 @@ package baton.controller.scheduler;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
+import baton.controller.command.Caller;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
@@ -52,6 +53,8 @@ public final class RandomCluster {
   private final Random random;
   private final int nodeCount;
   private final Fixture fixture;
+  private UnaryOperator<JobRequest.Builder> options = UnaryOperator.identity();
+  private boolean ownersSubmit;
 
   public RandomCluster(long seed) {
     this(seed, UnaryOperator.identity());
@@ -90,6 +93,17 @@ public final class RandomCluster {
 
   public Fixture fixture() {
     return fixture;
+  }
+
+  /** Adds to each request from now on. The cluster's own random numbers stay the same. */
+  public void addOptions(UnaryOperator<JobRequest.Builder> more) {
+    UnaryOperator<JobRequest.Builder> earlier = options;
+    options = request -> more.apply(earlier.apply(request));
+  }
+
+  /** Otherwise Alice submits all plain jobs, and those of the second user are refused. */
+  public void letOwnersSubmit() {
+    ownersSubmit = true;
   }
 
   private boolean chance(int ofTen) {
@@ -168,7 +182,7 @@ public final class RandomCluster {
       if (chance(1)) {
         submitTogether();
       } else {
-        fixture.submit(request().build());
+        fixture.apply(submission(request().build()));
       }
     }
     if (chance(2)) {
@@ -196,6 +210,12 @@ public final class RandomCluster {
       partitions.set(one, partitions.get(one).toBuilder().allowGroups("nobody").build());
       fixture.configure(config -> config.partitions(partitions));
     }
+  }
+
+  private SubmitJob submission(JobRequest request) {
+    Caller caller =
+        ownersSubmit ? Fixture.ALICE.toBuilder().uid(request.userId()).build() : Fixture.ALICE;
+    return SubmitJob.builder().time(fixture.now()).caller(caller).request(request).build();
   }
 
   private long minutes() {
@@ -276,7 +296,7 @@ public final class RandomCluster {
     if (chance(7)) {
       countTasks(request);
     }
-    return chance(2) ? withGpus(request, nodes) : request;
+    return options.apply(chance(2) ? withGpus(request, nodes) : request);
   }
 
   /** sbatch derives the CPUs from the tasks. An update or a REST client may set them apart. */

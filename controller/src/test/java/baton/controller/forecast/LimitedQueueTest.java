@@ -1,0 +1,173 @@
+package baton.controller.forecast;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.StateMachine;
+import baton.controller.command.JobStart;
+import baton.controller.command.SignalJob;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.JobSums;
+import baton.controller.model.PartitionName;
+import baton.controller.model.StateIndex;
+import baton.controller.model.job.SignalNumbers;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
+import baton.controller.scheduler.RandomAccounting;
+import baton.controller.scheduler.RandomCluster;
+import baton.controller.scheduler.RandomSite;
+import baton.controller.scheduler.RandomWorkflows;
+import baton.controller.scheduler.Scheduler;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+/**
+ * A random queue with limits, arrays and dependencies runs until nothing more starts. No start may
+ * break one of these, and no job may be left without a cause.
+ */
+final class LimitedQueueTest {
+  /** Fixed for the same reason as in {@link StarvationTest}. */
+  private static final String SEED = "1";
+
+  private static final int ROUNDS = 4;
+
+  private DependencyAudit dependencies;
+  private QueueRun run;
+
+  @Property(tries = 100, seed = SEED)
+  void jobsWaitForLimitsAndDependenciesAndNoLonger(@ForAll long seed, @ForAll RandomSite site) {
+    dependencies = new DependencyAudit();
+    run = QueueRun.of(submitJobs(seed, site), this::auditStarts);
+    assertEquals(List.of(), run.pending(run::startsAlone), "held by other jobs");
+    assertEquals(List.of(), run.pending(this::awaitsNobody), "held by a dependency");
+    assertEquals(List.of(), run.pending(this::keepsToLimits), "held by a limit");
+    assertEquals(List.of(), run.pending(this::startsWithFewerChoices), "held by a choice");
+    assertNothingCounts(withoutQueue());
+  }
+
+  private Fixture submitJobs(long seed, RandomSite site) {
+    RandomCluster cluster = new RandomCluster(seed, site::configure);
+    Fixture fixture = cluster.fixture();
+    Random random = new Random(new Random(seed).nextLong());
+    RandomAccounting accounting = new RandomAccounting(cluster, random);
+    RandomWorkflows workflows = new RandomWorkflows(cluster, random);
+    fixture.onDelta(delta -> dependencies.see(fixture.state()));
+    for (int round = 0; round < ROUNDS; round++) {
+      cluster.liveOn();
+      accounting.liveOn();
+      workflows.liveOn();
+      ClusterState before = fixture.state();
+      auditStarts(before, fixture.now(), fixture.schedule());
+    }
+    return fixture;
+  }
+
+  private void auditStarts(ClusterState state, Instant now, Plan plan) {
+    dependencies.see(state);
+    if (plan.starts().isEmpty()) {
+      return;
+    }
+    ClusterState after = StateMachine.apply(state, plan.toCommand(now)).next();
+    List<Job> started = started(after, plan);
+    assertEquals(List.of(), exceeded(state, now, started));
+    for (Job job : started) {
+      assertTrue(dependencies.allowsStart(job), () -> "job " + job.id() + " started too early");
+    }
+    dependencies.see(after);
+  }
+
+  /** In the plan's order: a later start may pass a limit that holds only for an earlier one. */
+  private static List<Job> started(ClusterState after, Plan plan) {
+    List<Job> jobs = new ArrayList<>();
+    for (JobStart start : plan.starts()) {
+      after
+          .jobs()
+          .get(after.arrays().task(start.jobId(), start.arrayTaskId()).orElse(start.jobId()))
+          .filter(LimitedQueueTest::hasNodes)
+          .ifPresent(jobs::add);
+    }
+    return jobs;
+  }
+
+  private static boolean hasNodes(Job job) {
+    return job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
+  }
+
+  private static List<String> exceeded(ClusterState before, Instant now, List<Job> started) {
+    List<Job> running = new ArrayList<>();
+    before.jobs().values().stream().filter(LimitedQueueTest::hasNodes).forEach(running::add);
+    List<String> exceeded = new ArrayList<>();
+    for (Job job : started) {
+      exceeded.addAll(LimitAudit.exceeded(before, now, job, running));
+      running.add(job);
+    }
+    return exceeded;
+  }
+
+  private boolean awaitsNobody(Job job) {
+    return job.request().dependency() != null && !dependencies.explainsWait(run.state(), job);
+  }
+
+  /** True if the job starts once limits are not enforced, and exceeds none. */
+  private boolean keepsToLimits(Job job) {
+    ClusterState state = QueueRun.alone(run.state(), job);
+    ClusterState free =
+        state.toBuilder()
+            .config(state.config().toBuilder().accountingStorageEnforce(0).build())
+            .build();
+    Plan plan = Scheduler.plan(free, run.now(), Budget.unlimited());
+    List<Job> started = started(StateMachine.apply(free, plan.toCommand(run.now())).next(), plan);
+    return !started.isEmpty()
+        && started.stream().allMatch(one -> one.liftedLimits() == 0)
+        && exceeded(state, run.now(), started).isEmpty();
+  }
+
+  /** True if the job starts once it names only one of its partitions and QOS. */
+  private boolean startsWithFewerChoices(Job job) {
+    if (job.request().partitions().size() == 1 && !JobQos.isList(job.request().qos())) {
+      return false;
+    }
+    ClusterState state = QueueRun.alone(run.state(), job);
+    for (PartitionName partition : job.request().partitions()) {
+      for (Job one : JobQos.each(state, job)) {
+        Job.Builder narrow = one.toBuilder().partition(partition);
+        narrow.request(job.request().toBuilder().partitions(List.of(partition)).qos(null).build());
+        if (!Scheduler.plan(state.with(narrow.build()), run.now(), Budget.unlimited())
+            .starts()
+            .isEmpty()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private ClusterState withoutQueue() {
+    ClusterState state = run.state();
+    for (Job job : run.state().pendingJobs()) {
+      SignalJob.Builder cancel = SignalJob.builder().time(run.now()).caller(Fixture.ROOT);
+      cancel.jobId(job.id()).signal(SignalNumbers.SIGKILL);
+      state = StateMachine.apply(state, cancel.build()).next();
+    }
+    return state;
+  }
+
+  private static void assertNothingCounts(ClusterState state) {
+    StateIndex index = state.index();
+    for (JobSums sums : List.of(index.unfinished(), index.ageing(), index.running())) {
+      assertEquals(JobSums.NONE, sums);
+    }
+    assertTrue(index.holdings().isEmpty(), "nodes are held");
+    assertTrue(index.licenses().isEmpty(), "licenses are held");
+    assertTrue(index.dependents().isEmpty(), "jobs are awaited");
+    assertTrue(index.arrays().counts().values().stream().allMatch(one -> one.open() == 0));
+  }
+}

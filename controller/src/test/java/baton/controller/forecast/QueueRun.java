@@ -1,0 +1,122 @@
+package baton.controller.forecast;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
+import baton.controller.scheduler.Scheduler;
+import baton.protocol.type.JobId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/** Runs a fixture's queue on an {@link IdealCluster} until nothing more starts. */
+final class QueueRun {
+  private static final Duration WEEK = Duration.ofDays(7);
+
+  /** Planned starts that may pass in a row without any start. */
+  private static final int MOST_DELAYS = 6;
+
+  /** Sees each plan, and the state before it is applied. */
+  interface Observer {
+    void planned(ClusterState state, Instant now, Plan plan);
+  }
+
+  private final IdealCluster cluster;
+  private final Observer observer;
+
+  private QueueRun(Fixture fixture, Observer observer) {
+    Work unlimited = new Work(Long.MAX_VALUE / 2, () -> true);
+    this.cluster =
+        new IdealCluster(fixture.state(), fixture.now(), ZoneOffset.UTC, unlimited, Timing.EXACT);
+    this.observer = observer;
+  }
+
+  static QueueRun of(Fixture fixture) {
+    return of(fixture, (state, now, plan) -> {});
+  }
+
+  static QueueRun of(Fixture fixture, Observer observer) {
+    QueueRun run = new QueueRun(fixture, observer);
+    run.followPlans();
+    // as in slurmctld, a component keeps idle nodes while another waits for a reservation's end
+    run.cluster.advance(run.now().plus(WEEK), run.schedule());
+    run.followPlans();
+    return run;
+  }
+
+  ClusterState state() {
+    return cluster.state();
+  }
+
+  Instant now() {
+    return cluster.now();
+  }
+
+  private void followPlans() {
+    int delays = 0;
+    for (List<Job> running = schedule();
+        delays < MOST_DELAYS || !running.isEmpty();
+        running = schedule()) {
+      delays = running.isEmpty() ? delays + 1 : 0;
+      Instant next = running.isEmpty() ? nextPlannedStart() : now();
+      if (delays > 1 && next.equals(now().plus(WEEK))) {
+        return; // nothing is planned, and waiting has not helped
+      }
+      cluster.advance(next.plusSeconds(1), running);
+    }
+  }
+
+  /** Plans once, and returns the running jobs. */
+  private List<Job> schedule() {
+    cluster.settle();
+    Plan plan = Scheduler.plan(state(), now(), Budget.unlimited());
+    observer.planned(state(), now(), plan);
+    cluster.apply(plan.toCommand(now()));
+    cluster.settle();
+    return jobs(JobState.RUNNING);
+  }
+
+  private Instant nextPlannedStart() {
+    return jobs(JobState.PENDING).stream()
+        .map(Job::expectedStart)
+        .filter(Objects::nonNull)
+        .filter(now()::isBefore)
+        .min(Comparator.naturalOrder())
+        .orElse(now().plus(WEEK));
+  }
+
+  boolean startsAlone(Job job) {
+    return !planAlone(job).starts().isEmpty();
+  }
+
+  Plan planAlone(Job job) {
+    return Scheduler.plan(alone(state(), job), now(), Budget.unlimited());
+  }
+
+  /** The state without other pending jobs. */
+  static ClusterState alone(ClusterState state, Job job) {
+    ClusterState left = state;
+    for (Job other : state.pendingJobs()) {
+      if (!other.id().equals(job.id()) && !HetGroups.areTogether(job, other)) {
+        left = left.without(other.id());
+      }
+    }
+    return left;
+  }
+
+  List<JobId> pending(Predicate<Job> which) {
+    return jobs(JobState.PENDING).stream().filter(which).map(Job::id).toList();
+  }
+
+  private List<Job> jobs(JobState wanted) {
+    return state().jobs().values().stream().filter(job -> job.state() == wanted).toList();
+  }
+}
