@@ -193,7 +193,7 @@ final class HetBackfill {
   /** slurmctld counts components by priority, and blames the first that exceeds a limit. */
   private Exceeded exceeded(List<HetPlacement.ComponentStart> found, JobReason limit) {
     List<StartLimits.Start> order = new ArrayList<>(asStarts(found));
-    order.sort(Comparator.comparingLong(one -> -one.job().priority()));
+    order.sort(Comparator.comparingLong(one -> -run.priority(one.job())));
     int count = 1;
     while (count < order.size() && limits.refusalTogether(order.subList(0, count)) != limit) {
       count++;
@@ -351,7 +351,7 @@ final class HetBackfill {
   /** In the order in which slurmctld's backfill examines them. */
   private List<Job> ranked(List<Job> components) {
     List<Job> ranked = new ArrayList<>(components);
-    ranked.sort(Comparator.comparingInt(this::tier).thenComparingLong(Job::priority).reversed());
+    ranked.sort(Comparator.comparingInt(this::tier).thenComparingLong(run::priority).reversed());
     return ranked;
   }
 

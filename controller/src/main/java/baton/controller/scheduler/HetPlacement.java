@@ -13,12 +13,12 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.limit.WallLimits;
-import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
+import baton.controller.scheduler.queue.TurnPriorities;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,12 +65,14 @@ final class HetPlacement {
   private final Instant now;
   private final ExtraFilter extra;
   private final PartitionFilter partitionFilter;
+  private final TurnPriorities priorities;
 
   HetPlacement(ClusterState snapshot, Instant now, PartitionFilter partitionFilter) {
     this.snapshot = snapshot;
     this.now = now;
     this.extra = new ExtraFilter(snapshot);
     this.partitionFilter = partitionFilter;
+    this.priorities = new TurnPriorities(snapshot, now);
   }
 
   ClusterConfig config() {
@@ -145,11 +147,13 @@ final class HetPlacement {
     return job;
   }
 
-  /** The partitions that admit a component. Of several, only those that can run it, if any can. */
+  /**
+   * The partitions that admit a component, in the order in which it tries them. Of several, only
+   * those that can run it, if any can.
+   */
   List<Partition> partitionsOf(Job job) {
     List<Partition> admitting =
-        TierOrder.tried(job).stream()
-            .map(name -> JobQueue.partition(snapshot, job, name))
+        priorities.partitions(job).stream()
             .filter(partition -> partitionFilter.of(job, partition) == null)
             .toList();
     if (admitting.size() < 2) {
@@ -254,8 +258,13 @@ final class HetPlacement {
   private Comparator<Job> queueOrder() {
     return Comparator.comparing((Job job) -> job.request().reservation() != null)
         .thenComparingInt(this::highestTier)
-        .thenComparingLong(Job::priority)
+        .thenComparingLong(this::priority)
         .reversed();
+  }
+
+  /** The priority with which a component has its first turn. */
+  long priority(Job component) {
+    return priorities.first(component);
   }
 
   private int highestTier(Job job) {

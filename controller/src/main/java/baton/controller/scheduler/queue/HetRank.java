@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
 /** The tier and priority that all components of a heterogeneous job share under bf_hetjob_prio. */
 record HetRank(int tier, long priority) {
   /** Empty if each component has its own rank. */
-  static Optional<HetRank> of(ClusterState snapshot, Job component) {
+  static Optional<HetRank> of(ClusterState snapshot, TurnPriorities turns, Job component) {
     ToLongFunction<LongSummaryStatistics> rule = rule(snapshot.config());
     if (rule == null) {
       return Optional.empty();
@@ -23,7 +23,7 @@ record HetRank(int tier, long priority) {
     for (Job job : HetGroups.withOthers(snapshot, component)) {
       for (Partition partition : JobQueue.byTier(snapshot, job)) {
         tiers.accept(partition.priorityTier());
-        priorities.accept(job.priority());
+        priorities.accept(turns.in(job, partition));
       }
     }
     return tiers.getCount() == 0

@@ -16,7 +16,6 @@ import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.priority.FifoOrder;
-import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.select.ExpectedTimes;
@@ -110,8 +109,7 @@ public final class JobQueue {
    */
   public static List<Entry> of(
       ClusterState snapshot, Collection<Job> jobs, Instant now, Failures failures) {
-    Multifactor factors =
-        Multifactor.isConfigured(snapshot.config()) ? Multifactor.of(snapshot) : null;
+    TurnPriorities priorities = new TurnPriorities(snapshot, now);
     boolean fifo = FifoOrder.applies(snapshot);
     MagneticReservations magnetic = fifo ? null : MagneticReservations.of(snapshot);
     ExtraFilter extra = new ExtraFilter(snapshot);
@@ -119,7 +117,7 @@ public final class JobQueue {
     for (Job job : jobs) {
       int before = waiting.size();
       try {
-        addTurns(waiting, snapshot, factors, magnetic, job, now);
+        addTurns(waiting, snapshot, priorities, magnetic, job, now);
         if (ExtraFilter.concerns(snapshot, job)) {
           waiting.subList(before, waiting.size()).replaceAll(turn -> turn.narrowed(extra));
         }
@@ -159,7 +157,7 @@ public final class JobQueue {
   private static void addTurns(
       List<Entry> waiting,
       ClusterState snapshot,
-      Multifactor factors,
+      TurnPriorities priorities,
       MagneticReservations magnetic,
       Job job,
       Instant now) {
@@ -170,21 +168,16 @@ public final class JobQueue {
     Objects.requireNonNull(first(job));
     Objects.requireNonNull(job.submitTime());
     if (HetGroups.isComponent(job)) {
-      ofComponent(snapshot, job).ifPresent(waiting::add);
+      ofComponent(snapshot, priorities, job).ifPresent(waiting::add);
       return;
     }
     List<PartitionName> names = withItsNodes(snapshot, job);
     List<Job> each = JobQos.each(snapshot, job);
-    boolean differ = job.request().partitions().size() * each.size() > 1 && factors != null;
-    boolean fixed = job.priority() == 0 || job.prioritySetByAdmin();
     for (PartitionName name : names) {
       for (Job choice : each) {
         Job one = WallLimits.under(snapshot, job, choice.qosId(), name);
         Partition partition = partition(snapshot, one, name);
-        long priority = job.priority();
-        if (differ && !fixed) {
-          priority = factors.priority(one, partition, now);
-        }
+        long priority = priorities.in(one, partition, each.size());
         if (partition != null && magnetic != null && !magnetic.isEmpty()) {
           for (Job drawn : magnetic.drawn(one, now.plus(RequestShape.time(one, partition)))) {
             add(waiting, drawn, drawn, name, partition, priority);
@@ -291,16 +284,17 @@ public final class JobQueue {
     return job.toBuilder().request(job.request().toBuilder().features(prefer).build()).build();
   }
 
-  /** A component has its turn with the partition of the highest tier. */
-  private static Optional<Entry> ofComponent(ClusterState snapshot, Job job) {
+  /** A component has its turn with the partition where it ranks highest. */
+  private static Optional<Entry> ofComponent(
+      ClusterState snapshot, TurnPriorities priorities, Job job) {
     Entry best = null;
     for (PartitionName name : TierOrder.tried(job)) {
       Partition partition = partition(snapshot, job, name);
-      Entry entry = new Entry(job, job, false, name, partition, job.priority());
-      best = best == null || entry.tier() > best.tier() ? entry : best;
+      Entry entry = new Entry(job, job, false, name, partition, priorities.in(job, partition));
+      best = best == null || compare(entry, best) < 0 ? entry : best;
     }
     return Optional.ofNullable(best)
-        .map(own -> HetRank.of(snapshot, job).map(own::ranked).orElse(own));
+        .map(own -> HetRank.of(snapshot, priorities, job).map(own::ranked).orElse(own));
   }
 
   /** Tasks of an array stand together, those without a record of their own last. */
