@@ -185,6 +185,14 @@ final class PendingReasons {
     if (stage == Stage.TOO_FEW_NODES && !stays) {
       return nodesNotLeft(partition);
     }
+    // a new job has met the lists at its submission, before its nodes were missed
+    if (stage == Stage.SKIPPED
+        && !stays
+        && !isNew(job)
+        && (NodeSelector.misses(pool, entry.asked(), partition)
+            || !isToldBehindOthers(entry, exclusion, backfill))) {
+      return new Shown(job.reason(), job.stateDescription());
+    }
     return exclusion.text() == null ? null : new Shown(exclusion.reason(), exclusion.text());
   }
 

@@ -15,6 +15,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.protocol.type.JobId;
 import java.util.List;
@@ -110,6 +111,34 @@ final class ExcludedJobsTest {
     limited.partition(main -> main.allowGroups("staff"));
     assertEquals(JobReason.NODE_NOT_AVAILABLE, reason(id));
     assertEquals(text, cluster.job(id).stateDescription());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, 1", "24.11, 2", "26.05, 2"})
+  void aJobThatMissesANamedNodeLearnsOfAllowGroupsOnlyOnceItIsBack(String release, int nodes) {
+    cluster.configure(config -> config.release(release).accountingStorageEnforce(0));
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    JobId id = scheduled(Fixture.batch().minNodes(nodes).minCpus(nodes).requiredNodes("n1"));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, reason(id));
+    String text = cluster.job(id).stateDescription();
+    limited.partition(main -> main.allowGroups("staff"));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, reason(id));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, reason(id));
+    assertEquals(text, cluster.job(id).stateDescription());
+
+    cluster.setNode(NodeName.of("n1"), NodeFlag.UNDRAIN.bit());
+    cluster.register(NodeName.of("n1"), told -> told);
+    assertEquals(JobReason.PARTITION_CONFIG, reason(id));
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+  }
+
+  @Test
+  void aDeniedQosReplacesTheReasonOfAMissingNamedNode() {
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    JobId id = scheduled(Fixture.batch().requiredNodes("n1"));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, reason(id));
+    limited.partition(main -> main.denyQos("normal"));
+    assertEquals(JobReason.QOS_NOT_ALLOWED, reason(id));
   }
 
   @Test
