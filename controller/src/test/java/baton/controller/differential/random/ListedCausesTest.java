@@ -42,6 +42,55 @@ final class ListedCausesTest {
   }
 
   @Test
+  void anOutageExcusesAHoldOnlyIfNobodyHasAskedForOne() throws IOException {
+    Results start = earlyStart("24.11", "JobHeldAdmin");
+    String steps = "a = %s sbatch x;event user alice missing;%s";
+    assertTrue(start.passAfter(steps.formatted("alice", "")));
+    assertFalse(start.passAfter(steps.formatted("bob", "")));
+    assertFalse(start.passAfter(steps.formatted("alice", "root scontrol hold {a}")));
+    assertFalse(start.passAfter(steps.formatted("alice", "event user alice back")));
+  }
+
+  @Test
+  void anEndlessReservationExcusesAStartOnlyIfItLeavesOneNode() throws IOException {
+    String others = ";{b}+0|PENDING||Resources;{b}+1|PENDING||Resources;{c}|RUNNING|n1|None";
+    Results start =
+        new Results(
+            "24.11", STATES + "PENDING||Priority" + others, STATES + "RUNNING|n1|None" + others);
+    String steps =
+        "root scontrol create ReservationName=one StartTime=now Duration=%s Users=bob;"
+            + "c = alice sbatch x;b = alice sbatch -n1 : -n2 x;a = alice sbatch x";
+    assertTrue(start.passAfter(steps.formatted("UNLIMITED Nodes=n2,n3")));
+    assertFalse(start.passAfter(steps.formatted("UNLIMITED Nodes=n2")));
+    assertFalse(start.passAfter(steps.formatted("45 Nodes=n2,n3")));
+  }
+
+  @Test
+  void aJobThatLacksNodesExcusesAStartOnlyIfItsOwnerIsExcluded() throws IOException {
+    String other = ";{b}|PENDING||Nodes required for job are DOWN";
+    Results start =
+        new Results(
+            "24.11", STATES + "PENDING||Priority" + other, STATES + "RUNNING|n2|None" + other);
+    String steps =
+        "b = bob sbatch --partition=long x;root scontrol update PartitionName=%s;a = bob sbatch x";
+    assertTrue(start.passAfter(steps.formatted("long AllowGroups=alice")));
+    assertFalse(start.passAfter(steps.formatted("long AllowGroups=bob")));
+    assertFalse(start.passAfter(steps.formatted("short AllowGroups=alice")));
+  }
+
+  @Test
+  void onlyAnUndoneChangeExcusesALateRelease() throws IOException {
+    Results release =
+        new Results("24.11", STATES + "PENDING||BadConstraints", STATES + "PENDING||Resources");
+    String job = "a = bob sbatch x;";
+    String change = "root scontrol update PartitionName=main MaxCPUsPerSocket=1;";
+    assertTrue(release.passAfter(job + change + "event reconfigure"));
+    assertFalse(release.passAfter(job + change));
+    assertFalse(release.passAfter(job + "event reconfigure"));
+    assertFalse(release.passAfter(job + change + "event reconfigure;" + change));
+  }
+
+  @Test
   void overcommitExcusesAStartOnlyInTheExclusivePartition() throws IOException {
     Results start = earlyStart("24.11", "Resources");
     String steps =
