@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The turns of heterogeneous jobs. All components start at one moment, each in a partition of its
@@ -269,6 +270,10 @@ final class HetBackfill {
     boolean reserves = limits.mayReserve(component);
     BackfillSchedule.Together found =
         places.together(run, components, reserves && !preempts, schedule);
+    // Places that depended on preemptable jobs would move into the room that others clear.
+    Function<List<Job>, BackfillSchedule> outlook =
+        jobs -> preempts ? preemptions.outlook(jobs, run::partitionsOf).orElse(schedule) : schedule;
+    Function<Job, BackfillSchedule> views = job -> outlook.apply(List.of(job));
     if (found != null && !found.start().isAfter(now)) {
       if (start(found.places())) {
         places.countStart();
@@ -279,30 +284,32 @@ final class HetBackfill {
       tell(answer);
       if (!limits.blocksPartition(component)) {
         // a low age or priority only rules out slots that begin later
-        reserveOneByOne(components, schedule, now);
+        reserveOneByOne(components, views, now);
       }
     } else if (preempts) {
-      // Places that depended on preemptable jobs would move into the room that others clear.
-      BackfillSchedule view = preemptions.outlook(components, run::partitionsOf).orElse(schedule);
-      reserve(answer, places.together(run, components, true, view), view);
+      reserve(answer, places.together(run, components, true, outlook.apply(components)), views);
     } else {
-      reserve(answer, found, schedule);
+      reserve(answer, found, views);
     }
   }
 
   private void reserve(
-      HetPlacement.Attempt answer, BackfillSchedule.Together found, BackfillSchedule view) {
+      HetPlacement.Attempt answer,
+      BackfillSchedule.Together found,
+      Function<Job, BackfillSchedule> views) {
     if (found == null) {
       tell(answer);
-      reserveOneByOne(answer.components(), view, Instant.MAX);
+      reserveOneByOne(answer.components(), views, Instant.MAX);
     } else {
-      keep(found, answer, view);
+      keep(found, answer, views);
     }
   }
 
   /** Keeps later places, unless a limit forbids them. */
   private void keep(
-      BackfillSchedule.Together found, HetPlacement.Attempt answer, BackfillSchedule view) {
+      BackfillSchedule.Together found,
+      HetPlacement.Attempt answer,
+      Function<Job, BackfillSchedule> views) {
     JobReason limit = limits.refusalTogether(asStarts(found.places()));
     if (limit != null) {
       tellLimit(found.places(), limit);
@@ -316,7 +323,7 @@ final class HetBackfill {
         tell(place.job(), reason, null, null); // it cannot preempt yet
       }
     }
-    reserveOneByOne(answer.components(), view, found.start().minusNanos(1));
+    reserveOneByOne(answer.components(), views, found.start().minusNanos(1));
     for (HetPlacement.ComponentStart place : found.places()) {
       schedule.keep(place.job(), place.partition(), place.allocation(), found.start());
     }
@@ -326,10 +333,13 @@ final class HetBackfill {
    * Like slurmctld, keeps each component's own earliest nodes, by rank, up to the first component
    * that has none by {@code last}. Unlike there, a job keeps nothing if it would not start even on
    * idle nodes, without those that are reserved for good.
+   *
+   * @param views the schedule without the jobs that a component may preempt
    */
-  private void reserveOneByOne(List<Job> components, BackfillSchedule view, Instant last) {
+  private void reserveOneByOne(
+      List<Job> components, Function<Job, BackfillSchedule> views, Instant last) {
     List<Job> ranked = ranked(components);
-    if (ownPlace(ranked.get(0), view, now, last) == null) {
+    if (ownPlace(ranked.get(0), views.apply(ranked.get(0)), now, last) == null) {
       return;
     }
     List<HetPlacement.ComponentStart> idle =
@@ -339,7 +349,7 @@ final class HetBackfill {
     }
     Instant from = now;
     for (Job job : ranked) {
-      BackfillSchedule.PlannedStart place = ownPlace(job, view, from, last);
+      BackfillSchedule.PlannedStart place = ownPlace(job, views.apply(job), from, last);
       if (place == null) {
         return;
       }

@@ -269,6 +269,19 @@ class NeedlessVictimsTest {
     assertStarts(JobId.of(4), first);
   }
 
+  /** Only the first component may preempt. It would reserve n1 as soon as the victim had gone. */
+  @Test
+  void noJobClearsANodeThatAComponentInFrontWouldReserve() {
+    site(3);
+    JobId low = site.planned(job("low", 4).timeLimitMinutes(120));
+    site.planned(job("high", 4).timeLimitMinutes(10));
+    site.planned(job("high", 4));
+    site.submitTogether(job("high", 8).excludedNodes("n3"), job("low", 4));
+    site.planned(job("high", 4).timeLimitMinutes(30));
+    assertEquals(List.of(), site.victims());
+    assertStarts(site.planned(job("high", 4).timeLimitMinutes(5)), low);
+  }
+
   @Test
   void underGangAPreemptorWaitsForItsVictims() {
     site(3, "Licenses=a:1", RECLAIM);
