@@ -74,12 +74,10 @@ final class Misfits {
     return lines;
   }
 
-  /** A GRES that is not consumed counts as unlimited. */
+  /** A GRES that is not consumed counts as unlimited, but small enough to add up over nodes. */
   static long count(Gres gres, GresKind kind) {
-    return gres.amounts().entrySet().stream()
-        .filter(one -> kind.includes(one.getKey()))
-        .mapToLong(one -> one.getValue().isUncounted() ? Integer.MAX_VALUE : one.getValue().count())
-        .sum();
+    long count = gres.count(kind::includes);
+    return count == Long.MAX_VALUE ? Integer.MAX_VALUE : count;
   }
 
   private static long most(List<Node> nodes, ToLongFunction<Node> amount) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /**
  * Generic resources of one node: what it offers, what is left, or what somebody holds. Immutable.
@@ -26,6 +27,20 @@ public record Gres(Map<GresKind, GresAmount> amounts) {
 
   public GresAmount of(GresKind kind) {
     return amounts.getOrDefault(kind, GresAmount.NONE);
+  }
+
+  /** The sum over some kinds. Long.MAX_VALUE if one of them is not consumed. */
+  public long count(Predicate<GresKind> kinds) {
+    long sum = 0;
+    for (Map.Entry<GresKind, GresAmount> one : amounts.entrySet()) {
+      if (kinds.test(one.getKey())) {
+        if (one.getValue().isUncounted()) {
+          return Long.MAX_VALUE;
+        }
+        sum += one.getValue().count();
+      }
+    }
+    return sum;
   }
 
   /** The devices of one resource, of all its types. */

@@ -72,6 +72,12 @@ public record GresNeed(
         Math.max(perJob, perNode * nodes), Math.max(perSocket * nodes * sockets, perTask * tasks));
   }
 
+  /** How much each of a job's nodes has of it at least. */
+  public long onEachNode(JobRequest job) {
+    long ofTasks = perTask * Math.max(1, job.tasksPerNode());
+    return Math.max(Math.max(1, ofTasks), Math.max(perNode, perSocket));
+  }
+
   /** True if there are to be none, as {@code --gres=gpu:0} has it. */
   boolean isNothing() {
     return isWithoutCount() && cpusEach == 0 && memoryMiBEach == 0;

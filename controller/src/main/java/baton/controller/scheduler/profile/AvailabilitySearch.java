@@ -2,6 +2,7 @@ package baton.controller.scheduler.profile;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * When some nodes may have enough left, and which of them: where it says no, that is certain. It
@@ -11,8 +12,7 @@ public final class AvailabilitySearch {
   private static final int NEVER_COUNTED = -1;
 
   private final long[] among;
-  private final Shortage cores;
-  private final Shortage memory;
+  private final Shortage[] shortages;
   private final int[] counts;
   private final int[] countedAt;
   private final EarliestStartCache earliest;
@@ -20,12 +20,11 @@ public final class AvailabilitySearch {
   private BitSet free;
 
   /** What was asked, and how much had been taken until then. */
-  private record Question(int from, int until, int ofCores, int ofMemory) {}
+  private record Question(int from, int until, int additions) {}
 
-  AvailabilitySearch(BitSet among, int slots, Shortage cores, Shortage memory) {
+  AvailabilitySearch(BitSet among, int slots, List<Shortage> shortages) {
     this.among = among.toLongArray();
-    this.cores = cores;
-    this.memory = memory;
+    this.shortages = shortages.toArray(Shortage[]::new);
     this.counts = new int[slots];
     this.countedAt = new int[slots];
     this.earliest = new EarliestStartCache(slots);
@@ -75,7 +74,10 @@ public final class AvailabilitySearch {
     if (counts[slot] < nodes) {
       return false;
     }
-    int changes = cores.changesOf(slot) + memory.changesOf(slot);
+    int changes = 0;
+    for (Shortage shortage : shortages) {
+      changes += shortage.changesOf(slot);
+    }
     int since = changes - countedAt[slot];
     // each change may have taken one of them
     if (countedAt[slot] != NEVER_COUNTED && counts[slot] - since >= nodes) {
@@ -93,7 +95,20 @@ public final class AvailabilitySearch {
   }
 
   private long open(int slot, int word) {
-    return among[word] & ~(cores.word(slot, word) | memory.word(slot, word));
+    long open = among[word];
+    for (Shortage shortage : shortages) {
+      open &= ~shortage.word(slot, word);
+    }
+    return open;
+  }
+
+  private boolean isShort(int node, int from, int until) {
+    for (Shortage shortage : shortages) {
+      if (shortage.isShort(node, from, until)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Of 64 nodes those that may have enough left in all of these slots. */
@@ -101,7 +116,7 @@ public final class AvailabilitySearch {
     long free = open(from, word);
     for (long left = free; left != 0; left &= left - 1) {
       int node = word * Long.SIZE + Long.numberOfTrailingZeros(left);
-      if (cores.isShort(node, from, until) || memory.isShort(node, from, until)) {
+      if (isShort(node, from, until)) {
         free ^= Long.lowestOneBit(left);
       }
     }
@@ -120,7 +135,11 @@ public final class AvailabilitySearch {
   /** The nodes that may have enough left in all of these slots; not to be changed. */
   public BitSet free(int from, int until) {
     // for one job it is asked several times
-    Question question = new Question(from, until, cores.additions(), memory.additions());
+    int additions = 0;
+    for (Shortage shortage : shortages) {
+      additions += shortage.additions();
+    }
+    Question question = new Question(from, until, additions);
     if (!question.equals(asked)) {
       long[] found = new long[among.length];
       for (int word = 0; word < found.length; word++) {

@@ -1,14 +1,26 @@
 package baton.controller.scheduler.profile;
 
+import baton.controller.model.resource.GresKind;
+
 /**
  * The least that a job needs of each of its nodes, and of how many.
  *
  * @param nodes how many nodes
  * @param cores cores that must be left there
  * @param memoryMiB memory that must be left there
+ * @param kind the one generic resource that is counted; null for none
+ * @param gres how much of it must be left there
  */
-public record NodeDemand(int nodes, int cores, long memoryMiB) {
+public record NodeDemand(int nodes, int cores, long memoryMiB, GresKind kind, long gres) {
+  public NodeDemand(int nodes, int cores, long memoryMiB) {
+    this(nodes, cores, memoryMiB, null, 0);
+  }
+
   public NodeDemand withNodes(int count) {
-    return new NodeDemand(count, cores, memoryMiB);
+    return new NodeDemand(count, cores, memoryMiB, kind, gres);
+  }
+
+  public NodeDemand withGres(GresKind counted, long least) {
+    return new NodeDemand(nodes, cores, memoryMiB, counted, least);
   }
 }

@@ -10,25 +10,28 @@ final class NodeProfile {
   private int[] begin = new int[FEW];
   private int[] cores = new int[FEW];
   private long[] memoryMiB = new long[FEW];
+  private long[] gres = new long[FEW];
 
-  NodeProfile(int allCores, long allMemoryMiB) {
+  NodeProfile(int allCores, long allMemoryMiB, long allGres) {
     cores[0] = allCores;
     memoryMiB[0] = allMemoryMiB;
+    gres[0] = allGres;
   }
 
   /** What a step says. */
   @FunctionalInterface
   interface Step {
-    void tell(int from, int until, int cores, long memoryMiB);
+    void tell(int from, int until, int cores, long memoryMiB, long gres);
   }
 
   /** Takes something away from one slot until another. */
-  void take(int from, int until, int takenCores, long takenMiB) {
+  void take(int from, int until, int takenCores, long takenMiB, long takenGres) {
     int first = cut(from);
     int end = cut(until);
     for (int i = first; i < end; i++) {
       cores[i] -= takenCores;
       memoryMiB[i] -= takenMiB;
+      gres[i] -= takenGres;
     }
   }
 
@@ -37,7 +40,7 @@ final class NodeProfile {
     for (int i = 0; i < size && begin[i] < until; i++) {
       int end = i + 1 < size ? begin[i + 1] : until;
       if (end > from) {
-        told.tell(Math.max(begin[i], from), Math.min(end, until), cores[i], memoryMiB[i]);
+        told.tell(Math.max(begin[i], from), Math.min(end, until), cores[i], memoryMiB[i], gres[i]);
       }
     }
   }
@@ -55,7 +58,11 @@ final class NodeProfile {
 
   /** A step's cores, or 0 if it has less than a job needs of each node. */
   int usableCores(int step, NodeDemand need) {
-    return cores[step] >= need.cores() && memoryMiB[step] >= need.memoryMiB() ? cores[step] : 0;
+    return cores[step] >= need.cores()
+            && memoryMiB[step] >= need.memoryMiB()
+            && gres[step] >= need.gres()
+        ? cores[step]
+        : 0;
   }
 
   int endOf(int step) {
@@ -75,13 +82,16 @@ final class NodeProfile {
       begin = Arrays.copyOf(begin, 2 * size);
       cores = Arrays.copyOf(cores, 2 * size);
       memoryMiB = Arrays.copyOf(memoryMiB, 2 * size);
+      gres = Arrays.copyOf(gres, 2 * size);
     }
     System.arraycopy(begin, at, begin, at + 1, size - at);
     System.arraycopy(cores, at, cores, at + 1, size - at);
     System.arraycopy(memoryMiB, at, memoryMiB, at + 1, size - at);
+    System.arraycopy(gres, at, gres, at + 1, size - at);
     begin[at] = slot;
     cores[at] = cores[at - 1];
     memoryMiB[at] = memoryMiB[at - 1];
+    gres[at] = gres[at - 1];
     size++;
     return at;
   }

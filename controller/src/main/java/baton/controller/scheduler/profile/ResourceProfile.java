@@ -2,6 +2,7 @@ package baton.controller.scheduler.profile;
 
 import baton.controller.rules.LruCache;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -10,17 +11,21 @@ import java.util.function.Supplier;
 
 /**
  * What is left of every node over the time that a plan looks ahead. It knows amounts alone, and is
- * asked before anybody looks at who holds what. Each resource that is counted has a table here.
- * Lives within one planning.
+ * asked before anybody looks at who holds what. Each resource that is counted has a table here. Of
+ * the generic resources, a profile counts only one. Lives within one planning.
  */
 public final class ResourceProfile {
   /** A search takes up to about 100 kB at 10,000 nodes. */
   private static final int MAX_SEARCHES = 512;
 
+  /** A node's few GPUs decide so much that each of their counts gets a table. */
+  public static final long MOST_EXACT_GRES = 8;
+
   private final Slots slots;
   private final NodeProfile[] nodes;
   private final Map<Integer, Shortage> ofCores = new HashMap<>();
   private final Map<Long, Shortage> ofMemory = new HashMap<>();
+  private final Map<Long, Shortage> ofGres = new HashMap<>();
   private final LruCache<Key, AvailabilitySearch> outlooks = new LruCache<>(MAX_SEARCHES);
   private final LruCache<GroupKey, GroupSearch> groupSearches = new LruCache<>(MAX_SEARCHES);
 
@@ -37,13 +42,13 @@ public final class ResourceProfile {
     }
   }
 
-  private record Key(Region region, int cores, long memoryMiB) {}
+  private record Key(Region region, int cores, long memoryMiB, long gres) {}
 
   private record GroupKey(Region region, NodeDemand need, long totalCores) {}
 
   @FunctionalInterface
   private interface Lack {
-    boolean isAt(int cores, long memoryMiB);
+    boolean isAt(int cores, long memoryMiB, long gres);
   }
 
   public ResourceProfile(Slots slots, int nodeCount) {
@@ -56,27 +61,28 @@ public final class ResourceProfile {
   }
 
   /** A node that nobody uses; before anything else is said of it. */
-  public void add(int node, int cores, long memoryMiB) {
-    nodes[node] = new NodeProfile(cores, memoryMiB);
+  public void add(int node, int cores, long memoryMiB, long gres) {
+    nodes[node] = new NodeProfile(cores, memoryMiB, gres);
   }
 
   /** Takes something of a node. A slot that is free for a part of its time counts as free. */
-  public void take(int node, Instant from, Instant until, int cores, long memoryMiB) {
+  public void take(int node, Instant from, Instant until, int cores, long memoryMiB, long gres) {
     int first = slots.from(from);
     int end = slots.at(until);
     if (first >= end) {
       return;
     }
-    nodes[node].take(first, end, cores, memoryMiB);
+    nodes[node].take(first, end, cores, memoryMiB, gres);
     if (ofCores.isEmpty()) {
       return;
     }
     nodes[node].tell(
         first,
         end,
-        (begin, stop, coresLeft, memoryLeft) -> {
+        (begin, stop, coresLeft, memoryLeft, gresLeft) -> {
           ofCores.forEach((least, table) -> note(coresLeft < least, table, node, begin, stop));
           ofMemory.forEach((least, table) -> note(memoryLeft < least, table, node, begin, stop));
+          ofGres.forEach((least, table) -> note(gresLeft < least, table, node, begin, stop));
         });
   }
 
@@ -91,14 +97,21 @@ public final class ResourceProfile {
     // powers of two make few tables, and never ask for more than is needed
     int cores = Integer.highestOneBit(need.cores());
     long memoryMiB = Long.highestOneBit(need.memoryMiB());
+    long gres = need.gres() <= MOST_EXACT_GRES ? need.gres() : Long.highestOneBit(need.gres());
     return outlooks.get(
-        new Key(region, cores, memoryMiB),
+        new Key(region, cores, memoryMiB, gres),
         () ->
-            new AvailabilitySearch(
-                region.nodes(),
-                slots.count(),
-                ofCores.computeIfAbsent(cores, least -> table((c, m) -> c < least)),
-                ofMemory.computeIfAbsent(memoryMiB, least -> table((c, m) -> m < least))));
+            new AvailabilitySearch(region.nodes(), slots.count(), tables(cores, memoryMiB, gres)));
+  }
+
+  private List<Shortage> tables(int cores, long memoryMiB, long gres) {
+    List<Shortage> tables = new ArrayList<>();
+    tables.add(ofCores.computeIfAbsent(cores, least -> table((c, m, g) -> c < least)));
+    tables.add(ofMemory.computeIfAbsent(memoryMiB, least -> table((c, m, g) -> m < least)));
+    if (gres > 0) {
+      tables.add(ofGres.computeIfAbsent(gres, least -> table((c, m, g) -> g < least)));
+    }
+    return tables;
   }
 
   /**
@@ -133,8 +146,8 @@ public final class ResourceProfile {
         nodes[node].tell(
             0,
             slots.count(),
-            (from, until, cores, memoryMiB) -> {
-              if (lack.isAt(cores, memoryMiB)) {
+            (from, until, cores, memoryMiB, gres) -> {
+              if (lack.isAt(cores, memoryMiB, gres)) {
                 table.begin(node, from, until);
               }
             });

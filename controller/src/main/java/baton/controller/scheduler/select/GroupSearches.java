@@ -75,7 +75,7 @@ final class GroupSearches {
         || !GresRequest.asksForNothing(request)) {
       return null;
     }
-    NodeDemand need = NodeSelector.need(nodes, request, partition);
+    NodeDemand need = NodeDemands.forStart(nodes, request, partition);
     GroupSearch groups =
         mayDropSmallNodes(request, need) ? null : of(nodes, profile, request, partition, need);
     if (groups == null) {

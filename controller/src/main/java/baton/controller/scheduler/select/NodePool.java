@@ -248,13 +248,13 @@ public final class NodePool {
                 .isPresent());
   }
 
-  private PlannedNodes.Outlook outlook(JobRequest request, Partition partition) {
+  private PlannedNodes.Outlook outlook(JobRequest request, Partition partition, NodeDemand need) {
     boolean shares =
         nodes.rules.wholeNodes()
             ? LinearFit.jobsPerNode(request, partition) > 1
             : NodeOffers.sharesCores(this, request, partition);
     return new PlannedNodes.Outlook(
-        entersReservations(request), absent, shares ? Gang.rows(partition) : 1);
+        entersReservations(request), absent, shares ? Gang.rows(partition) : 1, need.kind());
   }
 
   private static boolean entersReservations(JobRequest request) {
@@ -325,7 +325,7 @@ public final class NodePool {
     ResourceProfile.Region region = nodes.region(request, partition);
     boolean ignoresProfile = nodes.exhaustive || overlap != null;
     ResourceProfile ahead =
-        isIdle() || ignoresProfile ? null : nodes.knownProfile(outlook(request, partition));
+        isIdle() || ignoresProfile ? null : nodes.knownProfile(outlook(request, partition, need));
     BitSet open = region.nodes();
     if (ahead != null && ahead.slots().reach(from)) {
       Slots slots = ahead.slots();
@@ -440,17 +440,23 @@ public final class NodePool {
       return first.isAfter(last) ? null : first;
     }
     JobRequest request = NodeSelector.asked(this, job, partition);
-    ResourceProfile ahead = nodes.profile(outlook(request, partition));
+    NodeDemand need = NodeDemands.forStart(nodes, request, partition);
+    ResourceProfile ahead = nodes.profile(outlook(request, partition, need));
     Slots slots = ahead.slots();
-    NodeDemand need = NodeSelector.need(nodes, request, partition);
     ReservationBounds.Bounds bounds = nodes.bounds(request, partition);
     AvailabilitySearch availability = ahead.outlook(bounds.region(), need);
+    List<NodeDemand> largest = NodeDemands.forTotal(nodes, request, partition, need);
     int length = slots.within(time);
     GroupSearch groups = null;
     Instant moment = first;
     while (moment != null && !moment.isAfter(last) && !moment.isAfter(bounds.lastStart())) {
       int slot = slots.at(moment);
       int open = availability.next(slot, slots.at(last), need.nodes(), length);
+      for (int i = 0; i < largest.size() && open == slot; i++) {
+        NodeDemand some = largest.get(i);
+        open =
+            ahead.outlook(bounds.region(), some).next(slot, slots.at(last), some.nodes(), length);
+      }
       if (open == slot && inGroups) {
         groups = groups == null ? GroupSearches.of(nodes, ahead, request, partition, need) : groups;
         open = groups == null ? open : groups.next(slot, slots.at(last), length);

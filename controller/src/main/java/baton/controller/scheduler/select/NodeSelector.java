@@ -44,7 +44,6 @@ import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.Topologies;
-import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.select.strategy.Amount;
 import baton.controller.scheduler.select.strategy.ConsecutiveNodeCache;
 import baton.controller.scheduler.select.strategy.FeatureChoice;
@@ -809,7 +808,7 @@ public final class NodeSelector {
   private List<NodeOffer> offers(boolean share) {
     PlannedNodes nodes = pool.nodes();
     // one that has too little for a job of one node still stands between others
-    BitSet open = pool.open(request, partition, need(nodes, request, partition, false));
+    BitSet open = pool.open(request, partition, NodeDemands.forOffer(nodes, request, partition));
     open.andNot(barred);
     List<NodeOffer> offers = new ArrayList<>();
     // by the kind of node: when a wide job ends, thousands offer the same
@@ -859,31 +858,6 @@ public final class NodeSelector {
     return linear
         ? LinearOffers.of(pool, place, request, partition, closed)
         : NodeOffers.of(pool, place, request, gresAsked, partition, share, closed);
-  }
-
-  /** The least that the job needs: where there is less need not be looked at. */
-  static NodeDemand need(PlannedNodes nodes, JobRequest request, Partition partition) {
-    return need(nodes, request, partition, mostNodes(request, partition) == 1);
-  }
-
-  private static NodeDemand need(
-      PlannedNodes nodes, JobRequest request, Partition partition, boolean alone) {
-    int perTask = NodeCapacity.cpusPerTask(request);
-    long tasks = Math.max(1, request.tasksPerNode());
-    long cpus = Math.max(tasks * perTask, request.minCpusPerNode());
-    if (alone) {
-      cpus = Math.max(cpus, request.minCpus());
-    }
-    long cores = (cpus + nodes.cpusOfCore() - 1) / nodes.cpusOfCore();
-    long memoryMiB = 0;
-    if (nodes.allocatesMemory(partition)) {
-      // all memory is that of a node that nobody uses, whatever it has
-      memoryMiB =
-          NodeCapacity.wantsAllMemory(request)
-              ? 1
-              : request.memoryMiB() * (request.memoryPerCpu() ? Math.max(1, tasks) : 1);
-    }
-    return new NodeDemand(leastNodes(request, partition), (int) cores, memoryMiB);
   }
 
   private boolean missesRequiredNodes() {

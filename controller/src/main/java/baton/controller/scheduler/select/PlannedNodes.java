@@ -14,6 +14,8 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
+import baton.controller.model.resource.Gres;
+import baton.controller.model.resource.GresKind;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.LruCache;
 import baton.controller.rules.SelectPlugin;
@@ -42,12 +44,14 @@ import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -76,6 +80,7 @@ final class PlannedNodes {
   private final Map<PartitionName, BitSet> members = new HashMap<>();
   private final LruCache<Texts, Region> regions = new LruCache<>(MAX_REGIONS);
   private final Map<NodeName, Set<String>> features = new HashMap<>();
+  private final Map<GresKind, Long> largest = new HashMap<>();
 
   private final Map<Outlook, ResourceProfile> profiles = new LinkedHashMap<>();
 
@@ -83,8 +88,9 @@ final class PlannedNodes {
    * Whom a profile serves: jobs that may use reserved nodes or not, and whom they may preempt.
    *
    * @param rows how many jobs may hold a core; the profile counts each core so many times
+   * @param kind the generic resource that the profile counts; null for none
    */
-  record Outlook(boolean reserved, AbsentJobs absent, int rows) {}
+  record Outlook(boolean reserved, AbsentJobs absent, int rows, GresKind kind) {}
 
   final OfferCache offers;
 
@@ -405,6 +411,23 @@ final class PlannedNodes {
     return cpusOfCore;
   }
 
+  /** The most that any node has of a generic resource. */
+  long mostOf(GresKind kind) {
+    return largest.computeIfAbsent(
+        kind,
+        any ->
+            Arrays.stream(offered)
+                .filter(Objects::nonNull)
+                .mapToLong(all -> gresIn(all, kind))
+                .max()
+                .orElse(0));
+  }
+
+  /** An upper bound: devices without a type in slurm.conf may have any in gres.conf. */
+  private static long gresIn(Resources some, GresKind kind) {
+    return kind == null ? 0 : some.gres().count(held -> kind.includes(held) || held.includes(kind));
+  }
+
   int count() {
     return nodes.length;
   }
@@ -436,7 +459,7 @@ final class PlannedNodes {
     int place = order.indexOf(name);
     if (place >= 0 && nodes[place] != null) {
       Resources all = offered[place];
-      profile.take(place, span.start(), span.end(), rows * all.cores().size(), all.memoryMiB());
+      profile.take(place, span.start(), span.end(), rows * all.cores().size(), all.memoryMiB(), 0);
     }
   }
 
@@ -445,12 +468,16 @@ final class PlannedNodes {
     ResourceProfile profile = new ResourceProfile(Slots.of(now, window), nodes.length);
     for (int place = 0; place < nodes.length; place++) {
       if (nodes[place] != null) {
+        Resources whole = offered[place];
         profile.add(
-            place, outlook.rows() * offered[place].cores().size(), offered[place].memoryMiB());
+            place,
+            outlook.rows() * whole.cores().size(),
+            whole.memoryMiB(),
+            gresIn(whole, outlook.kind()));
         List<Occupation> all = occupations.get(place);
         for (int index = 0; index < all.size(); index++) {
           if (!outlook.absent().has(all.get(index))) {
-            take(profile, outlook.rows(), place, index);
+            take(profile, outlook, place, index);
           }
         }
       }
@@ -459,13 +486,35 @@ final class PlannedNodes {
   }
 
   /** Enters a node's occupation in a profile. No core may count more often than it has rows. */
-  private void take(ResourceProfile profile, int rows, int place, int index) {
+  private void take(ResourceProfile profile, Outlook outlook, int place, int index) {
+    int rows = outlook.rows();
     Occupation by = occupations.get(place).get(index);
     int cores =
         by.shares() || Gang.isOn(snapshot)
             ? by.coresWithFreeRow(occupations.get(place).subList(0, index), rows).cardinality()
             : rows * by.taken().cores().cardinality();
-    profile.take(place, by.from(), by.until(), cores, by.taken().memoryMiB());
+    profile.take(
+        place,
+        by.from(),
+        by.until(),
+        cores,
+        by.taken().memoryMiB(),
+        gresTaken(place, index, outlook.kind()));
+  }
+
+  /** No device may count twice, so an occupation that meets another on one counts nothing. */
+  private long gresTaken(int place, int index, GresKind kind) {
+    Occupation by = occupations.get(place).get(index);
+    Gres held = by.taken().gres();
+    if (kind == null || held.isNone()) {
+      return 0;
+    }
+    for (Occupation other : occupations.get(place).subList(0, index)) {
+      if (other.concerns(by.from(), by.from(), by.until()) && other.taken().gres().overlaps(held)) {
+        return 0;
+      }
+    }
+    return gresIn(offered[place], kind) - gresIn(offered[place].minus(by.taken()), kind);
   }
 
   /**
@@ -487,7 +536,9 @@ final class PlannedNodes {
         }
       }
       boolean enough =
-          free.cores().cardinality() >= need.cores() && free.memoryMiB() >= need.memoryMiB();
+          free.cores().cardinality() >= need.cores()
+              && free.memoryMiB() >= need.memoryMiB()
+              && gresIn(free, need.kind()) >= need.gres();
       if (next == null || enough) {
         return moment;
       }
@@ -509,7 +560,7 @@ final class PlannedNodes {
     }
     offers.taken(place, occupation, occupation.from().isAfter(now));
     int index = all.size() - 1;
-    profiles.forEach((outlook, profile) -> take(profile, outlook.rows(), place, index));
+    profiles.forEach((outlook, profile) -> take(profile, outlook, place, index));
   }
 
   void ignoreOwners() {

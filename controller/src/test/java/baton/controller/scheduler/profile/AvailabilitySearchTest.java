@@ -28,7 +28,7 @@ final class AvailabilitySearchTest {
     ResourceProfile profile = new ResourceProfile(slots, NODES);
     BitSet among = new BitSet();
     for (int node = 0; node < NODES; node++) {
-      profile.add(node, CORES, 1);
+      profile.add(node, CORES, 1, 0);
       among.set(node, random.nextInt(4) > 0);
       for (int slot = 0; slot < SLOTS; slot++) {
         left[node][slot] = CORES;
@@ -64,7 +64,7 @@ final class AvailabilitySearchTest {
       left[node][slot] -= taken;
     }
     Instant end = until == SLOTS ? slots.begin(SLOTS + 1) : slots.begin(until);
-    profile.take(node, slots.begin(from), end, taken, 0);
+    profile.take(node, slots.begin(from), end, taken, 0, 0);
   }
 
   private int first(BitSet among, int from, int last, int nodes, int cores, int length) {

@@ -22,7 +22,7 @@ final class PlannedNodesTest {
 
   private AvailabilitySearch searchWithout(String excluded) {
     return nodes
-        .profile(new PlannedNodes.Outlook(false, AbsentJobs.NONE, 1))
+        .profile(new PlannedNodes.Outlook(false, AbsentJobs.NONE, 1, null))
         .outlook(region(Fixture.batch().excludedNodes(excluded)), new NodeDemand(1, 1, 0));
   }
 

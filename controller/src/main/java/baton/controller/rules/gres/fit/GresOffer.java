@@ -98,9 +98,7 @@ public final class GresOffer {
   private boolean limit(
       SocketGres part, JobRequest request, int cpus, long memoryMiB, BitSet cores, boolean whole) {
     GresNeed need = part.need;
-    long least = whole ? part.total : Math.max(1, need.perNode());
-    least = Math.max(least, need.perSocket());
-    least = Math.max(least, need.perTask() * Math.max(1, request.tasksPerNode()));
+    long least = Math.max(whole ? part.total : 0, need.onEachNode(request));
     int cpusEach = part.cpusEach(NodeCapacity.cpusPerTask(request));
     long served = cpusEach == 0 ? Long.MAX_VALUE : cpus / cpusEach;
     if (served == 0 || need.perNode() > served || need.perTask() > served) {

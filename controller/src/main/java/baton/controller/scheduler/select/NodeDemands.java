@@ -1,0 +1,96 @@
+package baton.controller.scheduler.select;
+
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.resource.GresKind;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.gres.GresNeed;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.scheduler.profile.NodeDemand;
+import baton.controller.scheduler.profile.ResourceProfile;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Lower bounds of what a job needs of each node. One that is too high starves the job. */
+final class NodeDemands {
+  private NodeDemands() {}
+
+  /** A node with less makes no offer. */
+  static NodeDemand forOffer(PlannedNodes nodes, JobRequest request, Partition partition) {
+    return of(nodes, request, partition, 0);
+  }
+
+  /** A node with less is in no allocation. */
+  static NodeDemand forStart(PlannedNodes nodes, JobRequest request, Partition partition) {
+    boolean alone = NodeSelector.mostNodes(request, partition) == 1;
+    return of(nodes, request, partition, alone ? request.minCpus() : 0);
+  }
+
+  /**
+   * What follows from a total such as {@code --gpus}: for each count, how many nodes must have it.
+   * They are assumed to be like the largest, and the job's other nodes to lack only one.
+   */
+  static List<NodeDemand> forTotal(
+      PlannedNodes nodes, JobRequest request, Partition partition, NodeDemand each) {
+    long total = each.kind() == null ? 0 : counted(nodes, request).perJob();
+    if (total == 0) {
+      return List.of();
+    }
+    long largest = Math.min(total, nodes.mostOf(each.kind()));
+    long most = mostNodes(nodes, request, partition);
+    List<NodeDemand> demands = new ArrayList<>();
+    long known = 0;
+    for (long count = Math.min(largest, ResourceProfile.MOST_EXACT_GRES);
+        count >= each.gres();
+        count--) {
+      long missing = total - most * (count - 1);
+      long needed = missing <= 0 ? 0 : Math.min(most, (missing - 1) / (largest - count + 1) + 1);
+      if (needed > known) {
+        demands.add(each.withNodes((int) needed).withGres(each.kind(), count));
+        known = needed;
+      }
+    }
+    return demands;
+  }
+
+  /** The nodes of counted features may come on top of those that the tasks allow. */
+  private static long mostNodes(PlannedNodes nodes, JobRequest request, Partition partition) {
+    long allowed = NodeSelector.mostNodes(request, partition);
+    int least = NodeSelector.leastNodes(request, partition);
+    return Constraints.of(request.features()).counts().isEmpty()
+        ? Math.min(allowed, TaskCount.mostNodes(nodes.snapshot(), request, least))
+        : allowed;
+  }
+
+  private static NodeDemand of(
+      PlannedNodes nodes, JobRequest request, Partition partition, long leastCpus) {
+    int perTask = NodeCapacity.cpusPerTask(request);
+    long tasks = Math.max(1, request.tasksPerNode());
+    long cpus = Math.max(leastCpus, Math.max(tasks * perTask, request.minCpusPerNode()));
+    long cores = (cpus + nodes.cpusOfCore() - 1) / nodes.cpusOfCore();
+    long memoryMiB = 0;
+    if (nodes.allocatesMemory(partition)) {
+      // all memory is that of a node that nobody uses, whatever it has
+      memoryMiB =
+          NodeCapacity.wantsAllMemory(request)
+              ? 1
+              : request.memoryMiB() * (request.memoryPerCpu() ? tasks : 1);
+    }
+    NodeDemand demand =
+        new NodeDemand(NodeSelector.leastNodes(request, partition), (int) cores, memoryMiB);
+    GresNeed gres = counted(nodes, request);
+    return gres == null ? demand : demand.withGres(gres.kind(), gres.onEachNode(request));
+  }
+
+  /** GPUs are usually the scarcest. Null for none, and where every job gets whole nodes. */
+  private static GresNeed counted(PlannedNodes nodes, JobRequest request) {
+    return nodes.rules.wholeNodes() || GresRequest.asksForNothing(request)
+        ? null
+        : GresRequest.of(request).needs().stream()
+            .min(Comparator.comparing(need -> !GresKind.isGpu(need.kind().name())))
+            .orElse(null);
+  }
+}
