@@ -6,6 +6,8 @@ import java.util.Arrays;
 final class NodeProfile {
   private static final int FEW = 4;
 
+  private final int allCores;
+  private final long allMemoryMiB;
   private int size = 1;
   private int[] begin = new int[FEW];
   private int[] cores = new int[FEW];
@@ -13,15 +15,17 @@ final class NodeProfile {
   private long[] gres = new long[FEW];
 
   NodeProfile(int allCores, long allMemoryMiB, long allGres) {
+    this.allCores = allCores;
+    this.allMemoryMiB = allMemoryMiB;
     cores[0] = allCores;
     memoryMiB[0] = allMemoryMiB;
     gres[0] = allGres;
   }
 
-  /** What a step says. */
+  /** Takes a step and its slots. */
   @FunctionalInterface
   interface Step {
-    void tell(int from, int until, int cores, long memoryMiB, long gres);
+    void tell(int step, int from, int until);
   }
 
   /** Takes something away from one slot until another. */
@@ -38,11 +42,18 @@ final class NodeProfile {
   /** Tells the steps within these slots, in order. */
   void tell(int from, int until, Step told) {
     for (int i = 0; i < size && begin[i] < until; i++) {
-      int end = i + 1 < size ? begin[i + 1] : until;
+      int end = Math.min(endOf(i), until);
       if (end > from) {
-        told.tell(Math.max(begin[i], from), Math.min(end, until), cores[i], memoryMiB[i], gres[i]);
+        told.tell(i, Math.max(begin[i], from), end);
       }
     }
+  }
+
+  /** True if a step has what a job needs of each node. */
+  boolean has(int step, NodeDemand need) {
+    return cores[step] >= need.coresOf(allCores)
+        && memoryMiB[step] >= need.memoryOf(allMemoryMiB)
+        && gres[step] >= need.gres();
   }
 
   /** The last of the steps within these slots that have the fewest {@link #usableCores}. */
@@ -58,11 +69,7 @@ final class NodeProfile {
 
   /** A step's cores, or 0 if it has less than a job needs of each node. */
   int usableCores(int step, NodeDemand need) {
-    return cores[step] >= need.cores()
-            && memoryMiB[step] >= need.memoryMiB()
-            && gres[step] >= need.gres()
-        ? cores[step]
-        : 0;
+    return has(step, need) ? cores[step] : 0;
   }
 
   int endOf(int step) {

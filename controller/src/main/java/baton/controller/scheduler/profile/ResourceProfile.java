@@ -2,7 +2,6 @@ package baton.controller.scheduler.profile;
 
 import baton.controller.rules.LruCache;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +22,10 @@ public final class ResourceProfile {
 
   private final Slots slots;
   private final NodeProfile[] nodes;
-  private final Map<Integer, Shortage> ofCores = new HashMap<>();
-  private final Map<Long, Shortage> ofMemory = new HashMap<>();
-  private final Map<Long, Shortage> ofGres = new HashMap<>();
+
+  /** Each key asks for one resource. */
+  private final Map<NodeDemand, Shortage> tables = new HashMap<>();
+
   private final LruCache<Key, AvailabilitySearch> outlooks = new LruCache<>(MAX_SEARCHES);
   private final LruCache<GroupKey, GroupSearch> groupSearches = new LruCache<>(MAX_SEARCHES);
 
@@ -42,14 +42,9 @@ public final class ResourceProfile {
     }
   }
 
-  private record Key(Region region, int cores, long memoryMiB, long gres) {}
+  private record Key(Region region, List<NodeDemand> resources) {}
 
   private record GroupKey(Region region, NodeDemand need, long totalCores) {}
-
-  @FunctionalInterface
-  private interface Lack {
-    boolean isAt(int cores, long memoryMiB, long gres);
-  }
 
   public ResourceProfile(Slots slots, int nodeCount) {
     this.slots = slots;
@@ -73,45 +68,45 @@ public final class ResourceProfile {
       return;
     }
     nodes[node].take(first, end, cores, memoryMiB, gres);
-    if (ofCores.isEmpty()) {
-      return;
+    if (!tables.isEmpty()) {
+      nodes[node].tell(first, end, (step, begin, stop) -> note(node, step, begin, stop));
     }
-    nodes[node].tell(
-        first,
-        end,
-        (begin, stop, coresLeft, memoryLeft, gresLeft) -> {
-          ofCores.forEach((least, table) -> note(coresLeft < least, table, node, begin, stop));
-          ofMemory.forEach((least, table) -> note(memoryLeft < least, table, node, begin, stop));
-          ofGres.forEach((least, table) -> note(gresLeft < least, table, node, begin, stop));
-        });
   }
 
-  private static void note(boolean isShort, Shortage table, int node, int from, int until) {
-    if (isShort) {
-      table.add(node, from, until);
-    }
+  private void note(int node, int step, int from, int until) {
+    tables.forEach(
+        (least, table) -> {
+          if (!nodes[node].has(step, least)) {
+            table.add(node, from, until);
+          }
+        });
   }
 
   /** When nodes of a region may have what is needed of each. */
   public AvailabilitySearch outlook(Region region, NodeDemand need) {
-    // powers of two make few tables, and never ask for more than is needed
-    int cores = Integer.highestOneBit(need.cores());
-    long memoryMiB = Long.highestOneBit(need.memoryMiB());
-    long gres = need.gres() <= MOST_EXACT_GRES ? need.gres() : Long.highestOneBit(need.gres());
+    List<NodeDemand> resources = byResource(need);
     return outlooks.get(
-        new Key(region, cores, memoryMiB, gres),
+        new Key(region, resources),
         () ->
-            new AvailabilitySearch(region.nodes(), slots.count(), tables(cores, memoryMiB, gres)));
+            new AvailabilitySearch(
+                region.nodes(),
+                slots.count(),
+                resources.stream().map(one -> tables.computeIfAbsent(one, this::table)).toList()));
   }
 
-  private List<Shortage> tables(int cores, long memoryMiB, long gres) {
-    List<Shortage> tables = new ArrayList<>();
-    tables.add(ofCores.computeIfAbsent(cores, least -> table((c, m, g) -> c < least)));
-    tables.add(ofMemory.computeIfAbsent(memoryMiB, least -> table((c, m, g) -> m < least)));
-    if (gres > 0) {
-      tables.add(ofGres.computeIfAbsent(gres, least -> table((c, m, g) -> g < least)));
+  /** Powers of two make few tables, and never ask for more than is needed. */
+  private static List<NodeDemand> byResource(NodeDemand need) {
+    NodeDemand cores = new NodeDemand(1, (int) rounded(need.cores(), NodeDemand.ALL_CORES), 0);
+    NodeDemand memory = new NodeDemand(1, 0, rounded(need.memoryMiB(), NodeDemand.ALL_MEMORY));
+    if (need.gres() == 0) {
+      return List.of(cores, memory);
     }
-    return tables;
+    long gres = need.gres() <= MOST_EXACT_GRES ? need.gres() : Long.highestOneBit(need.gres());
+    return List.of(cores, memory, new NodeDemand(1, 0, 0, need.kind(), gres));
+  }
+
+  private static long rounded(long amount, long all) {
+    return amount == all ? all : Long.highestOneBit(amount);
   }
 
   /**
@@ -138,7 +133,7 @@ public final class ResourceProfile {
         List.of(required.stream().toArray()));
   }
 
-  private Shortage table(Lack lack) {
+  private Shortage table(NodeDemand least) {
     Shortage table = new Shortage(slots.count(), nodes.length);
     for (int i = 0; i < nodes.length; i++) {
       int node = i;
@@ -146,8 +141,8 @@ public final class ResourceProfile {
         nodes[node].tell(
             0,
             slots.count(),
-            (from, until, cores, memoryMiB, gres) -> {
-              if (lack.isAt(cores, memoryMiB, gres)) {
+            (step, from, until) -> {
+              if (!nodes[node].has(step, least)) {
                 table.begin(node, from, until);
               }
             });

@@ -51,7 +51,8 @@ final class GangRoom {
         view.freeMiB[place] = Math.max(0, free.memoryMiB());
         view.current.set(place);
       }
-      if (view.full.get(place) || view.freeMiB[place] < need.memoryMiB()) {
+      if (view.full.get(place)
+          || view.freeMiB[place] < need.memoryOf(nodes.offeredBy(place).memoryMiB())) {
         places.clear(place);
       }
     }

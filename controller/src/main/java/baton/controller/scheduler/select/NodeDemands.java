@@ -2,6 +2,7 @@ package baton.controller.scheduler.select;
 
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.gres.GresNeed;
@@ -23,10 +24,11 @@ final class NodeDemands {
     return of(nodes, request, partition, 0);
   }
 
-  /** A node with less is in no allocation. */
+  /** A node with less is in no allocation, even if the job's others are like the largest. */
   static NodeDemand forStart(PlannedNodes nodes, JobRequest request, Partition partition) {
-    boolean alone = NodeSelector.mostNodes(request, partition) == 1;
-    return of(nodes, request, partition, alone ? request.minCpus() : 0);
+    long others = NodeSelector.mostNodes(request, partition) - 1L;
+    long cpus = request.overcommit() ? 0 : request.minCpus() - others * nodes.mostCpus();
+    return of(nodes, request, partition, cpus);
   }
 
   /**
@@ -67,22 +69,36 @@ final class NodeDemands {
 
   private static NodeDemand of(
       PlannedNodes nodes, JobRequest request, Partition partition, long leastCpus) {
-    int perTask = NodeCapacity.cpusPerTask(request);
-    long tasks = Math.max(1, request.tasksPerNode());
-    long cpus = Math.max(leastCpus, Math.max(tasks * perTask, request.minCpusPerNode()));
-    long cores = (cpus + nodes.cpusOfCore() - 1) / nodes.cpusOfCore();
-    long memoryMiB = 0;
-    if (nodes.allocatesMemory(partition)) {
-      // all memory is that of a node that nobody uses, whatever it has
-      memoryMiB =
-          NodeCapacity.wantsAllMemory(request)
-              ? 1
-              : request.memoryMiB() * (request.memoryPerCpu() ? tasks : 1);
-    }
     NodeDemand demand =
-        new NodeDemand(NodeSelector.leastNodes(request, partition), (int) cores, memoryMiB);
+        new NodeDemand(
+            NodeSelector.leastNodes(request, partition),
+            cores(nodes, request, partition, leastCpus),
+            nodes.allocatesMemory(partition) ? memoryMiB(nodes, request) : 0);
     GresNeed gres = counted(nodes, request);
     return gres == null ? demand : demand.withGres(gres.kind(), gres.onEachNode(request));
+  }
+
+  private static int cores(
+      PlannedNodes nodes, JobRequest request, Partition partition, long leastCpus) {
+    boolean exclusive = partition.maxShare() == 0 || request.shareMode() == 0;
+    if (exclusive
+        && !nodes.rules.wholeNodes()
+        && !OverSubscribeFlag.FORCE.isIn(partition.maxShare())) {
+      return NodeDemand.ALL_CORES;
+    }
+    long ofTasks = (long) Math.max(1, request.tasksPerNode()) * NodeCapacity.cpusPerTask(request);
+    long cpus = Math.max(leastCpus, Math.max(ofTasks, request.minCpusPerNode()));
+    return (int) ((cpus + nodes.cpusOfCore() - 1) / nodes.cpusOfCore());
+  }
+
+  private static long memoryMiB(PlannedNodes nodes, JobRequest request) {
+    boolean linear = nodes.rules.wholeNodes();
+    if (NodeCapacity.wantsAllMemory(request)) {
+      return linear || NodeCapacity.takesMemoryOfDevices(request) ? 1 : NodeDemand.ALL_MEMORY;
+    }
+    long cpus =
+        Math.max(Math.max(1, request.tasksPerNode()), linear ? 0 : request.minCpusPerNode());
+    return request.memoryMiB() * (request.memoryPerCpu() ? cpus : 1);
   }
 
   /** GPUs are usually the scarcest. Null for none, and where every job gets whole nodes. */

@@ -18,6 +18,7 @@ import baton.controller.model.resource.Resources;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gang.Gang;
+import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.preemption.PreemptionPolicy;
@@ -439,7 +440,9 @@ public final class NodePool {
     if (nodes.exhaustive || (first.equals(nodes.now()) && Gang.isOn(nodes.snapshot()))) {
       return first.isAfter(last) ? null : first;
     }
-    JobRequest request = NodeSelector.asked(this, job, partition);
+    JobRequest request =
+        GpuDefaults.in(
+            nodes.snapshot().config(), partition, NodeSelector.asked(this, job, partition));
     NodeDemand need = NodeDemands.forStart(nodes, request, partition);
     ResourceProfile ahead = nodes.profile(outlook(request, partition, need));
     Slots slots = ahead.slots();

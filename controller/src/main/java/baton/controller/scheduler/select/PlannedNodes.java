@@ -77,6 +77,7 @@ final class PlannedNodes {
   private final BitSet full = new BitSet();
   private final int[] kinds;
   private int cpusOfCore = 1;
+  private int mostCpus;
   private final Map<PartitionName, BitSet> members = new HashMap<>();
   private final LruCache<Texts, Region> regions = new LruCache<>(MAX_REGIONS);
   private final Map<NodeName, Set<String>> features = new HashMap<>();
@@ -191,6 +192,7 @@ final class PlannedNodes {
         fenced.set(place, snapshot.isFenced(node.name()));
         kinds[place] = known.computeIfAbsent(Kind.of(node), kind -> known.size());
         cpusOfCore = Math.max(cpusOfCore, NodeCapacity.cpusOfCore(node.definition()));
+        mostCpus = Math.max(mostCpus, node.definition().cpus());
         occupations.set(place, occupations(node));
         occupations.get(place).forEach(one -> offers.taken(place, one, false));
         full.set(place, hasNoFreeCore(place));
@@ -411,6 +413,11 @@ final class PlannedNodes {
     return cpusOfCore;
   }
 
+  /** The most CPUs that any node has. */
+  int mostCpus() {
+    return mostCpus;
+  }
+
   /** The most that any node has of a generic resource. */
   long mostOf(GresKind kind) {
     return largest.computeIfAbsent(
@@ -536,8 +543,8 @@ final class PlannedNodes {
         }
       }
       boolean enough =
-          free.cores().cardinality() >= need.cores()
-              && free.memoryMiB() >= need.memoryMiB()
+          free.cores().cardinality() >= need.coresOf(offered[place].cores().cardinality())
+              && free.memoryMiB() >= need.memoryOf(offered[place].memoryMiB())
               && gresIn(free, need.kind()) >= need.gres();
       if (next == null || enough) {
         return moment;

@@ -1,0 +1,60 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.protocol.type.JobId;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Backfill skips the ends that free only a part of a node, if the job needs more. */
+final class FragmentedBackfillTest {
+  private static final int NODES = 40;
+  private static final long LONG_MINUTES = 600;
+  private static final int MOST_SELECTIONS = 8;
+
+  private final Fixture cluster = Fixture.withNodes(NODES);
+
+  static Stream<JobRequest.Builder> requests() {
+    return Stream.of(
+        Fixture.batch().shareMode(0),
+        Fixture.batch().memoryMiB(0),
+        Fixture.batch().cpusPerTask(2).minCpus(2).memoryMiB(400).memoryPerCpu(true),
+        Fixture.batch().minNodes(2).maxNodes(2).taskCount(8).minCpus(8));
+  }
+
+  @ParameterizedTest
+  @MethodSource("requests")
+  void aJobIsPlannedWhenItsNodesHaveRoom(JobRequest.Builder request) {
+    for (int node = 1; node <= NODES; node++) {
+      cluster.accepted(on(node).memoryMiB(300).timeLimitMinutes(LONG_MINUTES));
+      cluster.accepted(on(node).timeLimitMinutes(10L * node));
+    }
+    cluster.schedule();
+
+    JobId id = cluster.accepted(request.timeLimitMinutes(60));
+    Plan plan = cluster.schedule();
+    assertEquals(
+        Duration.ofMinutes(LONG_MINUTES),
+        Duration.between(cluster.now(), cluster.job(id).expectedStart()));
+    assertTrue(plan.tried() <= MOST_SELECTIONS, plan.tried() + " selections");
+  }
+
+  @Test
+  void anIdleNodeHasAllItsMemoryUnderGangScheduling() {
+    cluster.configure(RandomSite.GANG::configure);
+    JobId id = cluster.accepted(Fixture.batch().memoryMiB(0));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  private static JobRequest.Builder on(int node) {
+    return Fixture.batch().requiredNodes("n" + node).maxNodes(1);
+  }
+}
