@@ -31,7 +31,7 @@ public final class JobTimes {
   }
 
   /** What keeps a job from starting does not hide the time before which it asked not to start. */
-  private static Instant eligible(Job job, Instant now) {
+  public static Instant eligible(Job job, Instant now) {
     // a begin time that passes does not make a dependent job eligible
     if (job.reason() == JobReason.DEPENDENCY
         && JobLifecycle.isPending(job)

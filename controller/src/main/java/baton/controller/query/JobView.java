@@ -305,7 +305,7 @@ public final class JobView {
         .containerAgain(request.container())
         .containerId(request.containerId())
         .licenses(request.licenses())
-        .licensesAllocated(isPending || job.allocation().isEmpty() ? null : job.heldLicenses())
+        .licensesAllocated(job.allocation().isEmpty() ? null : job.heldLicenses())
         .reservation(request.reservation())
         .dependency(request.dependency())
         .qos(qos(isPending))

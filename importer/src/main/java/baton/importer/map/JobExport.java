@@ -22,6 +22,7 @@ import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
@@ -128,7 +129,9 @@ final class JobExport {
     parts.put(
         "some of its times",
         (now, was, saved, own) ->
-            inDetails(saved, details -> JobFacts.update(now, was.details(), details)));
+            inDetails(
+                saved,
+                details -> JobFacts.update(now, state.facts().now(), was.details(), details)));
     parts.put(
         "some of its request details",
         (now, was, saved, own) ->
@@ -375,6 +378,9 @@ final class JobExport {
         && Multifactor.isConfigured(state.config())) {
       saved.priority(was.priority());
     }
+    if (Gang.isSuspendedManually(state, now)) {
+      saved.priority(0); // a release may have given it one, and slurmctld would then resume it
+    }
   }
 
   /**
@@ -485,6 +491,7 @@ final class JobExport {
             .state(JobState.PENDING)
             .stateFlags(0)
             .allocation(List.of())
+            .heldLicenses(null)
             .batchHost(null)
             .prologNodes(List.of())
             .startTime(null)

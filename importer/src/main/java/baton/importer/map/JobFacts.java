@@ -8,6 +8,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.model.job.Sluid;
+import baton.controller.query.JobTimes;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.NoVal;
@@ -212,7 +213,7 @@ final class JobFacts {
                   Conversion.TIME,
                   SavedJobDetails::beginTime,
                   SavedJobDetails.Builder::beginTime,
-                  JobFacts::begin,
+                  Job::eligibleTime,
                   Job.Builder::eligibleTime);
 
   private JobFacts() {}
@@ -268,13 +269,10 @@ final class JobFacts {
     TABLE.update(now, was, saved);
   }
 
-  static void update(Job now, SavedJobDetails was, SavedJobDetails.Builder saved) {
-    DETAILS.update(now, was, saved);
-  }
-
-  /** One place tells both when it may start, and since when it could have. */
-  private static Instant begin(Job job) {
-    return job.eligibleTime() == null ? job.request().beginTime() : job.eligibleTime();
+  /** slurmctld has one field for the begin time and the eligible time, and shows it as it is. */
+  static void update(Job now, Instant time, SavedJobDetails was, SavedJobDetails.Builder saved) {
+    Instant begin = now.eligibleTime() == null ? JobTimes.eligible(now, time) : null;
+    DETAILS.update(begin == null ? now : now.toBuilder().eligibleTime(begin).build(), was, saved);
   }
 
   /**

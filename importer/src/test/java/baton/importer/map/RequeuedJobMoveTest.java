@@ -7,7 +7,12 @@ import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.TresCount;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.query.JobView;
+import baton.controller.query.Requester;
 import baton.controller.rules.tres.JobTres;
+import baton.protocol.type.Gid;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -49,7 +54,10 @@ class RequeuedJobMoveTest {
   void aCompletingJobKeepsItsLicenses() throws IOException {
     Job.Builder job = completing().heldLicenses("cad:1");
     job.request(job.request().toBuilder().licenses("cad:1").build());
-    assertEquals("cad:1", moved(job.build()).heldLicenses());
+    Job after = moved(job.build());
+    assertEquals("cad:1", after.heldLicenses());
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.V26_05, 0, after.endTime());
+    assertEquals("cad:1", JobView.of(fixture.state().with(after), after, root).licensesAllocated());
   }
 
   @Test

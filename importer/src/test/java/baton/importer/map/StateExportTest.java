@@ -244,6 +244,18 @@ class StateExportTest {
     assertEquals(List.of(), saved.steps());
   }
 
+  /** slurmctld would take them for the request, and ignore the job's alternatives. */
+  @Test
+  void aJobWithAnUnsentLaunchHoldsNoLicenses() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    Job owed =
+        started(fixture.job("script"), fixture.state().facts().now(), NodeName.of("n3")).toBuilder()
+            .launchState(LaunchState.OWED)
+            .heldLicenses("cad:1")
+            .build();
+    assertNull(savedAlone(fixture, owed).licensesAllocated());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
   void gangSuspendedJobWithAnUnsentLaunchIsPendingAgain(String release) {

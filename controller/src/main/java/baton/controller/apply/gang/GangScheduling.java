@@ -42,7 +42,9 @@ public final class GangScheduling {
       change.changedNodes().forEach(pass::addWaitingOn);
     }
     pass.run();
-    if (waiting(change.before()).isEmpty() && !waiting(change.state()).isEmpty()) {
+    // the jobs of an import may already be in the state before the command that takes over
+    boolean isFirstSlice = takesOver(change) || waiting(change.before()).isEmpty();
+    if (isFirstSlice && !waiting(change.state()).isEmpty()) {
       change.put(change.facts().toBuilder().sliceStart(change.now()));
     }
   }

@@ -30,14 +30,27 @@ public final class Gang {
     return JobLifecycle.isRunningOrGangSuspended(job) && !HetGroups.isComponent(job);
   }
 
-  /** Marks a job from slurmctld, whose manual suspensions differ only by their priority of 0. */
+  /**
+   * Marks a job from slurmctld, whose manual suspensions differ only by their priority of 0. A
+   * completing job keeps its turn, because its processes may still run.
+   */
   public static Job imported(ClusterConfig config, Job job) {
-    boolean waits =
-        PreemptFlag.GANG.isIn(config.preemptMode())
-            && JobLifecycle.isSuspended(job)
-            && job.priority() != 0
-            && !HetGroups.isComponent(job);
+    if (!PreemptFlag.GANG.isIn(config.preemptMode()) || HetGroups.isComponent(job)) {
+      return job;
+    }
+    if (JobLifecycle.isCompleting(job)) {
+      return job.toBuilder().gangRole(GangRole.FILLER).build();
+    }
+    boolean waits = JobLifecycle.isSuspended(job) && job.priority() != 0;
     return waits ? job.toBuilder().gangRole(GangRole.WAITING).build() : job;
+  }
+
+  /** True if only an operator may resume the job, although it would otherwise take turns. */
+  public static boolean isSuspendedManually(ClusterState state, Job job) {
+    return isOn(state)
+        && JobLifecycle.isSuspended(job)
+        && !GangRole.isWaiting(job)
+        && !HetGroups.isComponent(job);
   }
 
   /** How many of a partition's jobs may hold one core. */

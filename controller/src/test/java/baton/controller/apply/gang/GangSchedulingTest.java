@@ -8,6 +8,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.Ledger;
 import baton.controller.command.AdoptFormat;
 import baton.controller.command.ApplyPlan;
+import baton.controller.command.ChangeOwnership;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobStart;
 import baton.controller.command.LaunchLost;
@@ -27,6 +28,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -158,6 +160,28 @@ class GangSchedulingTest {
     pass(SLICE);
 
     assertEquals("RP", states());
+  }
+
+  @Test
+  void aTakeoverBeginsASliceInWhichACompletingJobKeepsItsCores() {
+    site(1, 2, PreemptMode.SUSPEND);
+    JobId ending = submit("low", 4);
+    submit("low", 4);
+    cancel(ending);
+    cluster.show(
+        state ->
+            state.with(
+                state.facts().toBuilder()
+                    .ownership(Ownership.HANDED_BACK)
+                    .sliceStart(null)
+                    .build()));
+    cluster.apply(
+        ChangeOwnership.builder().time(cluster.now()).ownership(Ownership.ACTIVE).build());
+
+    pass(1);
+    assertEquals("CS", states());
+    cleanUp(ending);
+    assertEquals("CR", states());
   }
 
   @Test
