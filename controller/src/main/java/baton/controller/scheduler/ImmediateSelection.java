@@ -115,7 +115,7 @@ final class ImmediateSelection implements FirstAttempt.Selection {
       return unfit.error();
     }
     if (mayStart
-        ? limits.of(job, partition.name()) != null
+        ? limits.of(inFull(job), partition.name()) != null
         : SubmitLimits.allowFewerNodes(snapshot, job, partition.name(), now)) {
       return SlurmError.ESLURM_ACCOUNTING_POLICY;
     }
@@ -126,6 +126,11 @@ final class ImmediateSelection implements FirstAttempt.Selection {
     SlurmError error = mayStart ? allocate(job, asked, partition, trial) : trial.result();
     boolean neverFits = unfit != null && start == null && !trial.missesNamedNode();
     return neverFits && !hidesMisfit(error) ? unfit.error() : error;
+  }
+
+  /** The job as limits judge it here. Only a plan cuts it to its --time-min, as backfill does. */
+  private static Job inFull(Job job) {
+    return job.toBuilder().request(job.request().toBuilder().timeMinMinutes(0).build()).build();
   }
 
   /** slurmctld reports these even for a job that fits no nodes. */
@@ -157,7 +162,7 @@ final class ImmediateSelection implements FirstAttempt.Selection {
           ? SlurmError.ESLURM_ACCOUNTING_POLICY
           : Misfit.errorOf(answer.text()).orElseGet(trial::failure);
     }
-    if (limits.of(job, partition, answer.allocation()) != null) {
+    if (limits.of(inFull(job), partition, answer.allocation()) != null) {
       return SlurmError.ESLURM_ACCOUNTING_POLICY;
     }
     pool.promise(

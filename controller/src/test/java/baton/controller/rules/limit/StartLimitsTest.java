@@ -830,6 +830,18 @@ class StartLimitsTest {
     assertEquals(JobReason.ASSOC_MAX_CPU_MINS_PER_JOB, cluster.job(held).reason());
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 25,", "1, 31, ESLURM_ACCOUNTING_POLICY", "0, 20, ESLURM_ACCOUNTING_POLICY"})
+  void anAllocationStartsAtOnceOnlyIfLimitsAllowItsFullTime(
+      int shareMode, long minutes, SlurmError expected) {
+    limited.alice(one -> one.maxTresMinutesPerJob(TresAmounts.of("1=25")));
+    JobId id =
+        cluster.accepted(
+            Fixture.batch().shareMode(shareMode).timeLimitMinutes(minutes).timeMinMinutes(5));
+    assertEquals(
+        expected, ImmediateStart.of(cluster.state(), cluster.job(id), cluster.now()).hindrance());
+  }
+
   @Test
   void partitionTimeLimitAllowsAnyTimeMin() {
     limited.qos(one -> one.flags(QosFlag.PARTITION_TIME_LIMIT.bit()));
