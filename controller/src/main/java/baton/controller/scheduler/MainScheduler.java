@@ -208,12 +208,16 @@ final class MainScheduler {
    */
   private void awaitReservation(JobQueue.Entry entry) {
     Job job = entry.job();
-    boolean isDrawn = MagneticReservations.of(job.request()) != null;
-    if (isDrawn && !partitionFilter.isQueuedIn(job, entry.partition())) {
+    if (MagneticReservations.of(job.request()) == null) {
+      // it is in no queue yet, so no partition counts as tried
+      waiting.of(job).denied(JobReason.RESERVATION, null);
+      return;
+    }
+    if (!partitionFilter.isQueuedIn(job, entry.partition())) {
       return; // a reservation draws in only queued jobs, so the partition's reason stays
     }
     waiting.of(job).refused(entry, JobReason.RESERVATION, null);
-    if (!backfill || !isDrawn || limits.refusal(entry) != null || limits.nodeLimit(entry) != null) {
+    if (!backfill || limits.refusal(entry) != null || limits.nodeLimit(entry) != null) {
       return;
     }
     Stage stage = enter(entry);

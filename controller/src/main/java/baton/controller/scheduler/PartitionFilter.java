@@ -100,8 +100,7 @@ final class PartitionFilter {
 
   /** True if the partition admits the job, or only its access lists exclude it. */
   boolean isQueuedIn(Job job, Partition partition) {
-    PartitionAdmission.Denial denial = admission.denial(candidate(job, partition), partition);
-    return denial == null || admission.isFoundLate(denial);
+    return admission.isQueuedIn(candidate(job, partition), partition);
   }
 
   /**

@@ -192,7 +192,11 @@ final class NewPartitions {
 
   private static boolean isQueuedIn(Change change, Job job, PartitionName name) {
     Partition partition = change.partition(name);
-    return partition != null && new PartitionAdmission(change.state()).fitsMemory(job, partition);
+    return partition != null
+        && new PartitionAdmission(change.state())
+            .isQueuedIn(
+                PartitionAdmission.Candidate.of(change.state(), job),
+                JobsPartition.of(change.state(), job, partition));
   }
 
   /** True if a partition does not take a job that is moved there; too long a job may wait. */

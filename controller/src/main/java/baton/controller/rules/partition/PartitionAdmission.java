@@ -215,6 +215,12 @@ public final class PartitionAdmission {
         && (denial.isForOthers() || (byGroups && checksGroupsLast()));
   }
 
+  /** True if the partition admits the job, or what excludes it {@link #isFoundLate}. */
+  public boolean isQueuedIn(Candidate job, Partition partition) {
+    Denial denial = denial(job, partition);
+    return denial == null || isFoundLate(denial);
+  }
+
   /** From 23.02, AllowGroups is not among the {@link #limits}. */
   private boolean checksGroupsLast() {
     return keepsOrder && explainsAllowGroups;

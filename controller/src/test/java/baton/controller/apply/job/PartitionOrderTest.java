@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
@@ -18,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of a job's partitions, and which of them judges an update. */
 final class PartitionOrderTest {
@@ -38,6 +42,51 @@ final class PartitionOrderTest {
 
   private static Partition.Builder partition(PartitionName name, String... nodes) {
     return Partition.builder().name(name).members(Stream.of(nodes).map(NodeName::of).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  void aPartitionWhoseEnforcedListsBarAJobDoesNotJudgeItsUpdate(String release) {
+    Partition main = partition(MAIN, "n1").flags(1).build();
+    Partition open = partition(OPEN, "n1", "n2").build();
+    cluster.configure(
+        config -> config.release(release).enforcePartLimits(2).partitions(List.of(main, open)));
+    JobId id = cluster.accepted(Fixture.batch().partitions(List.of(MAIN, OPEN)));
+    for (Partition closed : List.of(main, open)) {
+      List<Partition> partitions =
+          Stream.of(main, open)
+              .map(one -> one.equals(closed) ? one.toBuilder().allowGroups("others").build() : one)
+              .toList();
+      cluster.configure(config -> config.partitions(partitions));
+      assertEquals(Reply.ACCEPTED, cluster.update(id, JobChanges.builder().comment("x")));
+    }
+  }
+
+  @Test
+  void aJobIsTriedInNoPartitionBeforeItsReservation() {
+    emulate("26.05");
+    ReservationChanges later =
+        ReservationChanges.builder()
+            .name("later")
+            .users("alice")
+            .nodes("n1")
+            .start(cluster.now().plusSeconds(3600))
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(later)
+            .build());
+    JobId id =
+        cluster.accepted(
+            Fixture.batch().userName("alice").reservation("later").partitions(List.of(MAIN, OPEN)));
+    emulate("26.05");
+    cluster.schedule();
+    assertEquals(JobReason.RESERVATION, cluster.job(id).reason());
+    assertEquals(MAIN, cluster.job(id).partition());
   }
 
   @Test
