@@ -57,6 +57,14 @@ final class JudgeTest {
   }
 
   @Test
+  void thePlayerWaitsForTheNextSecondWhereThatDecidesTheResult() throws IOException {
+    String update = "root scontrol update ReservationName=one Flags+=FLEX";
+    assertTrue(pausesIn("conf AccountingStorageType=accounting_storage/slurmdbd", update));
+    assertFalse(pausesIn(update));
+    assertTrue(pausesIn("root scontrol suspend 1"));
+  }
+
+  @Test
   void thePlayerWaitsLongerForALateScript() throws IOException {
     String states = "JOBID|STATE|NODELIST|REASON|COMMAND\n{a}|%s|n1|None|programs/brief";
     assertTrue(catchesUp("squeue", states.formatted("COMPLETED"), states.formatted("RUNNING")));
@@ -84,15 +92,17 @@ final class JudgeTest {
   }
 
   private boolean pausesAfter(String reserved, String state) throws IOException {
+    return pausesIn(
+        "root scontrol create ReservationName=one Duration=45 " + reserved,
+        "root scontrol update NodeName=n1 State=" + state);
+  }
+
+  private boolean pausesIn(String... lines) throws IOException {
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
     Player player =
         new Player(theirs, ours, noRows(), Runnable::run, millis -> ours.played += "pause");
-    Session session =
-        Session.parse(
-            List.of(
-                "root scontrol create ReservationName=one Duration=45 " + reserved,
-                "root scontrol update NodeName=n1 State=" + state));
+    Session session = Session.parse(List.of(lines));
 
     assertEquals(List.of(), player.play(session, Player.Pace.FAST).findings());
     return ours.played.contains("pause");

@@ -38,6 +38,12 @@ final class Player {
   /** slurmctld replaces a reservation's unusable nodes, and pings resumed ones, once a second. */
   private static final int BACKGROUND_MILLIS = 1200;
 
+  /**
+   * Some results depend on whether the clock's second has changed: a job's SecsPreSuspend is 0 or
+   * not, and a reservation's update overwrites its last record or adds one.
+   */
+  private static final int NEXT_SECOND_MILLIS = 1000;
+
   enum Pace {
     /** Continues once both sides agree, and does not ask after a step that starts nothing. */
     FAST,
@@ -201,6 +207,9 @@ final class Player {
       if (step.isQuery()) {
         query(step);
         return true;
+      }
+      if (step.suspendsJobs() || (step.updatesReservation() && session.hasAccounting())) {
+        sleepMillis.accept(NEXT_SECOND_MILLIS);
       }
       Outputs outputs = run(step);
       compare(played, outputs).ifPresent(this::found);

@@ -92,6 +92,14 @@ record Step(String text) {
     return command().matches("scontrol update NodeName=.* State=(RESUME|UNDRAIN)\\b.*");
   }
 
+  boolean suspendsJobs() {
+    return command().startsWith("scontrol suspend ");
+  }
+
+  boolean updatesReservation() {
+    return command().startsWith("scontrol update ReservationName=");
+  }
+
   /** Whether the controller chooses the reservation's nodes, and so may replace them. */
   boolean reservesCountOfNodes() {
     return command().matches("scontrol \\w+ ReservationName=.* (NodeCnt|TRES)=.*");
