@@ -67,6 +67,21 @@ class JobLifeTest {
   }
 
   @Test
+  void aJobWithSpecializedCoresIsNotResumedBesideAnother() {
+    Parameter allowed = Parameter.builder().name("AllowSpecResourcesUsage").value("yes").build();
+    cluster.configure(config -> config.parameters(List.of(allowed)));
+    Reply busy = Reply.rejected(SlurmError.ESLURM_NODES_BUSY);
+    JobId first = running(Fixture.batch().coreSpecialization(1));
+    assertEquals(busy, suspend(Fixture.ROOT, first, true));
+    suspend(Fixture.ROOT, first, false);
+    JobId second = running(Fixture.batch().coreSpecialization(2));
+    assertEquals(busy, suspend(Fixture.ROOT, first, true));
+    suspend(Fixture.ROOT, second, false);
+    running(Fixture.batch());
+    assertEquals(Reply.ACCEPTED, suspend(Fixture.ROOT, first, true));
+  }
+
+  @Test
   void onlyARunningJobIsSuspended() {
     JobId held = cluster.accepted(Fixture.batch().priorityAsked(0));
     assertEquals(Reply.rejected(SlurmError.ESLURM_JOB_PENDING), suspend(Fixture.ROOT, held, false));

@@ -109,6 +109,15 @@ class LicenseTest {
   }
 
   @Test
+  void updatedLicensesAreHeldWithTheirCounts() {
+    Job job = accepted("a");
+    cluster.schedule();
+    update(Fixture.ROOT, job.id(), "b,a:2");
+    assertEquals("b:1;a:2", cluster.job(job.id()).heldLicenses());
+    assertEquals("b,a:2", cluster.job(job.id()).request().licenses());
+  }
+
+  @Test
   void aRunningJobGetsMoreThanAreFreeButNotMoreThanExist() {
     Job job = accepted("a");
     accepted("a");

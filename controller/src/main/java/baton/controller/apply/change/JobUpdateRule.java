@@ -92,7 +92,13 @@ public enum JobUpdateRule implements FormatRule {
   OWNERS_HOLD_UNFIT_JOBS(Format.V5),
 
   /** An update leaves the priority of a job that fits, but shows BadConstraints without a hold. */
-  UNPLACEABLE_JOBS_KEEP_THEIR_PRIORITY(Format.V5);
+  UNPLACEABLE_JOBS_KEEP_THEIR_PRIORITY(Format.V5),
+
+  /** A job with specialized cores is not resumed while such a job runs on one of its nodes. */
+  SPECIALIZED_JOBS_RESUME_ALONE(Format.V5),
+
+  /** A running job holds its updated licenses in the spelling of a start, with every count. */
+  UPDATED_LICENSES_ARE_SPELLED_OUT(Format.V5);
 
   private final Format since;
 

@@ -18,6 +18,7 @@ import baton.controller.model.Step;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.SystemCores;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -76,6 +77,10 @@ public final class Suspension {
   }
 
   private static Reply resume(Change change, Job job) {
+    if (change.follows(JobUpdateRule.SPECIALIZED_JOBS_RESUME_ALONE)
+        && meetsSpecializedJob(change, job)) {
+      return Reply.rejected(SlurmError.ESLURM_NODES_BUSY);
+    }
     if (!JobLifecycle.isSuspended(job)) {
       return Reply.rejected(SlurmError.ESLURM_JOB_NOT_SUSPENDED);
     }
@@ -92,6 +97,19 @@ public final class Suspension {
       change.put(Priorities.renew(change, job.toBuilder())); // it awaits its turn
     }
     return Reply.ACCEPTED;
+  }
+
+  /**
+   * Two running jobs cannot both choose a node's specialized cores. As in slurmctld, a job that
+   * already runs counts against itself.
+   */
+  private static boolean meetsSpecializedJob(Change change, Job job) {
+    return SystemCores.areAskedBy(job.request())
+        && nodes(job).stream()
+            .flatMap(node -> change.state().holdingsOn(node).stream())
+            .map(holding -> change.job(holding.jobId()))
+            .anyMatch(
+                other -> JobLifecycle.isRunning(other) && SystemCores.areAskedBy(other.request()));
   }
 
   /** Resumes a suspended job. {@code next} is the job with the caller's own changes. */

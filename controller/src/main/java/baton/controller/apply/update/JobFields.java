@@ -11,6 +11,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Counts;
+import baton.controller.model.resource.Licenses;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.job.JobLifecycle;
@@ -42,7 +43,10 @@ final class JobFields {
     }
     String licenses = request.licenses();
     if (!JobLifecycle.isPending(job) && !Objects.equals(licenses, job.request().licenses())) {
-      next.heldLicenses(licenses);
+      next.heldLicenses(
+          change.follows(JobUpdateRule.UPDATED_LICENSES_ARE_SPELLED_OUT)
+              ? Licenses.parse(licenses).map(Licenses::text).orElse(null)
+              : licenses);
     }
     String reservation = request.reservation();
     // The reason of a held job says who may release it.

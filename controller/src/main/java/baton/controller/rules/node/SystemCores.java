@@ -33,6 +33,11 @@ public record SystemCores(boolean askedByJobs, boolean fromFirst) {
     return Settings.ALLOW_SPEC_RESOURCES_USAGE.in(config);
   }
 
+  /** True for a job with {@code --core-spec} or {@code --thread-spec}. */
+  public static boolean areAskedBy(JobRequest request) {
+    return request.coreSpecialization() != NoVal.NO_VAL16;
+  }
+
   /** The cores of a node that are not for a job; none of most. */
   public BitString keptFrom(JobRequest request, NodeDefinition node) {
     int count = NodeResources.coreCount(node);
