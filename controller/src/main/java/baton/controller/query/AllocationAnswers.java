@@ -139,7 +139,7 @@ public final class AllocationAnswers {
       ResourceAllocationResponse.Builder answer) {
     RunLengths cpus = new RunLengths();
     List<NodeAllocation> shares = state.order().sorted(allocation.nodes());
-    shares.forEach(share -> cpus.add(ReportedCpus.of(state.config(), job.request(), share)));
+    shares.forEach(share -> cpus.add(ReportedCpus.of(state, job.request(), share)));
     List<NodeName> names = shares.stream().map(NodeAllocation::node).toList();
     answer
         .batchHost(job.batchHost() == null ? null : job.batchHost().value())

@@ -71,7 +71,7 @@ public final class JobHoldings {
     List<Resources> held = shares.stream().map(NodeResources::heldBy).toList();
     for (int i = 0; i < held.size(); i++) {
       NodeDefinition node = state.nodes().require(names.get(i)).definition();
-      cpus.add(ReportedCpus.of(state.config(), job.request(), shares.get(i)));
+      cpus.add(ReportedCpus.of(state, job.request(), shares.get(i)));
       sockets.add(node.sockets(), node.coresPerSocket());
       cores.add(cores(node, held.get(i)));
     }

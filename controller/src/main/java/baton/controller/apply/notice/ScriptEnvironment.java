@@ -113,7 +113,7 @@ final class ScriptEnvironment {
     for (NodeAllocation share : nodes) {
       cpus.add(
           usable
-              ? ReportedCpus.of(change.config(), request, share)
+              ? ReportedCpus.of(change.state(), request, share)
               : NodeResources.heldBy(share).cpus());
     }
     return cpus.text();

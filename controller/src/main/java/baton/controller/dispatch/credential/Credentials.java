@@ -174,7 +174,7 @@ public final class Credentials {
     for (NodeAllocation share : shares) {
       NodeDefinition definition = definition(state, share);
       sockets.add(definition.coresPerSocket(), definition.sockets());
-      cpus.add(ReportedCpus.of(state.config(), request, share));
+      cpus.add(ReportedCpus.of(state, request, share));
     }
     BitString cores = cores(job);
     ShownSharing sharing = ShownSharing.of(state, job);

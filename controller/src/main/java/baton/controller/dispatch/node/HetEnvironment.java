@@ -54,7 +54,7 @@ final class HetEnvironment {
     set(
         variables,
         "SLURM_JOB_CPUS_PER_NODE" + suffix,
-        each(job, share -> ReportedCpus.of(state.config(), request, share)));
+        each(job, share -> ReportedCpus.of(state, request, share)));
     set(variables, "SLURM_JOB_ID" + suffix, job.id().toString());
     set(variables, "SLURM_JOB_NAME" + suffix, request.name());
     set(variables, "SLURM_JOB_NODELIST" + suffix, Credentials.hosts(job));

@@ -68,7 +68,7 @@ final class NodeMessages {
     Allocation allocation = Credentials.allocation(job);
     RunLengths cpus = new RunLengths();
     for (NodeAllocation share : allocation.nodes()) {
-      cpus.add(ReportedCpus.of(state.config(), request, share));
+      cpus.add(ReportedCpus.of(state, request, share));
     }
     List<String> variables =
         new ArrayList<>(

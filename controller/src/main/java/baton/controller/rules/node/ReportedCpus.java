@@ -1,6 +1,7 @@
 package baton.controller.rules.node;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
@@ -11,18 +12,35 @@ import baton.protocol.type.Behaviour;
 
 /**
  * How many CPUs of a node a job is told to have, as in SLURM_JOB_CPUS_PER_NODE: programs start so
- * many threads. It holds more, and pays for them, where it leaves threads of its cores out.
+ * many threads. It holds more, and pays for them, where it leaves threads of its cores out or keeps
+ * some for the system.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/common/job_resources.c.
  */
 public final class ReportedCpus {
   private ReportedCpus() {}
 
-  public static int of(ClusterConfig config, JobRequest request, NodeAllocation share) {
+  public static int of(ClusterState state, JobRequest request, NodeAllocation share) {
     Resources held = NodeResources.heldBy(share);
-    return excludesUnusedThreads(config)
-        ? NodeCapacity.usable(request, held.cpus(), held.cores())
-        : held.cpus();
+    int cpus =
+        excludesUnusedThreads(state.config())
+            ? NodeCapacity.usable(request, held.cpus(), held.cores())
+            : held.cpus();
+    return lessSystemThreads(state, request, share, cpus);
+  }
+
+  /** Of these CPUs, those that {@code --thread-spec} leaves to the job. */
+  public static int lessSystemThreads(
+      ClusterState state, JobRequest request, NodeAllocation share, int cpus) {
+    ClusterConfig config = state.config();
+    if (!SystemCores.areAskedBy(request) || SelectPlugin.isLinear(config)) {
+      return cpus;
+    }
+    return state
+        .nodes()
+        .get(share.node())
+        .map(node -> SystemCores.of(config).left(request, node.definition(), cpus))
+        .orElse(cpus);
   }
 
   public static boolean excludesUnusedThreads(ClusterConfig config) {

@@ -8,6 +8,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.ReportedCpus;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
@@ -53,7 +54,13 @@ public final class TasksPerNode {
     }
     int nodes = shares.size();
     int perTask = NodeCapacity.cpusPerTask(request);
-    int[] cpus = shares.stream().mapToInt(share -> cpus(state, request, share)).toArray();
+    int[] cpus =
+        shares.stream()
+            .mapToInt(
+                share ->
+                    ReportedCpus.lessSystemThreads(
+                        state, request, share, cpus(state, request, share)))
+            .toArray();
     long room = Arrays.stream(cpus).mapToLong(here -> Math.max(1, here / perTask)).sum();
     long tasks = tasks(request, nodes, room);
     long evenly = Math.max(0, (tasks - room) / nodes - MOST_DEALT_BEYOND);

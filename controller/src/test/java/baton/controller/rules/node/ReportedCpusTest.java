@@ -1,0 +1,46 @@
+package baton.controller.rules.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.Job;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.rules.step.TasksPerNode;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The CPUs that a job is told to have. */
+class ReportedCpusTest {
+  private static final int THREADS = 0x8000;
+
+  @ParameterizedTest
+  @CsvSource({"2, 1, 7", "2, 3, 5", "1, 1, 3"})
+  void specializedThreadsAreLeftOutOnce(int threadsPerCore, int kept, int told) {
+    Fixture cluster = Fixture.withNodes(1);
+    NodeName name = NodeName.of("n1");
+    int cpus = 4 * threadsPerCore;
+    NodeDefinition node =
+        NodeDefinition.builder()
+            .name(name)
+            .cpus(cpus)
+            .coresPerSocket(4)
+            .threadsPerCore(threadsPerCore)
+            .realMemoryMiB(1000)
+            .build();
+    Parameter allowed = Parameter.builder().name("AllowSpecResourcesUsage").value("YES").build();
+    cluster.configure(config -> config.nodes(List.of(node)).parameters(List.of(allowed)));
+    cluster.register(name, host -> host.cpus(cpus).threadsPerCore(threadsPerCore));
+    JobId id = cluster.accepted(Fixture.batch().shareMode(0).coreSpecialization(THREADS | kept));
+    cluster.schedule();
+    Job job = cluster.job(id);
+    NodeAllocation share = job.allocation().get(0).nodes().get(0);
+    assertEquals(told, ReportedCpus.of(cluster.state(), job.request(), share));
+    assertEquals(
+        String.valueOf(told), TasksPerNode.of(cluster.state(), job.request(), List.of(share)));
+  }
+}
