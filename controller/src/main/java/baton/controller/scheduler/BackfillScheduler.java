@@ -101,7 +101,14 @@ final class BackfillScheduler {
       }
       if (place.start().equals(now)) {
         places.countStart();
-        starts.add(job, place.partition(), place.allocation(), entry.prefers(), gap.orElse(0));
+        // limits on TRES minutes may have admitted only its --time-min
+        long counted = limits.countedMinutes(job, place.partition(), place.allocation());
+        starts.add(
+            job,
+            place.partition(),
+            place.allocation(),
+            entry.prefers(),
+            Math.min(gap.orElse(0), counted));
         limits.started(job, place.partition(), place.allocation());
         more = arrays.hasNext(job);
       } else {
@@ -139,8 +146,7 @@ final class BackfillScheduler {
         tooLong = minutes;
       }
     }
-    // limits on TRES minutes may have admitted only its --time-min
-    return OptionalLong.of(Math.min(fits, limits.countedMinutes(entry)));
+    return OptionalLong.of(fits);
   }
 
   /** A job with --deadline has a --time-min of one minute that it did not ask for. */

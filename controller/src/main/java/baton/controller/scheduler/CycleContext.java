@@ -5,6 +5,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.Partition;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rules.setting.SchedulerParameters;
@@ -38,17 +39,31 @@ final class CycleContext {
   final Failures failures = new Failures();
   final Map<Held, JobReason> heldBack = new HashMap<>();
 
-  /** Jobs that limits keep from having what they would get: within a plan no more becomes free. */
+  /**
+   * Equal for jobs that would get the same nodes, and that limits would judge alike there. A
+   * refusal holds for them all: within a plan no more becomes free.
+   */
   record Held(
-      RequestShape shape, AssociationId association, QosId qos, String licenses, int liftedLimits) {
+      RequestShape shape,
+      AssociationId association,
+      QosId qos,
+      String licenses,
+      int liftedLimits,
+      long timeMinMinutes,
+      Instant deadline) {
     static Held of(JobQueue.Entry entry) {
-      Job job = entry.job();
+      return of(entry.asked(), entry.partition());
+    }
+
+    static Held of(Job job, Partition partition) {
       return new Held(
-          RequestShape.of(entry.asked(), entry.partition()),
+          RequestShape.of(job, partition),
           job.associationId(),
           job.qosId(),
           job.request().licenses(),
-          job.liftedLimits());
+          job.liftedLimits(),
+          job.request().timeMinMinutes(),
+          job.request().deadline());
     }
   }
 

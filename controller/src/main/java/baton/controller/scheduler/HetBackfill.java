@@ -5,14 +5,12 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.model.accounting.AssociationId;
-import baton.controller.model.accounting.QosId;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.scheduler.CycleContext.Held;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.PendingReport;
-import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -56,21 +54,9 @@ final class HetBackfill {
   /** A limit, and the offset of the component that exceeds it. */
   private record Exceeded(JobReason limit, long offset) {}
 
-  private record Demand(
-      RequestShape shape,
-      List<PartitionName> partitions,
-      AssociationId association,
-      QosId qos,
-      String licenses,
-      long liftedLimits) {
+  private record Demand(Held alike, List<PartitionName> partitions) {
     static Demand of(Job job, Partition partition) {
-      return new Demand(
-          RequestShape.of(job, partition),
-          job.request().partitions(),
-          job.associationId(),
-          job.qosId(),
-          job.request().licenses(),
-          job.liftedLimits());
+      return new Demand(Held.of(job, partition), job.request().partitions());
     }
   }
 

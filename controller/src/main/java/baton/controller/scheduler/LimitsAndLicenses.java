@@ -138,9 +138,9 @@ final class LimitsAndLicenses {
     return limits.ofRequest(job, partition, tried) == job.reason();
   }
 
-  /** The time limit with which limits judge the job. */
-  long countedMinutes(JobQueue.Entry entry) {
-    return limits.minutes(entry.job(), entry.name());
+  /** The time limit with which limits judge the job on these nodes. */
+  long countedMinutes(Job job, Partition partition, Allocation allocation) {
+    return limits.minutes(job, partition, allocation);
   }
 
   /** The limits that let it have no further node; null for none. */

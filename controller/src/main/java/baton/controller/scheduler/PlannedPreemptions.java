@@ -12,8 +12,6 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
-import baton.controller.model.accounting.AssociationId;
-import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.accounting.JobQos;
@@ -27,6 +25,7 @@ import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.PreemptSettings;
 import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.scheduler.CycleContext.Held;
 import baton.controller.scheduler.PreemptableJobs.Candidate;
 import baton.controller.scheduler.VictimSearch.Room;
 import baton.controller.scheduler.queue.ArrayRun;
@@ -85,8 +84,7 @@ final class PlannedPreemptions {
   /** Null until a preemptor has to wait. */
   private PreemptableJobs running;
 
-  private record Demand(
-      RequestShape shape, Rank rank, AssociationId association, QosId qos, String licenses) {}
+  private record Demand(Held alike, Rank rank) {}
 
   /** Equal for jobs that may take the nodes of the same victims. */
   private record Reach(Rank rank, Tenant tenant) {}
@@ -161,13 +159,7 @@ final class PlannedPreemptions {
       return false;
     }
     JobReason limit = limits.refusal(entry);
-    Demand demand =
-        new Demand(
-            RequestShape.of(entry.asked(), partition),
-            policy.rankOf(job, partition),
-            job.associationId(),
-            job.qosId(),
-            job.request().licenses());
+    Demand demand = new Demand(Held.of(entry), policy.rankOf(job, partition));
     if ((limit != null && !mayLift(limit)) || failed.contains(demand)) {
       return false;
     }

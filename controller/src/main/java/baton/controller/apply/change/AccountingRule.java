@@ -25,7 +25,8 @@ public enum AccountingRule implements FormatRule {
   /**
    * A job without a time limit takes the one that is set for its association or QOS later. Limits
    * on minutes of resources give it one too, or refuse it; before, it counted for no minutes. Any
-   * job whose time is too long for them starts for its --time-min.
+   * job whose time is too long for them, as asked or on the nodes that it gets, starts for its
+   * --time-min.
    */
   OPEN_JOBS_FOLLOW_LIMITS(Format.V5),
 

@@ -189,7 +189,8 @@ public final class JobStarts {
       return false;
     }
     Instant now = change.now();
-    Instant end = RunLimit.endAfter(now, RunLimit.minutes(change, job, partition));
+    Instant end =
+        RunLimit.endAfter(now, RunLimit.minutes(change, job, partition, start.allocation()));
     if (!ReservedNodes.of(change.state(), job, partition, now, now, end)
         .allows(start.allocation().nodes())) {
       return false;
@@ -237,7 +238,7 @@ public final class JobStarts {
     boolean waits = hasProlog || boots;
     long startFlags =
         (waits ? JobFlag.CONFIGURING.bit() : 0) | (boots ? JobFlag.POWER_UP_NODE.bit() : 0);
-    long limitMinutes = RunLimit.minutes(change, job, partition);
+    long limitMinutes = RunLimit.minutes(change, job, partition, allocation);
     Instant end = RunLimit.endAfter(now, limitMinutes);
     Job there = withoutResult(change, Alternatives.inPartition(change, job, start.partition()));
     Job.Builder running =

@@ -3,10 +3,12 @@ package baton.controller.apply.job;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.rules.limit.MinuteLimits;
 import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +20,7 @@ final class RunLimit {
   private RunLimit() {}
 
   /** The limit that a started job gets; a deadline cuts it short. */
-  static long minutes(Change change, Job job, Partition partition) {
+  static long minutes(Change change, Job job, Partition partition, Allocation allocation) {
     Partition own = JobsPartition.of(change.state(), job, partition);
     long asked =
         change.follows(JobRule.TIME_LIMITS_SHRINK_TO_THE_PARTITION)
@@ -28,7 +30,13 @@ final class RunLimit {
     Instant deadline = job.request().deadline();
     if (deadline == null) {
       return change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
-          ? MinuteLimits.atStart(change.state(), job, partition.name(), minutes, change.now())
+          ? MinuteLimits.atStart(
+              change.state(),
+              job,
+              partition.name(),
+              minutes,
+              () -> JobTres.judged(change.state(), job, own, allocation),
+              change.now())
           : minutes;
     }
     long left = Duration.between(change.now(), deadline).toMinutes();

@@ -53,7 +53,11 @@ public final class ExceededLimits {
     Allocation likely = prospect.of(job, partition).orElse(null);
     Allocation given = free != null ? free : likely;
     LimitedJob whole = LimitedJob.of(present, job, partition.name());
-    LimitedJob started = scheduler.asStarted(job, partition.name());
+    LimitedJob started =
+        given == null
+            ? scheduler.asStarted(job, partition.name())
+            : scheduler.asStarted(
+                job, partition.name(), JobTres.judged(state, job, partition, given));
     LimitedJob asked = StartLimits.mayShrink(job, partition) ? started : whole;
     LimitedJob shortest = shortest(job, partition);
 

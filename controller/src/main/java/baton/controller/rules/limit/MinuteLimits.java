@@ -18,7 +18,8 @@ import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The time limit that follows from limits on minutes of resources, for a job that has none: the
@@ -70,11 +71,19 @@ public final class MinuteLimits {
    * For how long a job starts that could run for so many minutes in a partition. Where a limit on
    * minutes would keep it from starting at all, that is its --time-min, as backfill starts it. A
    * deadline shortens the time.
+   *
+   * @param given what it gets, which whole cores or nodes make more than it has asked for
    */
   public static long atStart(
-      ClusterState state, Job job, PartitionName partition, long minutes, Instant now) {
+      ClusterState state,
+      Job job,
+      PartitionName partition,
+      long minutes,
+      Supplier<JobTres> given,
+      Instant now) {
     JobRequest request = job.request();
-    boolean mayShrink = minutes == NoVal.INFINITE || state.facts().format().atLeast(Format.V5);
+    boolean countsAnyJob = state.facts().format().atLeast(Format.V5);
+    boolean mayShrink = minutes == NoVal.INFINITE || countsAnyJob;
     if (request.deadline() != null) {
       long left = Math.max(1, Duration.between(now, request.deadline()).toMinutes());
       return mayShrink ? Math.min(minutes, left) : minutes;
@@ -88,12 +97,18 @@ public final class MinuteLimits {
       return minutes;
     }
     LimitLedger books = LimitLedger.ofNothing(state, now);
-    Amounts asked = Amounts.of(JobTres.asked(state, job));
-    LongFunction<JobReason> met =
-        time ->
-            new TresLimits(books, LimitedJob.of(books, job, partition, time), asked, null).met();
-    JobReason inFull = met.apply(minutes);
-    return inFull == null || inFull == met.apply(least) ? minutes : least;
+    LimitedJob full = LimitedJob.of(books, job, partition, minutes);
+    LimitedJob shortest = LimitedJob.of(books, job, partition, least);
+    Predicate<JobTres> isTooLong =
+        tres -> {
+          Amounts amounts = Amounts.of(tres);
+          JobReason inFull = new TresLimits(books, full, amounts, null).met();
+          return inFull != null && inFull != new TresLimits(books, shortest, amounts, null).met();
+        };
+    return isTooLong.test(JobTres.asked(state, job))
+            || (countsAnyJob && isTooLong.test(given.get()))
+        ? least
+        : minutes;
   }
 
   private long of(LimitLedger books, CountedFor whose, PartitionName partition) {

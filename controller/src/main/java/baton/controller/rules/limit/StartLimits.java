@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Whether its account is still there and limits let a job start, in slurmctld's order: the
@@ -190,7 +191,9 @@ public final class StartLimits {
     if (likely.isEmpty()) {
       return reason;
     }
-    JobReason judged = met(limited, JobTres.judged(state, job, partition, likely.get()));
+    JobTres given = JobTres.judged(state, job, partition, likely.get());
+    JobReason judged =
+        met(mayShrink(job, partition) ? asStarted(job, partition.name(), given) : limited, given);
     return judged != null || mayPass ? judged : reason;
   }
 
@@ -227,7 +230,7 @@ public final class StartLimits {
     if (nodes.size() == 1 && !fewerMayHelp) {
       return true;
     }
-    JobReason reason = met(asStarted(job, partition.name()), least);
+    JobReason reason = met(job, partition, least);
     // a lower bound of the sums says nothing about minimums or single nodes
     return reason != null && !TresLimits.dependsOnNodes(reason);
   }
@@ -246,16 +249,17 @@ public final class StartLimits {
       return false;
     }
     JobRequest request = PartitionMemory.in(state, partition, job.request());
-    JobReason reason =
-        met(asStarted(job, partition.name()), JobTres.asked(state, request, partition));
+    JobReason reason = met(job, partition, JobTres.asked(state, request, partition));
     return reason != null && countsUnallocatedMemory(reason);
   }
 
   /** The limit on TRES that the job would exceed with this request; null for none. */
   public JobReason ofRequest(Job job, Partition partition, JobRequest request) {
-    return on
-        ? met(asStarted(job, partition.name()), JobTres.asked(state, request, partition))
-        : null;
+    return on ? met(job, partition, JobTres.asked(state, request, partition)) : null;
+  }
+
+  private JobReason met(Job job, Partition partition, JobTres amounts) {
+    return met(asStarted(job, partition.name(), amounts), amounts);
   }
 
   private JobReason met(LimitedJob limited, JobTres amounts) {
@@ -298,14 +302,12 @@ public final class StartLimits {
 
   /** The limit that keeps it from having just this: often more than it asked for; null for none. */
   public JobReason of(Job job, Partition partition, Allocation allocation) {
-    return on
-        ? new TresLimits(
-                books,
-                asStarted(job, partition.name()),
-                Amounts.of(JobTres.judged(state, job, partition, allocation)),
-                books.use().nodes(allocation))
-            .met()
-        : null;
+    if (!on) {
+      return null;
+    }
+    JobTres given = JobTres.judged(state, job, partition, allocation);
+    LimitedJob limited = asStarted(job, partition.name(), given);
+    return new TresLimits(books, limited, Amounts.of(given), books.use().nodes(allocation)).met();
   }
 
   /** A job of this plan starts: the next one finds less left. */
@@ -313,7 +315,7 @@ public final class StartLimits {
     if (!on) {
       return;
     }
-    long minutes = minutes(job, partition.name());
+    long minutes = minutes(job, partition, allocation);
     books
         .use()
         .add(
@@ -334,8 +336,21 @@ public final class StartLimits {
     return LimitedJob.of(books, job, partition, minutes(job, partition));
   }
 
-  /** The time limit that the job would start with. */
-  public long minutes(Job job, PartitionName partition) {
+  /** The same if it gets these amounts. */
+  LimitedJob asStarted(Job job, PartitionName partition, JobTres given) {
+    return LimitedJob.of(books, job, partition, minutes(job, partition, () -> given));
+  }
+
+  /** The time limit that the job would start with on these nodes. */
+  public long minutes(Job job, Partition partition, Allocation allocation) {
+    return minutes(job, partition.name(), () -> JobTres.judged(state, job, partition, allocation));
+  }
+
+  private long minutes(Job job, PartitionName partition) {
+    return minutes(job, partition, () -> JobTres.asked(state, job));
+  }
+
+  private long minutes(Job job, PartitionName partition, Supplier<JobTres> given) {
     Partition there = state.partitions().get(partition).orElse(null);
     long minutes = LimitedJob.minutes(job, there);
     // JobRule.TIME_LIMITS_SHRINK_TO_THE_PARTITION
@@ -344,7 +359,7 @@ public final class StartLimits {
         && state.facts().format().atLeast(Format.V5)) {
       minutes = JobsPartition.timeLimitMinutes(job, JobsPartition.of(state, job, there));
     }
-    return MinuteLimits.atStart(state, job, partition, minutes, books.now());
+    return MinuteLimits.atStart(state, job, partition, minutes, given, books.now());
   }
 
   /** What a job would get. */

@@ -21,6 +21,8 @@ import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A limit that one selection exceeds says nothing about other jobs, nodes or time limits. */
 final class LimitsAfterSelectionTest {
@@ -49,6 +51,27 @@ final class LimitsAfterSelectionTest {
     cluster.schedule();
     assertEquals(JobReason.QOS_MAX_CPU_PER_JOB, cluster.job(held).reason());
     assertEquals(JobState.RUNNING, cluster.job(freed).state());
+  }
+
+  @Test
+  void aJobWithALowerTimeMinPassesItsHeldTwin() {
+    limited.qos(qos -> qos.maxTresMinutesPerJob(TresAmounts.of("1=100")));
+    JobId held = cluster.accepted(wholeNode().timeLimitMinutes(500).timeMinMinutes(40));
+    JobId shorter = cluster.accepted(wholeNode().timeLimitMinutes(500).timeMinMinutes(10));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(held).state());
+    assertEquals(JobState.RUNNING, cluster.job(shorter).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25, 10, RUNNING, 25", "60, 10, RUNNING, 10", "60, 40, PENDING, 60"})
+  void aJobRunsForItsTimeMinIfOnlyItsWholeNodeExceedsALimit(
+      int time, int least, JobState state, int minutes) {
+    limited.qos(qos -> qos.maxTresMinutesPerJob(TresAmounts.of("1=100")));
+    JobId id = cluster.accepted(wholeNode().timeLimitMinutes(time).timeMinMinutes(least));
+    cluster.schedule();
+    assertEquals(state, cluster.job(id).state());
+    assertEquals(minutes, cluster.job(id).timeLimitMinutes());
   }
 
   @Test
@@ -82,15 +105,16 @@ final class LimitsAfterSelectionTest {
     cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(all).build());
   }
 
-  @Test
-  void jobsInAGapRunNoLongerThanLimitsHaveCounted() {
+  @ParameterizedTest
+  @CsvSource({"false, 500, 90", "true, 60, 20"})
+  void jobsInAGapRunNoLongerThanLimitsHaveCounted(boolean exclusive, int time, int gap) {
     limited.qos(qos -> qos.usageFactor(1).groupTresRunMinutes(TresAmounts.of("1=100")));
     ReservationChanges all =
         ReservationChanges.builder()
             .name("upkeep")
             .users("alice")
             .nodes("ALL")
-            .start(cluster.now().plusSeconds(90 * 60))
+            .start(cluster.now().plusSeconds(gap * 60L))
             .durationMinutes(60)
             .build();
     cluster.apply(
@@ -100,7 +124,8 @@ final class LimitsAfterSelectionTest {
             .create(true)
             .changes(all)
             .build());
-    JobRequest.Builder request = Fixture.batch().timeMinMinutes(10).timeLimitMinutes(500);
+    JobRequest.Builder request = exclusive ? wholeNode() : Fixture.batch();
+    request.timeMinMinutes(10).timeLimitMinutes(time);
     List<JobId> jobs = List.of(cluster.accepted(request), cluster.accepted(request));
     cluster.schedule();
     assertEquals(

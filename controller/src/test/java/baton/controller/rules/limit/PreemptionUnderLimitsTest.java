@@ -6,14 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.JobChanges;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,23 @@ class PreemptionUnderLimitsTest {
   void aLimitThatTheVictimsFillIsNoReasonToPreempt() {
     site.account(account -> account.groupJobs(8));
     assertReplaced(0);
+  }
+
+  @Test
+  void aJobThatAnOperatorHasFreedPreemptsBehindItsHeldTwin() {
+    List.copyOf(cluster.state().pendingJobs())
+        .forEach(job -> update(job.id(), JobChanges.builder().priority(0)));
+    site.qos(qos -> qos.maxTresPerJob(TresAmounts.of("1=3")));
+    cluster.accepted(Fixture.batch().qos("normal").shareMode(0).maxCpus(4));
+    JobId freed = cluster.accepted(Fixture.batch().qos("normal").shareMode(0));
+    update(freed, JobChanges.builder().minCpus(1).maxCpus(4));
+    cluster.schedule();
+    assertEquals(4, count(LOW, JobState.PREEMPTED));
+  }
+
+  private void update(JobId id, JobChanges.Builder changes) {
+    UpdateJob.Builder update = UpdateJob.builder().time(cluster.now()).caller(Fixture.ROOT);
+    cluster.apply(update.jobId(id).changes(changes.build()).build());
   }
 
   @Test
