@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.model.GresLine;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Parameter;
 import baton.controller.rules.gres.GresFlag;
@@ -64,6 +65,22 @@ final class GresBackfillTest {
     JobId id = cluster.accepted(ofNodes(1).tresPerNode("gres/tape:6G"));
     cluster.schedule();
     assertEquals(minutes, minutesUntilStart(id));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"gpu:a100:4, a100", ","})
+  void jobsAvoidANodeWhoseHeldGpusSlurmConfNoLongerLists(String configured, String type) {
+    GresLine gpus = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build();
+    equip("gpu:4", gpus);
+    cluster.accepted(on(1).tresPerNode("gres/gpu:1").timeLimitMinutes(LONG_MINUTES));
+    cluster.schedule();
+    equip(configured, gpus.toBuilder().type(type).build());
+
+    JobId anywhere = cluster.accepted(ofNodes(1));
+    JobId there = cluster.accepted(on(1));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(anywhere).state());
+    assertEquals(LONG_MINUTES, minutesUntilStart(there));
   }
 
   private void equip(String configured, GresLine reported) {

@@ -75,7 +75,9 @@ final class NodeDemands {
             cores(nodes, request, partition, leastCpus),
             nodes.allocatesMemory(partition) ? memoryMiB(nodes, request) : 0);
     GresNeed gres = counted(nodes, request);
-    return gres == null ? demand : demand.withGres(gres.kind(), gres.onEachNode(request));
+    return gres == null
+        ? demand
+        : demand.withGres(nodes.countedAs(gres.kind()), gres.onEachNode(request));
   }
 
   private static int cores(

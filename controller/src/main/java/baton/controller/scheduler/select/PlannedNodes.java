@@ -62,6 +62,7 @@ import java.util.Set;
 final class PlannedNodes {
 
   private static final int MAX_REGIONS = 4096;
+  private static final String UNKNOWN_TYPE = "";
 
   private ClusterState snapshot;
   private ReservedNodesCache reserved;
@@ -81,6 +82,7 @@ final class PlannedNodes {
   private final Map<PartitionName, BitSet> members = new HashMap<>();
   private final LruCache<Texts, Region> regions = new LruCache<>(MAX_REGIONS);
   private final Map<NodeName, Set<String>> features = new HashMap<>();
+  private final Set<GresKind> gresKinds = new HashSet<>();
   private final Map<GresKind, Long> largest = new HashMap<>();
 
   private final Map<Outlook, ResourceProfile> profiles = new LinkedHashMap<>();
@@ -188,12 +190,13 @@ final class PlannedNodes {
       if (place >= 0) {
         nodes[place] = node;
         offered[place] = NodeResources.offeredBy(node);
+        gresKinds.addAll(offered[place].gres().amounts().keySet());
         available.set(place, NodeLifecycle.isAvailable(snapshot, node));
         fenced.set(place, snapshot.isFenced(node.name()));
         kinds[place] = known.computeIfAbsent(Kind.of(node), kind -> known.size());
         cpusOfCore = Math.max(cpusOfCore, NodeCapacity.cpusOfCore(node.definition()));
         mostCpus = Math.max(mostCpus, node.definition().cpus());
-        occupations.set(place, occupations(node));
+        occupations.set(place, occupations(node, offered[place]));
         occupations.get(place).forEach(one -> offers.taken(place, one, false));
         full.set(place, hasNoFreeCore(place));
       }
@@ -215,7 +218,7 @@ final class PlannedNodes {
     return full;
   }
 
-  private List<Occupation> occupations(Node node) {
+  private List<Occupation> occupations(Node node, Resources all) {
     List<Holding> holdings = snapshot.holdingsOn(node.name());
     if (holdings.isEmpty()) {
       return List.of();
@@ -226,6 +229,11 @@ final class PlannedNodes {
       boolean shares =
           job != null && !job.allocation().isEmpty() && job.allocation().get(0).oversubscribed();
       Resources taken = taken(holding, job, node.definition());
+      if (!taken.gres().isNone() && !taken.gres().fitsIn(all.gres())) {
+        // OversubscriptionGuard drops every start on a node that lacks what this job holds
+        taken = taken.withCores(all.cores());
+        shares = false;
+      }
       found.add(new Occupation(holding, taken, shares, Instant.MIN, endOf(job)));
       if (job != null && snapshot.config().hasEpilog() && JobLifecycle.isCompleting(job)) {
         inEpilog.add(job.id());
@@ -416,6 +424,13 @@ final class PlannedNodes {
   /** The most CPUs that any node has. */
   int mostCpus() {
     return mostCpus;
+  }
+
+  /** Each counted kind costs a profile, and users can invent types, so those share one. */
+  GresKind countedAs(GresKind asked) {
+    return asked.type() == null || gresKinds.contains(asked)
+        ? asked
+        : new GresKind(asked.name(), UNKNOWN_TYPE);
   }
 
   /** The most that any node has of a generic resource. */

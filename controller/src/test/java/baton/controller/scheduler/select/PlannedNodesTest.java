@@ -31,6 +31,19 @@ final class PlannedNodesTest {
     assertSame(region(Fixture.batch()), region(Fixture.batch().requiredNodes("n2")));
   }
 
+  /** A user may update a pending job to any type. */
+  @Test
+  void typesThatNoNodeHasShareAProfile() {
+    assertSame(profileFor("gres/gpu:one:1"), profileFor("gres/gpu:other:1"));
+  }
+
+  private ResourceProfile profileFor(String gres) {
+    JobRequest request = Fixture.batch().tresPerNode(gres).build();
+    NodeDemand need =
+        NodeDemands.forStart(nodes, request, cluster.state().config().partitions().get(0));
+    return nodes.profile(new PlannedNodes.Outlook(false, AbsentJobs.NONE, 1, need.kind()));
+  }
+
   @Test
   void onlyRecentSearchesAreKept() {
     AvailabilitySearch first = searchWithout("n1");
