@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -50,6 +52,27 @@ final class FragmentedBackfillTest {
   void anIdleNodeHasAllItsMemoryUnderGangScheduling() {
     cluster.configure(RandomSite.GANG::configure);
     JobId id = cluster.accepted(Fixture.batch().memoryMiB(0));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void aListOfNodesNeedsOnlyTheCpusOfItsTasks() {
+    cluster.configure(config -> config.release("24.11"));
+    cluster.accepted(on(1).timeLimitMinutes(LONG_MINUTES));
+    cluster.accepted(on(2).timeLimitMinutes(LONG_MINUTES));
+    cluster.accepted(Fixture.batch().minNodes(NODES).shareMode(0).timeLimitMinutes(LONG_MINUTES));
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .taskDistribution(TaskDistribution.ARBITRARY)
+                .requiredNodes("n1,n2")
+                .minNodes(2)
+                .maxNodes(2)
+                .taskCount(2)
+                .minCpus(2)
+                .timeLimitMinutes(60));
+    cluster.update(id, JobChanges.builder().minCpus(8));
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(id).state());
   }

@@ -9,6 +9,7 @@ import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import java.util.ArrayList;
@@ -27,7 +28,8 @@ final class NodeDemands {
   /** A node with less is in no allocation, even if the job's others are like the largest. */
   static NodeDemand forStart(PlannedNodes nodes, JobRequest request, Partition partition) {
     long others = NodeSelector.mostNodes(request, partition) - 1L;
-    long cpus = request.overcommit() ? 0 : request.minCpus() - others * nodes.mostCpus();
+    boolean needsAllCpus = !request.overcommit() && !ArbitraryLayout.isAskedBy(request);
+    long cpus = needsAllCpus ? request.minCpus() - others * nodes.mostCpus() : 0;
     return of(nodes, request, partition, cpus);
   }
 
