@@ -80,6 +80,7 @@ final class Comparison {
     // An exit code that both sides share says nothing about a job.
     List<String> evidence =
         allOurs.stream()
+            .map(field -> played.last().isExitOfProgram(field) ? Player.SUCCESS : field)
             .filter(field -> !(field.equals(Player.SUCCESS) && allTheirs.contains(field)))
             .toList();
     Map<Set<String>, List<String>> evidenceByJobs = new HashMap<>();

@@ -940,6 +940,40 @@ final class ListedCausesTest {
     assertFalse(cpus.passAfter(steps.formatted("event restart controller;")));
   }
 
+  @Test
+  void aStepCountsAsStartedIfItsProgramFailsAsTold() throws IOException {
+    String busy =
+        "stderr: srun: error: Unable to create step for job j...: Requested nodes are busy";
+    Results step = new Results("24.11", busy + ";exit code 1", "exit code 2");
+    String steps = "bob salloc srun --exclude=n1 --cpus-per-task=1 programs/brief ";
+    assertTrue(step.passAfter(steps + 2));
+    assertFalse(step.passAfter(steps + 0));
+  }
+
+  @Test
+  void onlyANodeWithoutItsLabelEndsASessionAfterAReconfiguration() throws IOException {
+    String steps = "conf MCSParameters=enforced,select,privatedata;a = bob sbatch x;%s";
+    String label = "NodeName=n2 MCS_label=";
+    Results forgotten = new Results("24.11", label + "N/A", label + "bob");
+    assertTrue(forgotten.passAfter(steps.formatted("event reconfigure;root scontrol show node")));
+    assertFalse(forgotten.passAfter(steps.formatted("root scontrol show node")));
+    Results otherNode =
+        new Results("24.11", STATES + "RUNNING|n1|None", STATES + "RUNNING|n2|None");
+    assertFalse(otherNode.passAfter(steps.formatted("event reconfigure")));
+  }
+
+  @Test
+  void aLimitOnCpusExcusesOnlyTheStartOfThePartitionsFirstJob() throws IOException {
+    Results start = earlyStart("24.11", "Resources");
+    String steps =
+        "conf PartitionName=long Nodes=n2 MaxCPUsPerNode=2;b = bob sbatch --partition=%s x;"
+            + "a = bob sbatch --partition=long x";
+    String queue = "JOBID|STATE|NODELIST|REASON;{b}|RUNNING|n2|None";
+    assertTrue(start.passAfter(steps.formatted("main"), queue));
+    assertFalse(start.passAfter(steps.formatted("long"), queue));
+    assertFalse(start.passAfter(steps.formatted("main")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();

@@ -23,6 +23,9 @@ record Step(String text) {
   private static final Pattern DETACHED_SUBMISSION =
       Pattern.compile("^sbatch (?!.*--wait( |$))|^salloc .*--no-shell");
 
+  /** A client that is refused exits with 1. */
+  private static final Pattern FAILING_PROGRAM = Pattern.compile(" programs/brief ([2-9])$");
+
   /** A release takes effect even if it then reports why the job cannot start. */
   private static final Pattern SINGLE_UPDATE =
       Pattern.compile("^scontrol (update JobId=|(?!release )\\w+ )\\{[a-z]+}( |$)");
@@ -116,6 +119,14 @@ record Step(String text) {
    */
   boolean startsNothing(boolean succeeded) {
     return (succeeded ? DEFERRED_SUBMISSION : SINGLE_UPDATE).matcher(command()).find();
+  }
+
+  /** Whether the line shows that the step's program has run, and has failed as it was told to. */
+  boolean isExitOfProgram(String line) {
+    return FAILING_PROGRAM
+        .matcher(text)
+        .results()
+        .anyMatch(match -> line.equals("exit code " + match.group(1)));
   }
 
   /** Lets a row of differences.md ask for a refusal by slurmctld, and for an update's error. */
