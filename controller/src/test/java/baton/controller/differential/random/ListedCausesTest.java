@@ -974,6 +974,18 @@ final class ListedCausesTest {
     assertFalse(start.passAfter(steps.formatted("main")));
   }
 
+  @Test
+  void onlyARefusedImmediateJobExcusesAJobBeyondTheSubmitLimit() throws IOException {
+    Results refusal =
+        new Results("24.11", "exit code 0", "stderr: sbatch: error: AssocMaxSubmitJobLimit");
+    String steps =
+        "conf AccountingStorageEnforce=limits;root sacctmgr -i modify user bob set MaxSubmitJobs=1;"
+            + "a = bob salloc --immediate%s;b = bob sbatch x";
+    String queue = STATES + "PENDING||Resources";
+    assertTrue(refusal.passAfter(steps.formatted(" (refused)"), queue));
+    assertFalse(refusal.passAfter(steps.formatted(""), queue));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
