@@ -267,18 +267,24 @@ final class PartitionFilter {
       return null;
     }
     ReservationFit fit = new ReservationFit(snapshot, now);
-    JobReason unfit =
-        unfitReasons
-            .computeIfAbsent(
-                RequestShape.of(entry.job(), entry.partition()),
-                shape -> Optional.ofNullable(fit.reason(request, entry.partition())))
-            .orElse(null);
+    JobReason unfit = unfit(fit, entry.job(), entry.partition());
+    if (unfit != null && entry.prefers() && unfit(fit, entry.asked(), entry.partition()) == null) {
+      return null; // in this turn its preference replaces its constraint
+    }
     // slurmctld checks whether the reservation admits the job before it looks at its nodes
     boolean isBarred =
         unfit != null
             && !fit.holdsUnfitJobs()
             && ReservedNodes.chosen(snapshot, entry.job(), entry.partition(), now).isEmpty();
     return isBarred ? JobReason.RESERVATION : unfit;
+  }
+
+  private JobReason unfit(ReservationFit fit, Job job, Partition partition) {
+    return unfitReasons
+        .computeIfAbsent(
+            RequestShape.of(job, partition),
+            shape -> Optional.ofNullable(fit.reason(job.request(), partition)))
+        .orElse(null);
   }
 
   /** If slurmctld has judged a job that is too large at its submission, the text of that stays. */
