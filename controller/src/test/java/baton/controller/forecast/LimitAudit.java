@@ -74,6 +74,7 @@ final class LimitAudit {
 
   private void checkTres(TresKind kind) {
     long has = amount(job, kind);
+    checkLeast(kind, has);
     if (has == 0) {
       return;
     }
@@ -93,6 +94,11 @@ final class LimitAudit {
         own().maxTresPerJob().of(kind.id(), UNSET),
         has);
     checkJob(
+        "MaxTRESPerNode " + name,
+        of(kind, Qos::maxTresPerNode),
+        own().maxTresPerNode().of(kind.id(), UNSET),
+        has / distinctNodes(Stream.of(job)));
+    checkJob(
         "MaxTRESMins " + name,
         of(kind, Qos::maxTresMinutesPerJob),
         own().maxTresMinutesPerJob().of(kind.id(), UNSET),
@@ -102,6 +108,15 @@ final class LimitAudit {
     if (!checkQos("GrpTRESRunMins", of(kind, Qos::groupTresRunMinutes), any -> true, left)) {
       checkAccounts("GrpTRESRunMins", of(kind, Association::groupTresRunMinutes), left);
     }
+  }
+
+  private void checkLeast(TresKind kind, long has) {
+    qosOf(job)
+        .mapToLong(of(kind, Qos::minTresPerJob))
+        .filter(least -> least != UNSET)
+        .limit(1)
+        .filter(least -> has < least)
+        .forEach(least -> exceeded.add("job %s, MinTRES: %d < %d".formatted(job.id(), has, least)));
   }
 
   private static <T> ToLongFunction<T> of(TresKind kind, Function<T, TresAmounts> limits) {

@@ -15,6 +15,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
 import baton.controller.model.job.SignalNumbers;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.RandomAccounting;
@@ -22,6 +23,7 @@ import baton.controller.scheduler.RandomCluster;
 import baton.controller.scheduler.RandomSite;
 import baton.controller.scheduler.RandomWorkflows;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,10 +48,17 @@ final class LimitedQueueTest {
   void jobsWaitForLimitsAndDependenciesAndNoLonger(@ForAll long seed, @ForAll RandomSite site) {
     dependencies = new DependencyAudit();
     run = QueueRun.of(submitJobs(seed, site), this::auditStarts);
-    assertEquals(List.of(), run.pending(run::startsAlone), "held by other jobs");
+    List<JobId> behind = run.starved();
     assertEquals(List.of(), run.pending(this::awaitsNobody), "held by a dependency");
-    assertEquals(List.of(), run.pending(this::keepsToLimits), "held by a limit");
-    assertEquals(List.of(), run.pending(this::startsWithFewerChoices), "held by a choice");
+    assertEquals(
+        List.of(),
+        run.pending(job -> !behind.contains(job.id()) && keepsToLimits(job)),
+        "held by a limit");
+    // as in slurmctld, a job at a limit then keeps nodes, even from its own other partitions
+    if (!SchedulerParameters.ASSOC_LIMIT_STOP.in(run.state().config())) {
+      assertEquals(List.of(), behind, "held by other jobs");
+      assertEquals(List.of(), run.pending(this::startsWithFewerChoices), "held by a choice");
+    }
     assertNothingCounts(withoutQueue());
   }
 

@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -13,9 +14,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Runs a fixture's queue on an {@link IdealCluster} until nothing more starts. */
 final class QueueRun {
@@ -31,6 +35,7 @@ final class QueueRun {
 
   private final IdealCluster cluster;
   private final Observer observer;
+  private final Set<JobId> passedOver = new HashSet<>();
 
   private QueueRun(Fixture fixture, Observer observer) {
     Work unlimited = new Work(Long.MAX_VALUE / 2, () -> true);
@@ -47,7 +52,7 @@ final class QueueRun {
     QueueRun run = new QueueRun(fixture, observer);
     run.followPlans();
     // as in slurmctld, a component keeps idle nodes while another waits for a reservation's end
-    run.cluster.advance(run.now().plus(WEEK), run.schedule());
+    run.waitUntil(run.now().plus(WEEK));
     run.followPlans();
     return run;
   }
@@ -70,8 +75,36 @@ final class QueueRun {
       if (delays > 1 && next.equals(now().plus(WEEK))) {
         return; // nothing is planned, and waiting has not helped
       }
-      cluster.advance(next.plusSeconds(1), running);
+      if (running.isEmpty()) {
+        waitUntil(next.plusSeconds(1));
+      } else {
+        cluster.advance(next.plusSeconds(1), running);
+      }
     }
+  }
+
+  /** Jobs get no planned start before their reservation begins, so this stops there too. */
+  private void waitUntil(Instant end) {
+    while (now().isBefore(end)) {
+      List<Job> running = schedule();
+      if (running.isEmpty()) {
+        passedOver.addAll(pending(job -> isInItsReservation(job) && startsAlone(job)));
+      }
+      cluster.advance(running.isEmpty() ? nextTurn(end) : now().plusSeconds(1), running);
+    }
+  }
+
+  private Instant nextTurn(Instant latest) {
+    return state().reservations().values().stream()
+        .flatMap(one -> Stream.of(one.start(), one.end()))
+        .filter(time -> time.isAfter(now()) && time.isBefore(latest))
+        .min(Comparator.naturalOrder())
+        .orElse(latest);
+  }
+
+  private boolean isInItsReservation(Job job) {
+    return Reservations.namedBy(state().reservations(), job.request())
+        .anyMatch(one -> Reservations.isActive(one, now()));
   }
 
   /** Plans once, and returns the running jobs. */
@@ -93,7 +126,12 @@ final class QueueRun {
         .orElse(now().plus(WEEK));
   }
 
-  boolean startsAlone(Job job) {
+  /** Jobs that only other pending jobs keep waiting, or kept from an idle reservation. */
+  List<JobId> starved() {
+    return pending(job -> passedOver.contains(job.id()) || startsAlone(job));
+  }
+
+  private boolean startsAlone(Job job) {
     return !planAlone(job).starts().isEmpty();
   }
 

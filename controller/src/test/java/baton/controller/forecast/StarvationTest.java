@@ -27,7 +27,7 @@ final class StarvationTest {
     RandomCluster random = submitJobs(seed, site);
     random.hinder();
     QueueRun run = QueueRun.of(random.fixture());
-    assertEquals(List.of(), run.pending(run::startsAlone));
+    assertEquals(List.of(), run.starved());
   }
 
   @Property(tries = 500, seed = SEED)

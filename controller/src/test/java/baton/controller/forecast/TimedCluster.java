@@ -6,9 +6,11 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.setting.Settings;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -36,6 +38,9 @@ final class TimedCluster {
 
     /** Nothing more happens until time passes. */
     void rests(ClusterState state, Instant now);
+
+    /** The state after the timer's work. */
+    default void timePassed(ClusterState before, ClusterState after, Instant now) {}
   }
 
   private final Fixture fixture;
@@ -59,7 +64,9 @@ final class TimedCluster {
 
   private void runUntil(Instant end) {
     for (Instant next = fixture.now(); next.isBefore(end); next = nextEvent()) {
+      ClusterState before = cluster.state();
       cluster.advance(next, List.of());
+      observer.timePassed(before, cluster.state(), next);
       booting().filter(node -> !bootEnd(node).isAfter(cluster.now())).forEach(this::register);
       react();
       observer.rests(cluster.state(), cluster.now());
@@ -96,6 +103,7 @@ final class TimedCluster {
     Instant now = cluster.now();
     return Stream.of(
             cluster.state().jobs().values().stream().flatMap(TimedCluster::events),
+            cluster.state().reservations().values().stream().flatMap(this::events),
             booting().map(TimedCluster::bootEnd),
             Stream.of(nextPreemption, now.plus(LONGEST_STEP)))
         .flatMap(times -> times)
@@ -109,6 +117,14 @@ final class TimedCluster {
     return JobLifecycle.isPending(job)
         ? Stream.of(job.request().beginTime(), job.expectedStart())
         : Stream.of(job.endTime());
+  }
+
+  private Stream<Instant> events(Reservation one) {
+    return Stream.of(
+        one.start(),
+        one.end(),
+        one.end().plus(Settings.RESV_OVER_RUN.in(cluster.state().config())),
+        one.idleSince() == null ? null : one.idleSince().plusSeconds(one.purgeAfterSeconds()));
   }
 
   private Stream<Node> booting() {

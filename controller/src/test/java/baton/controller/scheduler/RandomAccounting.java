@@ -85,6 +85,9 @@ public final class RandomAccounting {
           .priorityType("priority/multifactor")
           .priority(config.priority().toBuilder().weightQos(1000).weightAge(100).build());
     }
+    if (oneIn(6)) {
+      config.schedulerParameters("assoc_limit_stop");
+    }
     return config
         .accountingStorageEnforce(
             EnforceFlag.ASSOCIATIONS.bit() | EnforceFlag.LIMITS.bit() | EnforceFlag.QOS.bit())
@@ -167,6 +170,8 @@ public final class RandomAccounting {
         .maxTresPerUser(tres())
         .maxTresPerAccount(tres())
         .maxTresPerJob(tres())
+        .maxTresPerNode(tresOfNode())
+        .minTresPerJob(leastTres())
         .groupTresRunMinutes(cpuMinutes())
         .maxTresMinutesPerJob(cpuMinutes())
         .build();
@@ -180,6 +185,7 @@ public final class RandomAccounting {
           .maxJobsAccrue(jobs())
           .maxWallMinutesPerJob(wall())
           .maxTresPerJob(tres())
+          .maxTresPerNode(tresOfNode())
           .maxTresMinutesPerJob(cpuMinutes());
     }
     return next.build();
@@ -208,6 +214,18 @@ public final class RandomAccounting {
                 Map.of(NODE, 1L + random.nextInt(3)),
                 Map.of(MEMORY, 200L + random.nextInt(1500)),
                 Map.of(any(List.of(GPU, GPU, LICENSE)), (long) random.nextInt(4)))));
+  }
+
+  private TresAmounts tresOfNode() {
+    return oneIn(10)
+        ? TresAmounts.of(any(List.of(Map.of(CPU, 2L), Map.of(CPU, 4L), Map.of(GPU, 1L))))
+        : TresAmounts.NONE;
+  }
+
+  private TresAmounts leastTres() {
+    return oneIn(12)
+        ? TresAmounts.of(any(List.of(Map.of(CPU, 4L), Map.of(NODE, 2L), Map.of(GPU, 1L))))
+        : TresAmounts.NONE;
   }
 
   private TresAmounts cpuMinutes() {
