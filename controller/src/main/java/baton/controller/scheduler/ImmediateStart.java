@@ -18,6 +18,7 @@ import baton.controller.scheduler.queue.CompleteWait;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.Precedence;
+import baton.controller.scheduler.select.NodePool;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Uid;
@@ -67,7 +68,7 @@ public final class ImmediateStart {
   }
 
   private static Decision decide(ClusterState snapshot, Job job, Instant now, boolean mayWait) {
-    SlurmError notNext = whyNotNext(snapshot, job, now);
+    SlurmError notNext = whyNotNext(snapshot, job, now, mayWait);
     if (notNext != null && !mayWait) {
       return hindered(notNext);
     }
@@ -106,6 +107,11 @@ public final class ImmediateStart {
 
   /** Why a new job may not start yet, whatever nodes there are; null if it may. */
   public static SlurmError whyNotNext(ClusterState snapshot, Job job, Instant now) {
+    return whyNotNext(snapshot, job, now, false);
+  }
+
+  private static SlurmError whyNotNext(
+      ClusterState snapshot, Job job, Instant now, boolean mayWait) {
     if (Eligibility.reason(snapshot.config(), job, now) != null
         || !Reservations.areUsable(snapshot.reservations(), job.request(), now)) {
       return SlurmError.ESLURM_DEPENDENCY;
@@ -123,7 +129,7 @@ public final class ImmediateStart {
     if (isDeferred(snapshot)) {
       return SlurmError.ESLURM_DEFER;
     }
-    return own != null && isFirst(snapshot, new PartitionFilter(snapshot, now), job, own, now)
+    return own != null && isFirst(snapshot, job, own, now, mayWait)
         ? null
         : SlurmError.ESLURM_NOT_TOP_PRIORITY;
   }
@@ -147,9 +153,11 @@ public final class ImmediateStart {
 
   /** False if a waiting job goes first. */
   private static boolean isFirst(
-      ClusterState snapshot, PartitionFilter partitionFilter, Job job, Partition own, Instant now) {
+      ClusterState snapshot, Job job, Partition own, Instant now, boolean mayWait) {
+    PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
     Precedence precedence = new Precedence(snapshot, job, own);
     ArrayRun arrays = new ArrayRun(snapshot);
+    UnplaceableJobs unplaceable = null;
     for (Job other : snapshot.pendingJobs()) {
       if (PreemptionPolicy.awaitsRoom(other)
           && Objects.equals(other.request().reservation(), job.request().reservation())
@@ -164,15 +172,33 @@ public final class ImmediateStart {
           || !isRival(snapshot, partitionFilter, other, job, now)) {
         continue;
       }
-      if (other.reason() != JobReason.NONE) {
+      // no plan has looked at it yet, so its reason does not show whether a limit holds it
+      if (other.reason() == JobReason.NONE
+          && isKeptBack(snapshot, partitionFilter.limit(other, other.partition()))) {
+        continue;
+      }
+      if (!mayBeUnplaceable(other, mayWait)) {
         return false;
       }
-      // no plan has looked at it yet, so its reason does not show whether a limit holds it
-      if (!isKeptBack(snapshot, partitionFilter.limit(other, other.partition()))) {
+      if (unplaceable == null) {
+        unplaceable = UnplaceableJobs.in(snapshot, now, new NodePool(snapshot, now));
+      }
+      // slurmctld refuses most such jobs, so there they are ahead of nobody
+      if (!unplaceable.showsBadConstraints(other)) {
         return false;
       }
     }
     return true;
+  }
+
+  /**
+   * False if a plan has found another cause, or a place. The search reads every node, so a job that
+   * may wait leaves it to the next plan, unless the last one gives a hint.
+   */
+  private static boolean mayBeUnplaceable(Job other, boolean mayWait) {
+    boolean isUntried = other.reason() == JobReason.NONE || other.reason() == JobReason.PRIORITY;
+    return other.reason() == JobReason.BAD_CONSTRAINTS
+        || (!mayWait && isUntried && other.expectedStart() == null);
   }
 
   /**
@@ -191,12 +217,10 @@ public final class ImmediateStart {
             || !isKeptOutOfItsPartition(snapshot, partitionFilter, other));
   }
 
-  /** slurmctld refuses most {@link UnplaceableJobs}, so there they are ahead of nobody. */
   private static boolean isKeptOutOfItsPartition(
       ClusterState snapshot, PartitionFilter partitionFilter, Job job) {
     Partition partition = JobQueue.partition(snapshot, job, job.partition());
-    return job.reason() == JobReason.BAD_CONSTRAINTS
-        || isKeptBack(snapshot, partitionFilter.of(job, partition));
+    return isKeptBack(snapshot, partitionFilter.of(job, partition));
   }
 
   /** Only a plan knows which free cores a preemptor has claimed. */

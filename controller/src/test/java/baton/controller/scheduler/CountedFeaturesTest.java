@@ -23,11 +23,14 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.gres.GresFlag;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Requests for which enough nodes exist, but whose selection may still fail. n1 has feature b and
@@ -95,6 +98,21 @@ final class CountedFeaturesTest {
     scheduled(twoNodes("[a*1&b*1]"));
     Job later = cluster.job(cluster.accepted(Fixture.batch()));
     assertNull(ImmediateStart.whyNotNext(cluster.state(), later, cluster.now()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true,", "4, true,", "4, false,", "2, true, ESLURM_NOT_TOP_PRIORITY"})
+  void aJobWithSeveralPartitionsIsAheadOnlyIfOneCanPlaceIt(
+      int nodes, boolean isPlanned, SlurmError expected) {
+    makeIslands();
+    List<PartitionName> both = addPartitionOfFirst(nodes, 1);
+    scheduled(Fixture.batch().requiredNodes("n2").minCpus(4));
+    cluster.accepted(twoNodes("[a*1&b*1]").partitions(both));
+    if (isPlanned) {
+      cluster.schedule();
+    }
+    Job later = cluster.job(cluster.accepted(Fixture.batch()));
+    assertEquals(expected, ImmediateStart.whyNotNext(cluster.state(), later, cluster.now()));
   }
 
   @Test
