@@ -16,12 +16,14 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -265,6 +267,34 @@ class AllocationTest {
     assertEquals(
         new Reply.JobFailed(JobId.of(1), error, text),
         immediateFailure(job -> job.memoryMiB(5000)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, Memory specification can not be satisfied", "9,"})
+  void aRefusalForBusyNodesSaysWhyTheLastPartitionDoesNotSuit(int tierOfSmall, String text) {
+    ClusterConfig before = cluster.state().config();
+    NodeDefinition little = before.nodes().get(1).toBuilder().realMemoryMiB(100).build();
+    Partition main = before.partitions().get(0);
+    Partition small =
+        main.toBuilder()
+            .name(PartitionName.of("small"))
+            .flags(0)
+            .nodes("n2")
+            .members(List.of(little.name()))
+            .priorityTier(tierOfSmall)
+            .build();
+    cluster.configure(
+        config ->
+            config.nodes(List.of(before.nodes().get(0), little)).partitions(List.of(main, small)));
+    cluster.accepted(Fixture.batch().requiredNodes("n1").minCpus(4));
+    cluster.schedule();
+    assertEquals(
+        new Reply.JobFailed(JobId.of(2), SlurmError.ESLURM_NODES_BUSY, text),
+        immediateFailure(
+            job ->
+                job.shareMode(NoVal.NO_VAL16)
+                    .memoryMiB(500)
+                    .partitions(List.of(main.name(), small.name()))));
   }
 
   @Test

@@ -36,13 +36,8 @@ public sealed interface Reply {
    * @param jobId its id
    * @param note what else the submitter is told, or null (Slurm answers a job that must wait with
    *     an error number beside its id)
-   * @param text why no node suits it, which only a refusal for --immediate shows; null for none
    */
-  record JobAccepted(JobId jobId, SlurmError note, String text) implements Reply {
-    public JobAccepted(JobId jobId, SlurmError note) {
-      this(jobId, note, null);
-    }
-  }
+  record JobAccepted(JobId jobId, SlurmError note) implements Reply {}
 
   /**
    * An allocation was accepted and started at once.

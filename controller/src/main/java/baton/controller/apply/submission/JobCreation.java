@@ -82,7 +82,7 @@ final class JobCreation {
       PartitionOrder.sort(change, sorted);
       change.put(sorted);
     }
-    return new Reply.JobAccepted(id, verdict.note(), verdict.text());
+    return new Reply.JobAccepted(id, verdict.note());
   }
 
   /** A singleton needs the job's id. Batch jobs can leave it to the command's follow-ups. */

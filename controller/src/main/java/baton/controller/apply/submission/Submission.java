@@ -200,6 +200,12 @@ public final class Submission {
             && hindrance == SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE
             && FirstAttempt.needsAllPartitions(change.config());
     if (command.immediate() || isDenied) {
+      SlurmError error = hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance;
+      // An error about the queue comes before any trial, and so has no detail.
+      String text =
+          triesEach && FirstAttempt.letsJobWait(error)
+              ? TrialSelection.textAfter(change, job, error)
+              : null;
       if (JobLifecycle.isPending(job)) { // else its dependency has killed it already
         command.preemptions().stream()
             .findFirst()
@@ -213,9 +219,6 @@ public final class Submission {
                 .startTime(change.now())
                 .endTime(change.now()));
       }
-      SlurmError error = hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance;
-      // An error about the queue comes before any trial, and so has no detail.
-      String text = FirstAttempt.letsJobWait(error) ? accepted.text() : null;
       return new Reply.JobFailed(job.id(), error, text);
     }
     if (triesEach && hindrance != null) {

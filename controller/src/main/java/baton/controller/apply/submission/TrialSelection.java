@@ -23,6 +23,10 @@ import java.util.List;
 /** Tries a new job on idle nodes, to refuse it if it could never run. */
 final class TrialSelection implements FirstAttempt.Selection {
   private final Change change;
+
+  /** The answer of each partition that the job fits; null to leave it to the trial. */
+  private final SlurmError whereItFits;
+
   private boolean checksLimits;
   private String text;
   private boolean hasFoundNodes;
@@ -31,7 +35,7 @@ final class TrialSelection implements FirstAttempt.Selection {
    * What becomes of a new job.
    *
    * @param refusal why it is recorded as failed; null if it is queued
-   * @param text the detail of this refusal, or of a later one for --immediate; null for none
+   * @param text the detail of the refusal; null for none
    * @param note what the client of a queued job is told; null for nothing
    * @param limit what keeps a queued job out of all its partitions; null for nothing
    * @param sorts whether the job's partitions are to be sorted once it is stored
@@ -46,23 +50,30 @@ final class TrialSelection implements FirstAttempt.Selection {
           null, null, note, denial == null || denial.isForOthers() ? null : denial.reason(), false);
     }
 
-    Verdict withText(String detail) {
-      return new Verdict(refusal, detail, note, limit, sorts);
-    }
-
     Verdict sorting() {
       return new Verdict(refusal, text, note, limit, true);
     }
   }
 
-  private TrialSelection(Change change) {
+  private TrialSelection(Change change, SlurmError whereItFits) {
     this.change = change;
+    this.whereItFits = whereItFits;
+  }
+
+  /**
+   * Why no node suits the job in the last partition of a failed start; null if one does. Unlike a
+   * trial, a start goes on after a partition whose cores are busy.
+   */
+  static String textAfter(Change change, Job job, SlurmError failure) {
+    TrialSelection trial = new TrialSelection(change, failure);
+    trial.run(job, true);
+    return trial.text;
   }
 
   /** Also stores in the job what the trial leaves behind, such as its current partition. */
   static Verdict of(Change change, Job.Builder job, boolean mayStart) {
     PartitionOrder.submitted(change, job);
-    TrialSelection trial = new TrialSelection(change);
+    TrialSelection trial = new TrialSelection(change, null);
     FirstAttempt.Result result = trial.run(job.build(), mayStart);
     job.partition(result.partition());
     if (!result.isBarred()) {
@@ -81,8 +92,7 @@ final class TrialSelection implements FirstAttempt.Selection {
     }
     boolean isSilent = job.request().batch() && result.error() == SlurmError.ESLURM_PARTITION_DOWN;
     Verdict queued =
-        Verdict.queued(isSilent ? null : FirstAttempt.note(result.error()), result.denial())
-            .withText(trial.text);
+        Verdict.queued(isSilent ? null : FirstAttempt.note(result.error()), result.denial());
     return result.error() == SlurmError.SLURM_SUCCESS && job.request().batch()
         ? queued.sorting()
         : queued;
@@ -143,6 +153,9 @@ final class TrialSelection implements FirstAttempt.Selection {
     }
     if (NodeTrial.hasNoNodeCount(request, partition)) {
       return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
+    }
+    if (unfit == null && whereItFits != null) {
+      return whereItFits;
     }
     if (unfit == null) {
       hasFoundNodes = true;
