@@ -391,6 +391,27 @@ final class BackfillSchedule {
     return NodeSelector.find(pool.during(start, end).alsoWithout(closed), job, partition);
   }
 
+  /**
+   * What a component can have from a later moment, without leaving an earlier place that {@link
+   * #reserveNodes} has kept for it; null for nothing.
+   *
+   * @param kept null if it has no such place
+   */
+  Allocation findAfter(Job component, Partition partition, PlannedStart kept, Instant start) {
+    if (kept == null) {
+      return find(component, partition, start, new BitSet());
+    }
+    if (!kept.partition().name().equals(partition.name())
+        || lacksLicenses(component, partition, start)) {
+      return null;
+    }
+    tried++;
+    Duration time = RequestShape.time(component, partition);
+    Instant unkept = Collections.max(List.of(start, kept.start().plus(time)));
+    return NodeSelector.find(
+        pool.during(unkept, start.plus(time)).within(kept.allocation()), component, partition);
+  }
+
   /** As {@link #findNow}, as a place. */
   PlannedStart placeNow(Job job, Partition partition, BitSet closed) {
     Allocation allocation = findNow(job, partition, closed);

@@ -301,18 +301,37 @@ final class HetBackfill {
       tellLimit(found.places(), limit);
       return;
     }
-    JobReason reason = answer.reason();
-    for (HetPlacement.ComponentStart place : found.places()) {
+    Map<JobId, BackfillSchedule.PlannedStart> own =
+        reserveOneByOne(answer.components(), views, found.start().minusNanos(1));
+    for (HetPlacement.ComponentStart place : onOwnNodes(found, own, views)) {
       if (found.start().isAfter(now)) {
-        tell(place.job(), reason, found.start(), PendingReport.nodes(place.allocation()));
+        tell(place.job(), answer.reason(), found.start(), PendingReport.nodes(place.allocation()));
       } else {
-        tell(place.job(), reason, null, null); // it cannot preempt yet
+        tell(place.job(), answer.reason(), null, null); // it cannot preempt yet
       }
-    }
-    reserveOneByOne(answer.components(), views, found.start().minusNanos(1));
-    for (HetPlacement.ComponentStart place : found.places()) {
       schedule.keep(place.job(), place.partition(), place.allocation(), found.start());
     }
+  }
+
+  /**
+   * Places for the same moment in which components stay on the nodes that they keep already, so
+   * that none keeps two sets. If there are no such places, those that were found.
+   */
+  private List<HetPlacement.ComponentStart> onOwnNodes(
+      BackfillSchedule.Together found,
+      Map<JobId, BackfillSchedule.PlannedStart> own,
+      Function<Job, BackfillSchedule> views) {
+    if (own.isEmpty()) {
+      return found.places();
+    }
+    List<HetPlacement.ComponentStart> staying =
+        run.places(
+            found.places().stream().map(HetPlacement.ComponentStart::job).toList(),
+            (job, where) ->
+                views.apply(job).findAfter(job, where, own.get(job.id()), found.start()));
+    return staying.isEmpty() || limits.refusalTogether(asStarts(staying)) != null
+        ? found.places()
+        : staying;
   }
 
   /**
@@ -321,38 +340,31 @@ final class HetBackfill {
    * idle nodes, without those that are reserved for good.
    *
    * @param views the schedule without the jobs that a component may preempt
+   * @return the places that it has kept
    */
-  private void reserveOneByOne(
+  private Map<JobId, BackfillSchedule.PlannedStart> reserveOneByOne(
       List<Job> components, Function<Job, BackfillSchedule> views, Instant last) {
-    List<Job> ranked = ranked(components);
+    Map<JobId, BackfillSchedule.PlannedStart> kept = new HashMap<>();
+    List<Job> ranked = run.ranked(components);
     if (ownPlace(ranked.get(0), views.apply(ranked.get(0)), now, last) == null) {
-      return;
+      return kept;
     }
     List<HetPlacement.ComponentStart> idle =
         run.places(components, (job, where) -> limits.prospectAtBest(job, where).orElse(null));
     if (idle.isEmpty() || limits.refusalTogether(asStarts(idle)) != null) {
-      return;
+      return kept;
     }
     Instant from = now;
     for (Job job : ranked) {
       BackfillSchedule.PlannedStart place = ownPlace(job, views.apply(job), from, last);
       if (place == null) {
-        return;
+        break;
       }
       schedule.reserveNodes(job, place);
+      kept.put(job.id(), place);
       from = place.start();
     }
-  }
-
-  /** In the order in which slurmctld's backfill examines them. */
-  private List<Job> ranked(List<Job> components) {
-    List<Job> ranked = new ArrayList<>(components);
-    ranked.sort(Comparator.comparingInt(this::tier).thenComparingLong(run::priority).reversed());
-    return ranked;
-  }
-
-  private int tier(Job component) {
-    return run.partitionsOf(component).stream().mapToInt(Partition::priorityTier).max().orElse(0);
+    return kept;
   }
 
   private BackfillSchedule.PlannedStart ownPlace(
@@ -435,7 +447,8 @@ final class HetBackfill {
       return;
     }
     boolean isSkipped = false;
-    for (Job job : ranked(answer.components().stream().filter(Eligibility::isWaiting).toList())) {
+    for (Job job :
+        run.ranked(answer.components().stream().filter(Eligibility::isWaiting).toList())) {
       tellObstacle(job, isSkipped);
       isSkipped = isSkipped || endsTurns(job);
     }

@@ -186,7 +186,7 @@ final class HetPlacement {
     if (job.request().partitions().size() < 2) {
       return null;
     }
-    return JobQueue.byTier(snapshot, job).stream()
+    return priorities.partitions(job).stream()
         .filter(partition -> partitionFilter.of(job, partition) == null)
         .reduce((earlier, later) -> later)
         .map(Partition::name)
@@ -238,8 +238,7 @@ final class HetPlacement {
    * that it can use.
    */
   List<ComponentStart> places(List<Job> components, Chooser chooser) {
-    List<Job> order = new ArrayList<>(components);
-    order.sort(queueOrder());
+    List<Job> order = ranked(components);
     for (int attempt = 0; attempt < Math.min(components.size(), MOST_ATTEMPTS); attempt++) {
       List<ComponentStart> places = placeInOrder(order, chooser);
       if (places.size() == order.size()) {
@@ -254,12 +253,15 @@ final class HetPlacement {
     return List.of();
   }
 
-  /** bf_hetjob_prio does not affect the order within one job. */
-  private Comparator<Job> queueOrder() {
-    return Comparator.comparing((Job job) -> job.request().reservation() != null)
-        .thenComparingInt(this::highestTier)
-        .thenComparingLong(this::priority)
-        .reversed();
+  /** A new list in the queue's order. bf_hetjob_prio does not affect the order within one job. */
+  List<Job> ranked(List<Job> components) {
+    List<Job> ranked = new ArrayList<>(components);
+    ranked.sort(
+        Comparator.comparing((Job job) -> job.request().reservation() != null)
+            .thenComparingInt(this::highestTier)
+            .thenComparingLong(this::priority)
+            .reversed());
+    return ranked;
   }
 
   /** The priority with which a component has its first turn. */

@@ -23,6 +23,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.PriorityConfig;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.JobAnswers;
@@ -162,12 +163,51 @@ class HetBackfillTest {
   }
 
   @Test
+  void aPendingComponentTriesLastWhereItsPriorityIsLowest() {
+    List<Partition> both = cluster.state().config().partitions();
+    Partition higher = both.get(1).toBuilder().priorityJobFactor(9).build();
+    cluster.configure(
+        config ->
+            config
+                .partitions(List.of(both.get(0), higher))
+                .priorityType("priority/multifactor")
+                .priority(PriorityConfig.builder().weightPartition(1000).build()));
+    started(wholeNodes("side", 2, 10));
+    List<PartitionName> names = both.stream().map(Partition::name).toList();
+    List<JobId> het =
+        submitted(wholeNodes("main", 1, 10).partitions(names), wholeNodes("side", 1, 10));
+    cluster.schedule();
+    assertEquals(names.get(0), cluster.job(het.get(0)).partition());
+  }
+
+  @Test
   void smallComponentsAreNotExpectedOnOneNode() {
     started(wholeNodes("side", 2, 10));
     List<JobId> het =
         submitted(wholeNodes("side", 1, 10).minCpus(1), wholeNodes("side", 1, 10).minCpus(1));
     cluster.schedule();
     assertEquals(List.of("n5", "n6"), each(het).map(Job::expectedNodes).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10", "100"})
+  void aComponentIsExpectedOnTheNodeThatItKeepsAlready(int minutes) {
+    reserve("n[1-3]", 0, 0, 45);
+    List<JobId> het = submitted(wholeNodes("main", 1, minutes), wholeNodes("main", 2, minutes));
+    JobId later = cluster.accepted(wholeNodes("main", 1, 200));
+    cluster.schedule();
+    assertEquals(List.of("n4", "n[1-2]"), each(het).map(Job::expectedNodes).toList());
+    assertEquals("n3", cluster.job(later).expectedNodes());
+    assertEquals(cluster.job(het.get(1)).expectedStart(), cluster.job(later).expectedStart());
+  }
+
+  @Test
+  void aComponentIsNotExpectedOnANodeThatItKeepsOnlyForAWhile() {
+    started(wholeNodes("main", 3, 45));
+    reserve("n4", 0, 50, 60);
+    List<JobId> het = submitted(wholeNodes("main", 1, 10), wholeNodes("main", 2, 10));
+    cluster.schedule();
+    assertEquals(List.of("n1", "n[2-3]"), each(het).map(Job::expectedNodes).toList());
   }
 
   @Test
@@ -223,6 +263,15 @@ class HetBackfillTest {
     submitted(
         wholeNodes("main", 1, 10).reservation("r"), wholeNodes("main", 1, 10).reservation("r"));
     JobId later = cluster.accepted(wholeNodes("main", 1, 20).reservation("r"));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(later).state());
+  }
+
+  @Test
+  void aComponentInAReservationKeepsItsNodesFirst() {
+    reserve("n[1-4]", 0, 0, 45);
+    submitted(wholeNodes("main", 1, 10), wholeNodes("main", 3, 10).reservation("r"));
+    JobId later = cluster.accepted(wholeNodes("main", 2, 20).reservation("r"));
     cluster.schedule();
     assertEquals(JobState.PENDING, cluster.job(later).state());
   }

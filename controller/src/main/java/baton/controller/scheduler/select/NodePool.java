@@ -157,7 +157,7 @@ public final class NodePool {
   }
 
   /** The same with only the nodes and cores of an allocation. */
-  NodePool within(Allocation allocation) {
+  public NodePool within(Allocation allocation) {
     BitSet others = nodes.placesOf(allocation);
     others.flip(0, nodes.count());
     others.or(closed);
