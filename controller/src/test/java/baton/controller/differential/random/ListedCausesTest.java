@@ -32,6 +32,21 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAnOversubscribingJobExcusesAComponentOnAnAwaitedNode() throws IOException {
+    String front = STATES + "RUNNING|n1|None;{b}|PENDING||Resources";
+    Results start =
+        new Results(
+            "24.11",
+            front + ";{c}+0|RUNNING|n2|None;{c}+1|RUNNING|n3|None",
+            front + ";{c}+0|PENDING||Priority;{c}+1|PENDING||Priority");
+    String steps =
+        "conf PartitionName=short OverSubscribe=FORCE:2;a = bob sbatch --partition=%s x;"
+            + "b = bob sbatch x;c = alice sbatch --ntasks=1 : --ntasks=2 x";
+    assertTrue(start.passAfter(steps.formatted("short")));
+    assertFalse(start.passAfter(steps.formatted("long")));
+  }
+
+  @Test
   void aNameServiceOutageExcusesNoOtherHeldJob() throws IOException {
     Results start = earlyStart("24.11", "JobHeldAdmin");
     String steps = "a = %s sbatch --hold x;event user alice missing;root scontrol release {a};%s";
