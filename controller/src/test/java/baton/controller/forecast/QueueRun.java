@@ -51,7 +51,7 @@ final class QueueRun {
   static QueueRun of(Fixture fixture, Observer observer) {
     QueueRun run = new QueueRun(fixture, observer);
     run.followPlans();
-    // as in slurmctld, a component keeps idle nodes while another waits for a reservation's end
+    // components may keep idle nodes until a reservation ends
     run.waitUntil(run.now().plus(WEEK));
     run.followPlans();
     return run;
@@ -87,11 +87,16 @@ final class QueueRun {
   private void waitUntil(Instant end) {
     while (now().isBefore(end)) {
       List<Job> running = schedule();
-      if (running.isEmpty()) {
+      if (running.isEmpty() && pending(QueueRun::keepsIdleNodes).isEmpty()) {
         passedOver.addAll(pending(job -> isInItsReservation(job) && startsAlone(job)));
       }
       cluster.advance(running.isEmpty() ? nextTurn(end) : now().plusSeconds(1), running);
     }
+  }
+
+  /** As in slurmctld, a component does so while another waits for a reservation's end. */
+  private static boolean keepsIdleNodes(Job job) {
+    return HetGroups.isComponent(job) && job.expectedStart() != null;
   }
 
   private Instant nextTurn(Instant latest) {

@@ -54,7 +54,9 @@ final class ReservationHarm implements TimedCluster.Observer {
     Instant now = job.startTime();
     boolean flexible = Reservations.has(own, ReservationFlag.FLEXIBLE);
     check(own.users().equals(job.request().userName()), job, "has no right to", own);
-    check(flexible || Reservations.isActive(own, now), job, "starts outside the time of", own);
+    // as in slurmctld, the second of the end still counts
+    boolean isInTime = Reservations.isActive(own, now) || now.equals(own.end());
+    check(flexible || isInTime, job, "starts outside the time of", own);
     if (moves) {
       return;
     }
