@@ -235,6 +235,9 @@ public enum JobRule implements FormatRule {
    */
   ACCRUAL_FOLLOWS_LIMITS(Format.V5),
 
+  /** Under an accrue limit, the tasks of an array that have room get records and age at once. */
+  ARRAYS_ACCRUE_BY_TASK(Format.V5),
+
   /** PrologSlurmctld and EpilogSlurmctld are told the QOS, and the reservation that a job got. */
   SCRIPTS_KNOW_QOS_AND_RESERVATION(Format.V5),
 

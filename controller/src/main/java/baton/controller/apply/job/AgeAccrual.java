@@ -35,19 +35,30 @@ public final class AgeAccrual {
 
   private static void update(Change change, AccrueLimits limits, JobId id) {
     Job job = change.job(id);
-    boolean begins = ages(job) && !ages(change.jobBefore(id));
-    if (begins && mustWait(change, job, limits.room(job))) {
-      change.put(job.toBuilder().accrueTime(null));
-      limits.add(job, -JobArrays.jobCount(job));
+    if (!ages(job) || ages(change.jobBefore(id))) {
+      return;
     }
-  }
-
-  /** A deferred job would take the place of one that can start. */
-  private static boolean mustWait(Change change, Job job, long room) {
+    long room = limits.room(job);
+    if (room == Long.MAX_VALUE) {
+      return;
+    }
+    // A deferred job would take the place of one that can start.
     Instant begin = job.request().beginTime();
-    boolean isDeferred = begin != null && begin.isAfter(change.now());
-    return room < 0
-        || (isDeferred && room != Long.MAX_VALUE && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS));
+    boolean isDeferred =
+        begin != null
+            && begin.isAfter(change.now())
+            && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS);
+    boolean agesByTask =
+        !isDeferred && JobArrays.isUnsplit(job) && change.follows(JobRule.ARRAYS_ACCRUE_BY_TASK);
+    long count = JobArrays.jobCount(job);
+    if (room < 0 || isDeferred || agesByTask) {
+      change.put(job.toBuilder().accrueTime(null));
+      limits.add(job, -count);
+    }
+    // The room is what remains with all of the array's tasks counted.
+    if (agesByTask && count + room > 0) {
+      splitOff(change, limits, change.job(id), Math.min(count, count + room));
+    }
   }
 
   /** The accrue time that outlasts a new begin time or dependency, or else {@code otherwise}. */
@@ -123,13 +134,12 @@ public final class AgeAccrual {
       change.put(job.toBuilder().accrueTime(change.now()));
       limits.add(job, JobArrays.jobCount(job));
     } else if (room > 0) {
-      splitOff(change, job, room);
-      limits.add(job, room);
+      splitOff(change, limits, job, room);
     }
   }
 
   /** As many tasks of an array as there is room for get a record of their own. */
-  private static void splitOff(Change change, Job job, long count) {
+  private static void splitOff(Change change, AccrueLimits limits, Job job, long count) {
     ArraySplit split = new ArraySplit(change, job);
     BitSet tasks = job.arrayPendingTasks().toBitSet();
     int task = tasks.nextSetBit(0);
@@ -138,5 +148,6 @@ public final class AgeAccrual {
       task = tasks.nextSetBit(task + 1);
     }
     split.finish();
+    limits.add(job, count);
   }
 }

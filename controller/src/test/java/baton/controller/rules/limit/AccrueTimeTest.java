@@ -6,13 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Since when a job accrues age. The differential tests mask this time. */
 class AccrueTimeTest {
@@ -101,5 +106,35 @@ class AccrueTimeTest {
     limited.alice(one -> one.maxJobsAccrue(1));
     cluster.update(job, JobChanges.builder().beginTime(cluster.now()));
     assertNull(cluster.job(job).accrueTime());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 2", "5, 5", "9, 5"})
+  void theTasksOfAnArrayThatHaveRoomAgeAtOnceInTheirOwnRecords(int room, int ageing) {
+    Fixture cluster = new LimitedCluster().qos(one -> one.groupJobsAccrue(room + 1)).cluster;
+    cluster.accepted(Fixture.batch());
+    cluster.accepted(Fixture.batch().arrayIndexes("1-5"));
+    assertEquals(LongStream.rangeClosed(1, ageing).boxed().toList(), ageingTasks(cluster));
+    assertEquals(6, cluster.state().jobs().values().stream().mapToLong(JobArrays::jobCount).sum());
+  }
+
+  @Test
+  void anArrayStaysWholeWithoutALimitOrRoomAndBeforeItsBeginTime() {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    cluster.accepted(Fixture.batch().arrayIndexes("1-5"));
+    limited.alice(one -> one.maxJobsAccrue(5));
+    cluster.accepted(Fixture.batch().arrayIndexes("1-5"));
+    limited.alice(one -> one.maxJobsAccrue(9));
+    cluster.accepted(Fixture.batch().arrayIndexes("1-5").beginTime(cluster.now().plusSeconds(600)));
+    assertEquals(3, cluster.state().jobs().size());
+  }
+
+  private static List<Long> ageingTasks(Fixture cluster) {
+    return cluster.state().jobs().values().stream()
+        .filter(job -> JobArrays.isPart(job) && job.accrueTime() != null)
+        .map(Job::arrayTaskId)
+        .sorted()
+        .toList();
   }
 }
