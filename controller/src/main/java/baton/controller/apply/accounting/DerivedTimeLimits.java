@@ -84,7 +84,7 @@ public final class DerivedTimeLimits {
   private static void adjust(Change change, Job job) {
     long minutes =
         change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
-            ? WallLimits.left(change.state(), job, change.now())
+            ? WallLimits.renewed(change.state(), job, change.now())
             : WallLimits.tightest(
                 change.state(), job.request(), job.partition(), job.associationId(), job.qosId());
     if (minutes != job.timeLimitMinutes()) {

@@ -71,10 +71,25 @@ public final class WallLimits {
    * Minutes that limits leave a job; NO_VAL if they say nothing, or no partition allows so much.
    */
   public static long left(ClusterState state, Job job, Instant now) {
-    long minutes =
-        Math.min(
-            tightest(state, job.request(), job.partition(), job.associationId(), job.qosId()),
-            MinuteLimits.given(state, job.request(), CountedFor.of(job), now));
+    return ifAllowed(state, job, ofAllLimits(state, job, now));
+  }
+
+  /**
+   * As {@link #left}, after a change of limits. If they still give the job the time that it has, it
+   * keeps that even above MaxTime: an unrelated change must not start it.
+   */
+  public static long renewed(ClusterState state, Job job, Instant now) {
+    long minutes = ofAllLimits(state, job, now);
+    return minutes == job.timeLimitMinutes() ? minutes : ifAllowed(state, job, minutes);
+  }
+
+  private static long ofAllLimits(ClusterState state, Job job, Instant now) {
+    return Math.min(
+        tightest(state, job.request(), job.partition(), job.associationId(), job.qosId()),
+        MinuteLimits.given(state, job.request(), CountedFor.of(job), now));
+  }
+
+  private static long ifAllowed(ClusterState state, Job job, long minutes) {
     JobRequest limited = job.request().toBuilder().timeLimitMinutes(minutes).build();
     boolean isAllowed =
         limited.partitions().stream()

@@ -134,6 +134,19 @@ class UnlimitedJobsTest {
   }
 
   @Test
+  void aLimitAboveMaxTimeStaysUntilItsSourceChanges() {
+    limited.partition(one -> one.maxTimeMinutes(60));
+    JobId earlier = cluster.accepted(Fixture.batch());
+    limited.account(one -> one.groupWallMinutes(5000));
+    JobId job = cluster.accepted(Fixture.batch());
+    limited.qos(one -> one.maxJobsPerUser(9));
+    assertEquals(5000, cluster.job(job).timeLimitMinutes());
+    assertEquals(NoVal.NO_VAL, cluster.job(earlier).timeLimitMinutes());
+    limited.account(one -> one.groupWallMinutes(NoVal.INFINITE));
+    assertEquals(NoVal.NO_VAL, cluster.job(job).timeLimitMinutes());
+  }
+
+  @Test
   void theyMayBeMovedToAQosThatDenies() {
     limited.partitionQos(
         one -> one.flags(QosFlag.DENY_ON_LIMIT.bit()).maxTresMinutesPerJob(TWENTY));
