@@ -7,10 +7,10 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
@@ -188,8 +188,6 @@ public final class NodeTrial {
 
   private boolean sharesNodes() {
     return LinearFit.jobsPerNode(request, partition) > 1
-        || !(SelectPlugin.isLinear(state.config())
-            || partition.maxShare() == 0
-            || request.shareMode() == 0);
+        || !NodeCapacity.areWholeNodes(state.config(), request, partition);
   }
 }

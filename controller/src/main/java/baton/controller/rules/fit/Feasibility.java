@@ -373,7 +373,7 @@ public record Feasibility(ClusterState state) {
    */
   public static boolean isTooLarge(
       ClusterConfig config, JobRequest request, Partition partition, NodeDefinition node) {
-    boolean isWhole = partition.maxShare() == 0 || request.shareMode() == 0;
+    boolean isWhole = NodeCapacity.isExclusive(request, partition);
     if (!isWhole || node.cpus() <= partition.maxCpusPerNode() || SelectPlugin.isLinear(config)) {
       return false;
     }

@@ -216,7 +216,7 @@ public final class MemoryLimits {
   }
 
   private long cpusOfNode() {
-    if (partition.maxShare() == 0 || request.shareMode() == 0) {
+    if (NodeCapacity.isExclusive(request, partition)) {
       return wholeNodeCpus;
     }
     long cpus = Math.max(1, request.tasksPerNode());

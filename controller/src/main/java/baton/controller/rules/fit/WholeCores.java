@@ -33,8 +33,7 @@ final class WholeCores {
             && capacity.memoryCounts()
             && request.memoryPerCpu()
             && request.memoryMiB() > 0
-            && request.shareMode() != 0
-            && partition.maxShare() != 0;
+            && !NodeCapacity.isExclusive(request, partition);
     if (!byThread) {
       return capacity.cpus(request, partition);
     }

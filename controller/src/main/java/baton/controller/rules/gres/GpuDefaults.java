@@ -36,7 +36,12 @@ public final class GpuDefaults {
 
   /** What a job asks for when it is to run in this partition. */
   public static JobRequest in(ClusterConfig config, Partition partition, JobRequest request) {
-    GresRequest gres = GresRequest.of(request);
+    return in(config, partition, request, GresRequest.of(request));
+  }
+
+  /** The same for a caller that has already read the request's generic resources. */
+  public static JobRequest in(
+      ClusterConfig config, Partition partition, JobRequest request, GresRequest gres) {
     if (gres.needs().stream().noneMatch(GresRequest::isForGpus)) {
       return request;
     }

@@ -12,6 +12,7 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.limit.ExceededLimit.Measure;
 import baton.controller.rules.limit.ExceededLimit.Relief;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.JobTres;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -174,7 +175,7 @@ public final class ExceededLimits {
   /** True if the job has a fixed number of whole nodes, or one node, and all nodes are alike. */
   private boolean getsAlwaysAlike(Job job, Partition partition) {
     JobRequest request = job.request();
-    boolean whole = partition.maxShare() == 0 || request.shareMode() == 0;
+    boolean whole = NodeCapacity.isExclusive(request, partition);
     boolean fixed = request.maxNodes() == request.minNodes() || request.minCpus() == 1;
     return (request.minCpus() == 1 || whole || request.maxNodes() == 1)
         && fixed

@@ -22,6 +22,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.UsageThreshold;
 import baton.controller.rules.setting.SchedulerParameters;
@@ -185,7 +186,7 @@ public final class StartLimits {
     }
     boolean mayPass = mayPass(request, reason);
     // whole nodes may exceed a limit that is checked before this one
-    boolean takesWholeNodes = partition.maxShare() == 0 || request.shareMode() == 0;
+    boolean takesWholeNodes = NodeCapacity.isExclusive(request, partition);
     Optional<Allocation> likely =
         mayPass || takesWholeNodes ? prospect.of(job, partition) : Optional.empty();
     if (likely.isEmpty()) {

@@ -227,7 +227,7 @@ public record NodeCapacity(
 
   /** The same in a partition. With OverSubscribe=EXCLUSIVE, every CPU needs its memory. */
   public int cpus(JobRequest request, Partition partition) {
-    return cpus(request, request.shareMode() == 0 || partition.maxShare() == 0);
+    return cpus(request, isExclusive(request, partition));
   }
 
   private int cpus(JobRequest request, boolean whole) {
@@ -307,9 +307,14 @@ public record NodeCapacity(
     return left < request.tasksPerNode() ? 0 : left;
   }
 
-  /** True if a job gets all of each of its nodes in a partition. */
+  /** True if a job or its partition asks for whole nodes, whatever the select plugin is. */
+  public static boolean isExclusive(JobRequest request, Partition partition) {
+    return partition.maxShare() == 0 || request.shareMode() == 0;
+  }
+
+  /** True if a job gets all of each of its nodes in a partition, as under select/linear all do. */
   public static boolean areWholeNodes(
       ClusterConfig config, JobRequest request, Partition partition) {
-    return partition.maxShare() == 0 || request.shareMode() == 0 || SelectPlugin.isLinear(config);
+    return isExclusive(request, partition) || SelectPlugin.isLinear(config);
   }
 }

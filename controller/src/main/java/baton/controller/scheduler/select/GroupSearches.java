@@ -75,7 +75,7 @@ final class GroupSearches {
         || !GresRequest.asksForNothing(request)) {
       return null;
     }
-    NodeDemand need = NodeDemands.forStart(nodes, request, partition);
+    NodeDemand need = NodeDemands.forStart(nodes, request, GresRequest.NONE, partition);
     GroupSearch groups =
         mayDropSmallNodes(request, need) ? null : of(nodes, profile, request, partition, need);
     if (groups == null) {

@@ -21,16 +21,18 @@ final class NodeDemands {
   private NodeDemands() {}
 
   /** A node with less makes no offer. */
-  static NodeDemand forOffer(PlannedNodes nodes, JobRequest request, Partition partition) {
-    return of(nodes, request, partition, 0);
+  static NodeDemand forOffer(
+      PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
+    return of(nodes, request, gres, partition, 0);
   }
 
   /** A node with less is in no allocation, even if the job's others are like the largest. */
-  static NodeDemand forStart(PlannedNodes nodes, JobRequest request, Partition partition) {
+  static NodeDemand forStart(
+      PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
     long others = NodeSelector.mostNodes(request, partition) - 1L;
     boolean needsAllCpus = !request.overcommit() && !ArbitraryLayout.isAskedBy(request);
     long cpus = needsAllCpus ? request.minCpus() - others * nodes.mostCpus() : 0;
-    return of(nodes, request, partition, cpus);
+    return of(nodes, request, gres, partition, cpus);
   }
 
   /**
@@ -38,8 +40,12 @@ final class NodeDemands {
    * They are assumed to be like the largest, and the job's other nodes to lack only one.
    */
   static List<NodeDemand> forTotal(
-      PlannedNodes nodes, JobRequest request, Partition partition, NodeDemand each) {
-    long total = each.kind() == null ? 0 : counted(nodes, request).perJob();
+      PlannedNodes nodes,
+      JobRequest request,
+      GresRequest gres,
+      Partition partition,
+      NodeDemand each) {
+    long total = each.kind() == null ? 0 : counted(nodes, gres).perJob();
     if (total == 0) {
       return List.of();
     }
@@ -70,22 +76,25 @@ final class NodeDemands {
   }
 
   private static NodeDemand of(
-      PlannedNodes nodes, JobRequest request, Partition partition, long leastCpus) {
+      PlannedNodes nodes,
+      JobRequest request,
+      GresRequest gres,
+      Partition partition,
+      long leastCpus) {
     NodeDemand demand =
         new NodeDemand(
             NodeSelector.leastNodes(request, partition),
             cores(nodes, request, partition, leastCpus),
             nodes.allocatesMemory(partition) ? memoryMiB(nodes, request) : 0);
-    GresNeed gres = counted(nodes, request);
-    return gres == null
+    GresNeed need = counted(nodes, gres);
+    return need == null
         ? demand
-        : demand.withGres(nodes.countedAs(gres.kind()), gres.onEachNode(request));
+        : demand.withGres(nodes.countedAs(need.kind()), need.onEachNode(request));
   }
 
   private static int cores(
       PlannedNodes nodes, JobRequest request, Partition partition, long leastCpus) {
-    boolean exclusive = partition.maxShare() == 0 || request.shareMode() == 0;
-    if (exclusive
+    if (NodeCapacity.isExclusive(request, partition)
         && !nodes.rules.wholeNodes()
         && !OverSubscribeFlag.FORCE.isIn(partition.maxShare())) {
       return NodeDemand.ALL_CORES;
@@ -106,10 +115,10 @@ final class NodeDemands {
   }
 
   /** GPUs are usually the scarcest. Null for none, and where every job gets whole nodes. */
-  private static GresNeed counted(PlannedNodes nodes, JobRequest request) {
-    return nodes.rules.wholeNodes() || GresRequest.asksForNothing(request)
+  private static GresNeed counted(PlannedNodes nodes, GresRequest gres) {
+    return nodes.rules.wholeNodes() || gres.isNone()
         ? null
-        : GresRequest.of(request).needs().stream()
+        : gres.needs().stream()
             .min(Comparator.comparing(need -> !GresKind.isGpu(need.kind().name())))
             .orElse(null);
   }

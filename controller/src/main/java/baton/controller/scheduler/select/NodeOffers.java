@@ -1,5 +1,6 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Holding;
@@ -53,11 +54,12 @@ final class NodeOffers {
     }
     Node node = pool.nodes().at(place);
     NodeDefinition defined = node.definition();
+    ClusterConfig config = pool.nodes().snapshot().config();
     if (!Feasibility.isLargeEnough(request, defined)
-        || Feasibility.isTooLarge(pool.nodes().snapshot().config(), request, partition, defined)) {
+        || Feasibility.isTooLarge(config, request, partition, defined)) {
       return null;
     }
-    boolean exclusive = isExclusive(pool, request, partition);
+    boolean exclusive = NodeCapacity.areWholeNodes(config, request, partition);
     if ((exclusive || !asked.isNone()) && !GresInventory.isTold(node)) {
       return null;
     }
@@ -210,11 +212,6 @@ final class NodeOffers {
       }
     }
     return BitString.of(free.size(), whole);
-  }
-
-  /** True if the job gets whole nodes. */
-  static boolean isExclusive(NodePool pool, JobRequest request, Partition partition) {
-    return pool.nodes().rules.wholeNodes() || partition.maxShare() == 0 || request.shareMode() == 0;
   }
 
   /** True if the job may use cores that others of its partition use. */

@@ -19,6 +19,7 @@ import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.preemption.PreemptionPolicy;
@@ -440,15 +441,16 @@ public final class NodePool {
     if (nodes.exhaustive || (first.equals(nodes.now()) && Gang.isOn(nodes.snapshot()))) {
       return first.isAfter(last) ? null : first;
     }
-    JobRequest request =
-        GpuDefaults.in(
-            nodes.snapshot().config(), partition, NodeSelector.asked(this, job, partition));
-    NodeDemand need = NodeDemands.forStart(nodes, request, partition);
+    JobRequest asked = NodeSelector.asked(this, job, partition);
+    // the defaults add CPUs and memory, but change no count of devices
+    GresRequest gres = GresRequest.of(asked);
+    JobRequest request = GpuDefaults.in(nodes.snapshot().config(), partition, asked, gres);
+    NodeDemand need = NodeDemands.forStart(nodes, request, gres, partition);
     ResourceProfile ahead = nodes.profile(outlook(request, partition, need));
     Slots slots = ahead.slots();
     ReservationBounds.Bounds bounds = nodes.bounds(request, partition);
     AvailabilitySearch availability = ahead.outlook(bounds.region(), need);
-    List<NodeDemand> largest = NodeDemands.forTotal(nodes, request, partition, need);
+    List<NodeDemand> largest = NodeDemands.forTotal(nodes, request, gres, partition, need);
     int length = slots.within(time);
     GroupSearch groups = null;
     Instant moment = first;

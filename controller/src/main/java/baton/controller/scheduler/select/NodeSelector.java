@@ -128,7 +128,7 @@ public final class NodeSelector {
     this.named = RequiredNodes.of(request);
     this.required = named.all();
     this.tasksByNode = ArbitraryLayout.tasksByNode(request, pool.nodes().placement.release());
-    this.exclusive = NodeOffers.isExclusive(pool, request, partition);
+    this.exclusive = NodeCapacity.areWholeNodes(config, request, partition);
     this.gresAsked = GresRequest.of(request);
 
     this.strategy = SelectionStrategies.of(pool, request, partition);
@@ -808,7 +808,8 @@ public final class NodeSelector {
   private List<NodeOffer> offers(boolean share) {
     PlannedNodes nodes = pool.nodes();
     // one that has too little for a job of one node still stands between others
-    BitSet open = pool.open(request, partition, NodeDemands.forOffer(nodes, request, partition));
+    BitSet open =
+        pool.open(request, partition, NodeDemands.forOffer(nodes, request, gresAsked, partition));
     open.andNot(barred);
     List<NodeOffer> offers = new ArrayList<>();
     // by the kind of node: when a wide job ends, thousands offer the same

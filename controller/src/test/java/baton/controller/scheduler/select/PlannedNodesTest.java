@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import baton.controller.apply.Fixture;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.gres.GresRequest;
 import baton.controller.scheduler.profile.AvailabilitySearch;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
@@ -40,7 +41,8 @@ final class PlannedNodesTest {
   private ResourceProfile profileFor(String gres) {
     JobRequest request = Fixture.batch().tresPerNode(gres).build();
     NodeDemand need =
-        NodeDemands.forStart(nodes, request, cluster.state().config().partitions().get(0));
+        NodeDemands.forStart(
+            nodes, request, GresRequest.of(request), cluster.state().config().partitions().get(0));
     return nodes.profile(new PlannedNodes.Outlook(false, AbsentJobs.NONE, 1, need.kind()));
   }
 
