@@ -111,6 +111,26 @@ final class PartitionFitTest {
   }
 
   @Test
+  void anExclusiveJobCountsCpusWithinMaxCpusPerSocketButGetsAll() {
+    twoSocketsWithALimit(1);
+    JobRequest.Builder two = Fixture.batch().shareMode(0).taskCount(2).minCpus(2).maxNodes(1);
+    Job job = scheduled(two, "few");
+    assertEquals(NodeName.of("n2"), job.batchHost());
+    assertEquals(4, job.allocation().get(0).nodes().get(0).cpuCount());
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(two.requiredNodes("n1").build()));
+  }
+
+  @Test
+  void anExclusiveJobNeedsMemoryForCpusBeyondMaxCpusPerSocket() {
+    twoSocketsWithALimit(1);
+    cluster.configure(config -> config.selectTypeParameters(0x14));
+    long half = cluster.state().config().nodes().get(0).realMemoryMiB() / 2;
+    JobRequest.Builder job = Fixture.batch().shareMode(0).memoryPerCpu(true).memoryMiB(half);
+    job.partitions(List.of(PartitionName.of("few")));
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.build()));
+  }
+
+  @Test
   void maxCpusPerSocketClosesASocketToItsPartition() {
     twoSocketsWithALimit(1);
     JobRequest.Builder job = Fixture.batch().requiredNodes("n1");

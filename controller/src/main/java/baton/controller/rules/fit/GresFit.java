@@ -61,18 +61,23 @@ final class GresFit {
     if (LinearFit.applies(config, asked)) {
       return LinearFit.cpus(request, node.definition());
     }
-    BitString kept = system.keptFrom(request, node.definition());
-    NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
+    NodeCapacity open = open(idle, partition);
     boolean whole = NodeCapacity.areWholeNodes(config, request, partition);
     if (!whole) {
-      // JobRule.SOCKETS_KEEP_TO_THE_PARTITION
-      open =
-          open.limitedTo(partition.maxCpusPerNode())
-              .limitedPerSocket(partition.maxCpusPerSocket(), new BitSet());
+      open = open.limitedTo(partition.maxCpusPerNode());
     }
     // JobRule.ONLY_WHOLE_TASKS_FIT, ClusterRule.MEMORY_LIMITS_SINGLE_THREADS
     return cpuFit.cpus(
         open, request, asked, partition, SelectPlugin.parameters(config, partition), whole);
+  }
+
+  /** Without the system's cores, and within JobRule.SOCKETS_KEEP_TO_THE_PARTITION. */
+  private NodeCapacity open(NodeCapacity idle, Partition partition) {
+    BitString kept = system.keptFrom(request, idle.defined());
+    NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
+    return SelectPlugin.isLinear(config)
+        ? open
+        : open.limitedPerSocket(request, partition, new BitSet());
   }
 
   /** The node, but for cores that are kept for others. */
@@ -92,10 +97,11 @@ final class GresFit {
     if (system != null && LinearFit.applies(config, asked)) {
       return LinearFit.gres(asked, idle.gres()) == null ? 0 : usable;
     }
-    BitSet cores = RestrictedCores.open(node, idle, asked).cores().toBitSet();
-    if (system != null) {
-      cores.andNot(system.keptFrom(request, node.definition()).toBitSet());
-    }
+    NodeCapacity unrestricted =
+        NodeCapacity.idle(node.definition(), false)
+            .withCores(RestrictedCores.open(node, idle, asked).cores());
+    BitSet cores =
+        (system == null ? unrestricted : open(unrestricted, partition)).free().cores().toBitSet();
     // slurmctld lets jobs in that ask for more of a shared device than one has
     GresRules rules = GresRules.of(config, request).withSeveralShared().in(format);
     GresOffer offer = GresOffer.of(node, idle.gres(), asked, rules, cores);

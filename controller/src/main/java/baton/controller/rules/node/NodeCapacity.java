@@ -182,13 +182,19 @@ public record NodeCapacity(
 
   /**
    * The same under MaxCPUsPerSocket. Like slurmctld, it limits each job, and closes a socket once
-   * the partition has reached the limit there. So the last job may take the partition beyond it.
+   * the partition has reached the limit there. So the last job may take the partition beyond it. An
+   * exclusive job counts only these cores too, but gets all, and needs memory for all.
    *
    * @param ofPartition the cores of the partition's jobs; those that are free to share do not count
    */
-  public NodeCapacity limitedPerSocket(long cpus, BitSet ofPartition) {
+  public NodeCapacity limitedPerSocket(
+      JobRequest request, Partition partition, BitSet ofPartition) {
+    long cpus = partition.maxCpusPerSocket();
     if (cpus == NoVal.INFINITE) {
       return this;
+    }
+    if (isExclusive(request, partition) && cpus(request, partition) == 0) {
+      return withCores(BitString.of(free.cores().size(), new BitSet()));
     }
     BitSet held = (BitSet) ofPartition.clone();
     held.andNot(free.cores().toBitSet());

@@ -111,10 +111,6 @@ final class NodeOffers {
     NodeCapacity capacity =
         new NodeCapacity(
             defined, free, pool.nodes().allocatesMemory(partition), untouched, byPartition, limit);
-    if (!exclusive && partition.maxCpusPerSocket() != NoVal.INFINITE) {
-      capacity =
-          capacity.limitedPerSocket(partition.maxCpusPerSocket(), coresOf(pool, place, partition));
-    }
     return ofCapacity(pool, place, request, asked, partition, capacity, exclusive);
   }
 
@@ -146,8 +142,11 @@ final class NodeOffers {
       boolean exclusive) {
     Node node = pool.nodes().at(place);
     PlannedNodes.Rules rules = pool.nodes().rules;
-    Resources free = available.free();
     NodeCapacity capacity = available;
+    if (!rules.wholeNodes() && partition.maxCpusPerSocket() != NoVal.INFINITE) {
+      capacity = capacity.limitedPerSocket(request, partition, coresOf(pool, place, partition));
+    }
+    Resources free = capacity.free();
     GresOffer gres = null;
     if (!asked.isNone()) {
       BitSet cores = free.cores().toBitSet();
@@ -172,7 +171,8 @@ final class NodeOffers {
                     capacity.memoryCounts() ? capacity.free().memoryMiB() : -1,
                     capacity.free().cores().toBitSet(),
                     exclusive));
-    return enough ? new NodeOffer(node, place, capacity, cpus, gres, null, free.cores()) : null;
+    BitString allCores = available.free().cores();
+    return enough ? new NodeOffer(node, place, capacity, cpus, gres, null, allCores) : null;
   }
 
   /** A job that takes a whole node can share its cores under FORCE, but never its devices. */
