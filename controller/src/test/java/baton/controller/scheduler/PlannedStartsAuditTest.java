@@ -13,8 +13,12 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.gres.GresRequest;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import java.util.List;
+import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -28,6 +32,8 @@ final class PlannedStartsAuditTest {
   @Property(tries = 500, seed = SEED)
   void eachJobGetsWhatItAskedFor(@ForAll long seed, @ForAll RandomSite site) {
     RandomCluster cluster = new RandomCluster(seed, site::configure);
+    Random random = new Random(seed);
+    cluster.addOptions(request -> withCpus(request, random));
     Fixture fixture = cluster.fixture();
     for (int round = 0; round < ROUNDS; round++) {
       cluster.liveOn();
@@ -42,8 +48,41 @@ final class PlannedStartsAuditTest {
         checkFeatures(fixture.state(), job.request(), nodes);
         checkGpus(job.request(), shares);
         checkTasks(job.request(), shares);
+        checkMinCpus(fixture.state(), job.request(), shares);
       }
     }
+  }
+
+  /** Adds --mincpus and --cpus-per-gpu, which the cluster's own jobs lack. */
+  private static JobRequest.Builder withCpus(JobRequest.Builder request, Random random) {
+    if (random.nextInt(4) > 0) {
+      return request;
+    }
+    request.minCpusPerNode(2 + random.nextInt(3));
+    if (random.nextBoolean()) {
+      return request;
+    }
+    request.taskCount(NoVal.NO_VAL).tasksPerNode(0).cpusPerTask(NoVal.NO_VAL16);
+    request.minCpus(request.minNodes()).tresPerTask(null).tresPerNode(null).tresPerJob(null);
+    request.cpusPerTres("gres/gpu:" + (1 + random.nextInt(2)));
+    return random.nextBoolean()
+        ? request.tresPerNode("gres/gpu:1")
+        : request.tresPerJob("gres/gpu:" + request.minNodes());
+  }
+
+  /**
+   * slurmctld does not keep --mincpus on each node either. It divides the nodes' sum into whole
+   * tasks. From 24.11 a number of tasks replaces that sum, and before 24.11 GPUs may reduce it.
+   */
+  private static void checkMinCpus(
+      ClusterState state, JobRequest request, List<NodeAllocation> shares) {
+    boolean mayBeFewer =
+        EmulatedRelease.of(state.config()).compareTo(Release.V24_11) >= 0
+            ? request.taskCount() != NoVal.NO_VAL
+            : !GresRequest.asksForNothing(request) || request.tasksPerNode() > 0;
+    int perTask = request.cpusPerTask() == NoVal.NO_VAL16 ? 1 : request.cpusPerTask();
+    int least = shares.size() * request.minCpusPerNode() / perTask * perTask;
+    assertTrue(mayBeFewer || shares.stream().mapToInt(NodeAllocation::cpuCount).sum() >= least);
   }
 
   private static void checkNodes(JobRequest request, List<NodeName> nodes) {

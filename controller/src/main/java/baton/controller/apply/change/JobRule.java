@@ -132,6 +132,9 @@ public enum JobRule implements FormatRule {
    */
   ONLY_WHOLE_TASKS_FIT(Format.V5),
 
+  /** A job does not fit where its devices leave it fewer CPUs than --mincpus, mostly from 24.11. */
+  DEVICES_LEAVE_MIN_CPUS(Format.V5),
+
   /**
    * With --contiguous, a new job's list of nodes has no gaps, and one run of nodes must hold it.
    */

@@ -58,11 +58,15 @@ final class TaskLayout {
     long wanted = asGiven && counted && !request.overcommit() ? request.taskCount() : mostTasks();
     // MinNodes may give a job more nodes than tasks, and each node needs a CPU
     layOut(Math.max(wanted, available.length), listed);
+    // slurmctld then never starts the job. The spare CPUs alone may leave a node below its minimum.
+    boolean isShort = asGiven && !counted && IntStream.of(tasks).sum() < wanted;
+    int least = isShort && !request.overcommit() ? request.minCpusPerNode() : 0;
     if (request.tasksPerNode() > 0) {
       addCpusOfDevices();
     }
     for (int n = 0; n < cpus.length; n++) {
-      cpus[n] = Math.max(cpus[n], Math.min(available[n], offers.get(n).leastCpus()));
+      cpus[n] =
+          Math.max(cpus[n], Math.min(available[n], Math.max(least, offers.get(n).leastCpus())));
     }
   }
 

@@ -329,6 +329,49 @@ class JobShapesTest {
         cluster.submit(nodes(1, 0).tasksPerNode(1).minCpusPerNode(2).build()));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"24.11", "26.05"})
+  void gpusThatLeaveFewerCpusThanTheMinimumDoNotFit(String release) {
+    cluster.configure(config -> config.release(release));
+    Stream.of(
+            nodes(1, 0).tresPerJob("gres/gpu:1").cpusPerTres("gres/gpu:2"),
+            nodes(1, 0).tresPerNode("gres/gpu:1").cpusPerTres("gres/gpu:2"),
+            nodes(2, 2).tresPerJob("gres/gpu:2").cpusPerTres("gres/gpu:2"),
+            nodes(1, 0).tresPerJob("gres/gpu:1").taskCount(1),
+            nodes(1, 0).tresPerJob("gres/gpu:1").taskCount(2).minCpus(2))
+        .map(job -> cluster.submit(job.minCpusPerNode(4).build()))
+        .forEach(reply -> assertInstanceOf(Reply.JobFailed.class, reply));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"24.11", "26.05"})
+  void givenTasksMayTakeFewerCpusThanTheMinimum(String release) {
+    cluster.configure(config -> config.release(release));
+    assertEquals(
+        "2/1", given(nodes(1, 0).tresPerNode("gres/gpu:1").taskCount(1).minCpusPerNode(4)));
+    JobRequest.Builder uneven = nodes(2, 2).tresPerJob("gres/gpu:2").taskCount(3).minCpus(3);
+    assertEquals("2/1 2/1", given(uneven.minCpusPerNode(4)));
+  }
+
+  @Test
+  void aBoundTaskNeedsItsMinimumOnOneSocketIn2205() {
+    cluster.configure(config -> config.release("22.05"));
+    JobRequest.Builder job =
+        nodes(1, 0).tresPerJob("gres:gpu:1").bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit());
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.minCpusPerNode(20).build()));
+    assertEquals("16/1", given(job.minCpusPerNode(16)));
+  }
+
+  @Test
+  void aMinimumTakesCoresFarFromTheGpus() {
+    assertEquals("20/1", given(nodes(1, 0).tresPerNode("gres/gpu:1").minCpusPerNode(20)));
+  }
+
+  @Test
+  void eachNodeGetsItsMinimumIfTasksDoNotDivideIt() {
+    assertEquals("6/0 6/0", given(nodes(2, 2).cpusPerTask(4).minCpus(8).minCpusPerNode(6)));
+  }
+
   @Test
   void tasksPerNodeNeedMemoryForAllTheirCpus() {
     JobRequest.Builder job =

@@ -796,6 +796,8 @@ public enum Behaviour {
   GRES_LEAVE_SOCKETS_WHOLE(V23_02),
   /** A node offers the cores and devices of no more tasks than the job has (eval_nodes.c). */
   TASKS_LIMIT_GRES_OFFERS(V25_11),
+  /** The CPUs that devices leave on a node must meet --mincpus (eval_nodes.c, dist_tasks.c). */
+  GRES_MUST_LEAVE_MIN_CPUS(V24_11),
   /** A prolog is told of the devices by the types that a job got, not that it asked for. */
   PROLOGS_KNOW_GRES_TYPES(V24_05),
   /** A new job without a working directory is refused, unless it runs in a container. */

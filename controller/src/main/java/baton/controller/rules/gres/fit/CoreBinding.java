@@ -5,7 +5,9 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.GresKind;
+import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresNeed;
+import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -41,6 +43,9 @@ final class CoreBinding {
   private final long step;
   private long leastCores = ANY_TASKS;
   private boolean cpusComeWithDevices;
+
+  /** Whether the CPUs that divide evenly among the node's devices are fewer than --mincpus. */
+  private boolean evenShareIsSmall;
 
   /**
    * What a job may use.
@@ -82,6 +87,7 @@ final class CoreBinding {
    *
    * @param cpus that the job could use without regard to devices
    * @param near whether the job is to have only cores near its devices, if it need not
+   * @param whole whether the job gets the whole node
    * @return null if the node cannot give what is asked for together
    */
   static Bound of(
@@ -91,19 +97,59 @@ final class CoreBinding {
       int cpus,
       BitSet cores,
       List<SocketGres> gres,
-      boolean near) {
+      boolean near,
+      boolean whole) {
     CoreBinding binding = new CoreBinding(request, node, rules, cpus, cores, near);
     List<SocketGres> own =
         gres.stream()
             .map(SocketGres::copy)
             .sorted(Comparator.comparingInt(CoreBinding::freedom))
             .toList();
+    boolean needsSockets = binding.exceedsOnlySocket(own);
     for (SocketGres one : own) {
       if (binding.mostTasks == 0 || !binding.bind(one)) {
         return null;
       }
     }
-    return binding.result(own);
+    Bound found = binding.result(own);
+    boolean isShort =
+        found == null
+            || (needsSockets && found.cpus() < request.minCpusPerNode())
+            || binding.lacksMinCpus(found, whole);
+    return isShort ? null : found;
+  }
+
+  /**
+   * JobRule.DEVICES_LEAVE_MIN_CPUS. slurmctld expects a bound job with --gpus and one CPU for each
+   * node on one socket, which must then have the job's minimum.
+   */
+  private boolean exceedsOnlySocket(List<SocketGres> gres) {
+    return bound
+        && request.minCpus() < 2 * request.minNodes()
+        && rules.format().atLeast(Format.V5)
+        && gres.stream().anyMatch(one -> one.need.perJob() > 0 && one.anywhere == 0)
+        && IntStream.range(0, sockets)
+            .allMatch(socket -> coresOf(socket) * usedOfCore < request.minCpusPerNode());
+  }
+
+  /**
+   * JobRule.DEVICES_LEAVE_MIN_CPUS. Without a number of tasks, the minimum decides how many CPUs a
+   * job gets. Otherwise slurmctld checks it only for a total such as --gpus, and only on a node
+   * that offers no more than the job could take there.
+   */
+  private boolean lacksMinCpus(Bound found, boolean whole) {
+    // slurmctld drops a node that fails with the even share, and tries no other cores of it
+    long offered = evenShareIsSmall ? Math.min(cpus, leastTasks * cpusPerTask) : cpus;
+    if (offered >= request.minCpusPerNode() || !rules.follow(Behaviour.GRES_MUST_LEAVE_MIN_CPUS)) {
+      return false;
+    }
+    if (request.taskCount() == NoVal.NO_VAL && !request.overcommit() && !whole) {
+      return true;
+    }
+    GresRequest asked = new GresRequest(found.gres().stream().map(one -> one.need).toList());
+    long ofJob = Math.max(request.minCpus(), GresCpus.ofJob(asked, request, request.minNodes()));
+    boolean hasSpare = !whole && offered > ofJob - (request.minNodes() - 1) * usedOfCore;
+    return !hasSpare && asked.needs().stream().anyMatch(need -> need.perJob() > 0);
   }
 
   /** Those that need certain sockets come first. */
@@ -181,8 +227,10 @@ final class CoreBinding {
     }
     cpusComeWithDevices |= need.cpusEach() > 0;
     int cpusEach = gres.cpusEach(cpusPerTask);
-    if (cpusEach == 0 && near && rules.followCores() && !GresKind.isShare(gres.stock.name())) {
-      cpusEach = evenCpus(need);
+    boolean divides = cpusEach == 0 && rules.followCores() && !GresKind.isShare(gres.stock.name());
+    int even = divides ? evenCpus(need) : 0;
+    if (divides && near) {
+      cpusEach = even;
     }
     BitSet wanted = new BitSet();
     long count = besideCores(gres, most, cpusEach, wanted);
@@ -197,6 +245,7 @@ final class CoreBinding {
     if (count == 0 || need.perNode() > count || need.perTask() > count) {
       return false;
     }
+    evenShareIsSmall |= even > 0 && even * count < request.minCpusPerNode();
     count = limitTasks(gres, count, cpusEach);
     mostTasks = mostTasks == ANY_TASKS ? mostTasks : mostTasks / step * step;
     if (mostTasks == 0) {

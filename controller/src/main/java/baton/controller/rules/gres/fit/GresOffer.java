@@ -26,6 +26,7 @@ public final class GresOffer {
   private final NodeStock stock;
   private final List<SocketGres> parts;
   private int nearGpus;
+  private boolean isWhole;
 
   private GresOffer(NodeDefinition node, GresRules rules, NodeStock stock, List<SocketGres> parts) {
     this.node = node;
@@ -92,6 +93,7 @@ public final class GresOffer {
       }
     }
     nearGpus = Math.min(near, MOST_COUNTED);
+    isWhole = whole;
     return true;
   }
 
@@ -162,7 +164,8 @@ public final class GresOffer {
    * @return null if there are too few
    */
   public Share share(JobRequest request, int cpus, BitSet cores, boolean near) {
-    CoreBinding.Bound bound = CoreBinding.of(request, node, rules, cpus, cores, parts, near);
+    CoreBinding.Bound bound =
+        CoreBinding.of(request, node, rules, cpus, cores, parts, near, isWhole);
     if (bound == null) {
       return null;
     }
