@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +38,9 @@ import java.util.stream.Stream;
  * is free now starts. Lives within one planning.
  */
 final class BackfillSchedule {
+  /** After so many moments without a place, it pays to add up what all nodes have left. */
+  private static final int FAILURES_BEFORE_TOTALS = 2;
+
   /** After so many moments without a place, it pays to ask whether any moment can have one. */
   private static final int FAILURES_BEFORE_DOUBT = 16;
 
@@ -295,10 +299,16 @@ final class BackfillSchedule {
     Duration time = RequestShape.time(job, partition);
     Instant moment = from;
     int failures = 0;
+    UnaryOperator<Instant> totals = UnaryOperator.identity();
     while (moment != null && !moment.isAfter(last)) {
       moment = pool.next(job, partition, moment, last, time, changes);
       if (moment == null) {
         break;
+      }
+      Instant enough = totals.apply(moment);
+      if (!moment.equals(enough)) {
+        moment = changes.ceiling(enough);
+        continue;
       }
       Instant licensed = licenses.firstFree(job, moment, time);
       if (!moment.equals(licensed)) {
@@ -316,7 +326,10 @@ final class BackfillSchedule {
             preferred(job, partition, place.allocation(), start, start.plus(time)),
             start);
       }
-      if (++failures == FAILURES_BEFORE_DOUBT
+      if (++failures == FAILURES_BEFORE_TOTALS) {
+        totals = pool.whenTotalsFit(job, partition, moment, time);
+      }
+      if (failures == FAILURES_BEFORE_DOUBT
           && (NodeSelector.needsMoreSwitches(pool, job, partition)
               || isReservedForGood(chooser -> chooser.find(job, partition) != null))) {
         break;

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
+import baton.controller.command.SubmitJob;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,19 +31,43 @@ final class FragmentedBackfillTest {
         Fixture.batch().shareMode(0),
         Fixture.batch().memoryMiB(0),
         Fixture.batch().cpusPerTask(2).minCpus(2).memoryMiB(400).memoryPerCpu(true),
-        Fixture.batch().minNodes(2).maxNodes(2).taskCount(8).minCpus(8));
+        Fixture.batch().minNodes(2).maxNodes(2).taskCount(8).minCpus(8),
+        Fixture.batch().minNodes(4).maxNodes(4).taskCount(13).minCpus(13),
+        Fixture.batch().taskCount(121).minCpus(121),
+        Fixture.batch().taskCount(41).cpusPerTask(2).minCpus(82),
+        Fixture.batch().taskCount(81).minCpus(81).memoryMiB(250).memoryPerCpu(true));
   }
 
   @ParameterizedTest
   @MethodSource("requests")
   void aJobIsPlannedWhenItsNodesHaveRoom(JobRequest.Builder request) {
+    fragment();
+    assertPlannedLast(cluster.accepted(request.timeLimitMinutes(60)));
+  }
+
+  @Test
+  void aJobThatExcludesOtherUsersIsPlannedWhenTheyHaveLeft() {
+    fragment();
+    JobRequest request =
+        Fixture.batch()
+            .userId(Uid.of(0))
+            .shareMode(ShareMode.FOR_USER)
+            .timeLimitMinutes(60)
+            .build();
+    cluster.apply(
+        SubmitJob.builder().time(cluster.now()).caller(Fixture.ROOT).request(request).build());
+    assertPlannedLast(JobId.of(2 * NODES + 1));
+  }
+
+  private void fragment() {
     for (int node = 1; node <= NODES; node++) {
       cluster.accepted(on(node).memoryMiB(300).timeLimitMinutes(LONG_MINUTES));
       cluster.accepted(on(node).timeLimitMinutes(10L * node));
     }
     cluster.schedule();
+  }
 
-    JobId id = cluster.accepted(request.timeLimitMinutes(60));
+  private void assertPlannedLast(JobId id) {
     Plan plan = cluster.schedule();
     assertEquals(
         Duration.ofMinutes(LONG_MINUTES),

@@ -72,6 +72,25 @@ final class NodeProfile {
     return has(step, need) ? cores[step] : 0;
   }
 
+  /** The least that is left within these slots; 0 if one has less than a job needs of each node. */
+  long least(int from, int until, NodeDemand need, TotalDemand.Measure measure) {
+    long least = Long.MAX_VALUE;
+    for (int i = stepAt(from); least > 0 && i < size && begin[i] < until; i++) {
+      least = has(i, need) ? Math.min(least, measure.of(cores[i], memoryMiB[i], gres[i])) : 0;
+    }
+    return least;
+  }
+
+  /** The first later start at which a span of so many slots covers other steps. */
+  int nextChange(int start, int length) {
+    return Math.min(endOf(stepAt(start)), endOf(stepAt(start + length - 1)) - length + 1);
+  }
+
+  private int stepAt(int slot) {
+    int found = Arrays.binarySearch(begin, 0, size, slot);
+    return found >= 0 ? found : -found - 2;
+  }
+
   int endOf(int step) {
     return step + 1 < size ? begin[step + 1] : Integer.MAX_VALUE;
   }

@@ -1,11 +1,13 @@
 package baton.controller.scheduler.profile;
 
 import baton.controller.rules.LruCache;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -131,6 +133,16 @@ public final class ResourceProfile {
         need.withNodes(required.cardinality()),
         0,
         List.of(required.stream().toArray()));
+  }
+
+  /**
+   * When nodes of a region may have a job's totals for so long.
+   *
+   * @param notBefore the first moment at which each node counts
+   */
+  public TotalSearch totals(
+      Region region, TotalDemand demand, IntFunction<Instant> notBefore, Duration time) {
+    return new TotalSearch(nodes, slots, region.nodes(), demand, notBefore, time);
   }
 
   private Shortage table(NodeDemand least) {

@@ -12,6 +12,8 @@ import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
+import baton.controller.scheduler.profile.TotalDemand;
+import baton.controller.scheduler.profile.TotalDemand.Total;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,8 +32,7 @@ final class NodeDemands {
   static NodeDemand forStart(
       PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
     long others = NodeSelector.mostNodes(request, partition) - 1L;
-    boolean needsAllCpus = !request.overcommit() && !ArbitraryLayout.isAskedBy(request);
-    long cpus = needsAllCpus ? request.minCpus() - others * nodes.mostCpus() : 0;
+    long cpus = needsAllCpus(request) ? request.minCpus() - others * nodes.mostCpus() : 0;
     return of(nodes, request, gres, partition, cpus);
   }
 
@@ -64,6 +65,46 @@ final class NodeDemands {
       }
     }
     return demands;
+  }
+
+  /**
+   * What the job's nodes must have together: their number, CPUs, and a total such as {@code
+   * --gpus}.
+   */
+  static TotalDemand together(
+      PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
+    NodeDemand each = forStart(nodes, request, gres, partition);
+    List<Total> totals = new ArrayList<>();
+    totals.add(new Total(each.nodes(), (cores, memoryMiB, left) -> 1));
+    if (needsAllCpus(request) && request.minCpus() > 0) {
+      totals.add(cpus(nodes, request, gres, partition));
+    }
+    long devices = each.kind() == null ? 0 : counted(nodes, gres).perJob();
+    if (devices > 0) {
+      totals.add(new Total(devices, (cores, memoryMiB, left) -> left));
+    }
+    return new TotalDemand(each, mostNodes(nodes, request, partition), totals);
+  }
+
+  /** A node contributes only whole tasks, and only the CPUs for which it has memory. */
+  private static Total cpus(
+      PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
+    long ofCore = nodes.cpusOfCore();
+    boolean isPlain = gres.isNone() && !nodes.rules.wholeNodes();
+    long ofTask = NodeCapacity.cpusPerTask(request);
+    long unit = isPlain && request.taskCount() * ofTask == request.minCpus() ? ofTask : 1;
+    long perCpu =
+        isPlain && request.memoryPerCpu() && nodes.allocatesMemory(partition)
+            ? request.memoryMiB()
+            : 0;
+    return new Total(
+        request.minCpus() / unit,
+        (cores, memoryMiB, left) ->
+            Math.min(cores * ofCore, perCpu == 0 ? Long.MAX_VALUE : memoryMiB / perCpu) / unit);
+  }
+
+  private static boolean needsAllCpus(JobRequest request) {
+    return !request.overcommit() && !ArbitraryLayout.isAskedBy(request);
   }
 
   /** The nodes of counted features may come on top of those that the tasks allow. */

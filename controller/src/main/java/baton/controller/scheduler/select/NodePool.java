@@ -30,6 +30,7 @@ import baton.controller.scheduler.profile.GroupSearch;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.Slots;
+import baton.controller.scheduler.profile.TotalDemand;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -44,6 +45,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * What is held on each node during a span of time, while one plan is made: what running jobs hold
@@ -489,6 +491,39 @@ public final class NodePool {
       }
     }
     return null;
+  }
+
+  /**
+   * Maps each moment, in ascending order, to the first from it at which the nodes together may have
+   * what the job needs. It costs a pass over the nodes, and holds only until the pool changes.
+   */
+  public UnaryOperator<Instant> whenTotalsFit(
+      Job job, Partition partition, Instant first, Duration time) {
+    if (nodes.exhaustive) {
+      return UnaryOperator.identity();
+    }
+    JobRequest asked = NodeSelector.asked(this, job, partition);
+    GresRequest gres = GresRequest.of(asked);
+    JobRequest request = GpuDefaults.in(nodes.snapshot().config(), partition, asked, gres);
+    TotalDemand demand = NodeDemands.together(nodes, request, gres, partition);
+    ResourceProfile ahead = nodes.profile(outlook(request, partition, demand.each()));
+    ResourceProfile.Region region = nodes.bounds(request, partition).region();
+    NodePool then = during(first, first);
+    return ahead.totals(region, demand, place -> then.openFrom(place, request, partition), time)
+        ::next;
+  }
+
+  /** When the jobs have left that keep this one off a node for its user or its MCS label. */
+  private Instant openFrom(int place, JobRequest request, Partition partition) {
+    Instant open = from;
+    for (Occupation other : nodes.occupationsOf(place)) {
+      if (other.until().isAfter(open)
+          && concerns(other)
+          && nodes.separates(other.holding(), request, partition)) {
+        open = other.until();
+      }
+    }
+    return open;
   }
 
   /** When enough of these nodes may be free, were no others to become so; null for never. */

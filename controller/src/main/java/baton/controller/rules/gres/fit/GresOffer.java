@@ -48,7 +48,12 @@ public final class GresOffer {
       BitSet cores, int cpus, int leastCpus, long mostTasks, boolean near, List<SocketGres> gres) {
     /** How much of one thing the job can have here: {@code need} in the order of the request. */
     public long of(GresNeed need) {
-      return gres.stream().filter(one -> one.need.equals(need)).mapToLong(one -> one.total).sum();
+      // no stream, because each retry of a selection asks every node
+      long total = 0;
+      for (SocketGres one : gres) {
+        total += one.need.equals(need) ? one.total : 0;
+      }
+      return total;
     }
   }
 
