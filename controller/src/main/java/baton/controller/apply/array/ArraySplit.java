@@ -1,9 +1,9 @@
 package baton.controller.apply.array;
 
 import baton.controller.apply.change.AccountingRule;
+import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
-import baton.controller.apply.change.JobRule;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.rules.EmulatedRelease;
@@ -106,7 +106,7 @@ public final class ArraySplit {
     }
     Job.Builder rest = head.toBuilder();
     boolean lastStays =
-        change.follows(JobRule.LAST_TASKS_STAY_IN_ARRAYS)
+        change.follows(ArrayRule.LAST_TASKS_STAY_IN_ARRAYS)
             && Behaviour.LAST_TASKS_STAY_IN_ARRAYS.in(EmulatedRelease.of(change.config()));
     if (left == 1 && !lastStays) {
       change.put(rest.arrayTaskId(pending.nextSetBit(0)).arrayPendingTasks(null));

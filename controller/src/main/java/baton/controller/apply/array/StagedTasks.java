@@ -1,7 +1,7 @@
 package baton.controller.apply.array;
 
+import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobTransition;
 import baton.controller.model.Job;
 import baton.controller.rules.job.JobArrays;
@@ -25,7 +25,7 @@ public final class StagedTasks {
 
   /** Splits tasks off the arrays in which this command changed a job's state. */
   public static void update(Change change) {
-    if (!change.follows(JobRule.BURST_BUFFERS_SPLIT_ARRAYS)) {
+    if (!change.follows(ArrayRule.BURST_BUFFERS_SPLIT_ARRAYS)) {
       return;
     }
     List<JobId> arrays =

@@ -10,6 +10,7 @@ import baton.controller.model.Format;
  */
 public sealed interface FormatRule
     permits AccountingRule,
+        ArrayRule,
         ClusterRule,
         JobRule,
         JobUpdateRule,

@@ -166,9 +166,6 @@ public enum JobRule implements FormatRule {
    */
   EXIT_CODES_HEED_NO_REQUEUE(Format.V5),
 
-  /** An exit code requeues no task once the array's own record is cancelled. */
-  CANCELLED_ARRAYS_ARE_NOT_REQUEUED(Format.V5),
-
   /** A job may list its numbers of nodes; any from the least to the most did. */
   NODE_COUNTS_ARE_LISTED(Format.V5),
 
@@ -189,11 +186,6 @@ public enum JobRule implements FormatRule {
 
   /** DefMemPerCPU=0 gives a job no memory; it gave all of a node's, or the cluster's default. */
   DEFAULT_MEMORY_MAY_BE_NONE(Format.V5),
-
-  /** Imported tasks whose likes (aftercorr) have ended are judged one by one, not as an array. */
-  IMPORTED_TASKS_FOLLOW_THEIR_LIKES(Format.V5),
-  /** From 25.11, an array's record becomes its last task only when that task is taken. */
-  LAST_TASKS_STAY_IN_ARRAYS(Format.V5),
 
   /** Signals, requeues and cancellations of a heterogeneous job reach components in any state. */
   COMPONENTS_FOLLOW_IN_ANY_STATE(Format.V5),
@@ -237,9 +229,6 @@ public enum JobRule implements FormatRule {
    * over.
    */
   ACCRUAL_FOLLOWS_LIMITS(Format.V5),
-
-  /** Under an accrue limit, the tasks of an array that have room get records and age at once. */
-  ARRAYS_ACCRUE_BY_TASK(Format.V5),
 
   /** PrologSlurmctld and EpilogSlurmctld are told the QOS, and the reservation that a job got. */
   SCRIPTS_KNOW_QOS_AND_RESERVATION(Format.V5),
@@ -328,9 +317,6 @@ public enum JobRule implements FormatRule {
 
   /** A new allocation's singleton dependency is judged before the job may start at once. */
   SINGLETONS_ARE_JUDGED_AT_SUBMISSION(Format.V5),
-
-  /** Ten pending tasks of an array with a burst buffer have records ({@code StagedTasks}). */
-  BURST_BUFFERS_SPLIT_ARRAYS(Format.V5),
 
   /** A held job is cancelled for an invalid dependency after a minute, or at its release. */
   HOLDS_DELAY_DEPENDENCY_KILLS(Format.V5),

@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.AccountingRule;
+import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.model.Job;
@@ -49,7 +50,7 @@ public final class AgeAccrual {
             && begin.isAfter(change.now())
             && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS);
     boolean agesByTask =
-        !isDeferred && JobArrays.isUnsplit(job) && change.follows(JobRule.ARRAYS_ACCRUE_BY_TASK);
+        !isDeferred && JobArrays.isUnsplit(job) && change.follows(ArrayRule.ARRAYS_ACCRUE_BY_TASK);
     long count = JobArrays.jobCount(job);
     if (room < 0 || isDeferred || agesByTask) {
       change.put(job.toBuilder().accrueTime(null));

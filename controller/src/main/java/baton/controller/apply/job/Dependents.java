@@ -1,5 +1,6 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Transitions;
@@ -127,7 +128,7 @@ public final class Dependents {
   public static void all(Change change) {
     Set<JobId> waiting = new TreeSet<>();
     change.dependents().values().forEach(ids -> waiting.addAll(ids.keys()));
-    if (change.follows(JobRule.IMPORTED_TASKS_FOLLOW_THEIR_LIKES)) {
+    if (change.follows(ArrayRule.IMPORTED_TASKS_FOLLOW_THEIR_LIKES)) {
       for (JobId id : List.copyOf(waiting)) {
         if (JobArrays.isUnsplit(change.job(id))) {
           DependentSearch.part(change, id, change.job(id).arrayPendingTasks().indices(), waiting);

@@ -3,6 +3,7 @@ package baton.controller.apply.job;
 import baton.controller.apply.accounting.DerivedTimeLimits;
 import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.AccountingRule;
+import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.ReservationRule;
@@ -227,7 +228,7 @@ public final class NextRun {
     Job head = JobArrays.isTask(job) ? change.job(job.arrayJobId()) : null;
     return head != null
         && head.state() == JobState.CANCELLED
-        && change.follows(JobRule.CANCELLED_ARRAYS_ARE_NOT_REQUEUED);
+        && change.follows(ArrayRule.CANCELLED_ARRAYS_ARE_NOT_REQUEUED);
   }
 
   private static boolean isListed(Longs exitCodes, long exitCode) {
