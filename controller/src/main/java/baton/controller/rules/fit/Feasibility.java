@@ -232,9 +232,7 @@ public record Feasibility(ClusterState state) {
 
   private boolean takesNodesInOrder(JobRequest request, Partition partition) {
     PlacementPolicy.Method method = new PlacementPolicy(state).method(request, partition, false);
-    return (method == PlacementPolicy.Method.LEAST_LOADED
-            || method == PlacementPolicy.Method.SPREAD)
-        && !SelectPlugin.isLinear(state.config());
+    return method == PlacementPolicy.Method.LEAST_LOADED || method == PlacementPolicy.Method.SPREAD;
   }
 
   /** No node goes without a task, so larger numbers of a list are of no use. */

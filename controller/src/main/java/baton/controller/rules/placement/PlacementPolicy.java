@@ -60,6 +60,9 @@ public final class PlacementPolicy {
    * @param isLater whether the job is to start after running jobs have ended
    */
   public Method method(JobRequest request, Partition partition, boolean isLater) {
+    if (SelectPlugin.isLinear(state.config())) {
+      return Method.CONSECUTIVE; // it knows none of the others, and has its own fit for a tree
+    }
     if (isFirstFit(request, partition)) {
       return Method.FIRST_FIT;
     }

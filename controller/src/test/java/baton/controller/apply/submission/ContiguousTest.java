@@ -6,6 +6,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.model.JobRequest;
+import baton.controller.model.flag.RequestFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -48,6 +49,16 @@ final class ContiguousTest {
     JobId id = cluster.accepted(job("24.11", 2).requiredNodes("n2,n4"));
     cluster.update(id, JobChanges.builder().requiredNodes("n1,n3"));
     assertEquals(List.of("n1", "n3"), nodesOf(id));
+  }
+
+  @Test
+  void spreadJobExcusesNoGapUnderSelectLinear() {
+    JobRequest spread =
+        job("26.05", 3).excludedNodes("n2").bitFlags(RequestFlag.SPREAD.bit()).build();
+    cluster.configure(config -> config.selectType("select/linear"));
+    assertEquals(
+        new Reply.JobFailed(JobId.of(1), SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, null),
+        cluster.submit(spread));
   }
 
   @Test
