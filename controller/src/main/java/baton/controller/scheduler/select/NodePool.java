@@ -431,6 +431,16 @@ public final class NodePool {
     return search(job, partition, first, last, time, changes, false);
   }
 
+  /** A job's request with a partition's defaults, and its generic resources, read once. */
+  private record Wanted(JobRequest request, GresRequest gres) {}
+
+  private Wanted wanted(Job job, Partition partition) {
+    JobRequest asked = NodeSelector.asked(this, job, partition);
+    // the defaults add CPUs and memory, but change no count of devices
+    GresRequest gres = GresRequest.of(asked);
+    return new Wanted(GpuDefaults.in(nodes.snapshot().config(), partition, asked, gres), gres);
+  }
+
   private Instant search(
       Job job,
       Partition partition,
@@ -443,10 +453,9 @@ public final class NodePool {
     if (nodes.exhaustive || (first.equals(nodes.now()) && Gang.isOn(nodes.snapshot()))) {
       return first.isAfter(last) ? null : first;
     }
-    JobRequest asked = NodeSelector.asked(this, job, partition);
-    // the defaults add CPUs and memory, but change no count of devices
-    GresRequest gres = GresRequest.of(asked);
-    JobRequest request = GpuDefaults.in(nodes.snapshot().config(), partition, asked, gres);
+    Wanted wanted = wanted(job, partition);
+    JobRequest request = wanted.request();
+    GresRequest gres = wanted.gres();
     NodeDemand need = NodeDemands.forStart(nodes, request, gres, partition);
     ResourceProfile ahead = nodes.profile(outlook(request, partition, need));
     Slots slots = ahead.slots();
@@ -502,10 +511,9 @@ public final class NodePool {
     if (nodes.exhaustive) {
       return UnaryOperator.identity();
     }
-    JobRequest asked = NodeSelector.asked(this, job, partition);
-    GresRequest gres = GresRequest.of(asked);
-    JobRequest request = GpuDefaults.in(nodes.snapshot().config(), partition, asked, gres);
-    TotalDemand demand = NodeDemands.together(nodes, request, gres, partition);
+    Wanted wanted = wanted(job, partition);
+    JobRequest request = wanted.request();
+    TotalDemand demand = NodeDemands.together(nodes, request, wanted.gres(), partition);
     ResourceProfile ahead = nodes.profile(outlook(request, partition, demand.each()));
     ResourceProfile.Region region = nodes.bounds(request, partition).region();
     NodePool then = during(first, first);
