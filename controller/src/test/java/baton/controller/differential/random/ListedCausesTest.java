@@ -490,6 +490,44 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aLimitOnMinutesExcusesAnUpdatedMinimumAndItsEnd() throws IOException {
+    String shown = "JOBID|TIME_LIMIT|LENGTH;{a}|";
+    Results cut = new Results("26.05", shown + "365-00:00:00|NONE", shown + "40:00|8");
+    String steps =
+        "root sacctmgr -i modify qos shared set %s;a = bob sbatch x"
+            + ";bob scontrol update JobId={a} TimeMin=%d;root squeue";
+    assertTrue(cut.passAfter(steps.formatted("MaxTRESMinsPerJob=cpu=100", 40)));
+    assertFalse(cut.passAfter(steps.formatted("MaxTRESMinsPerJob=cpu=100", 10)));
+    assertFalse(cut.passAfter(steps.formatted("MaxJobs=1", 40)));
+  }
+
+  @Test
+  void onlyAnUnlimitedJobExcusesItsOwnersUnlimited() throws IOException {
+    Results accepted =
+        new Results(
+            "26.05", "stderr: Access/permission denied for job {a};exit code 1", "exit code 0");
+    String steps =
+        "conf PartitionName=%s MaxTime=30;a = bob sbatch %s x"
+            + ";bob scontrol update JobId={a} TimeLimit=UNLIMITED";
+    assertTrue(accepted.passAfter(steps.formatted("short", "")));
+    assertFalse(accepted.passAfter(steps.formatted("main", "")));
+    assertFalse(accepted.passAfter(steps.formatted("short", "--partition=short")));
+    assertFalse(accepted.passAfter(steps.formatted("short", "--time=20")));
+  }
+
+  @Test
+  void onlyAUsersUpdateOfAllComponentsExcusesARefusedSiteFactor() throws IOException {
+    Results refusal =
+        new Results(
+            "26.05", "exit code 0", "stderr: Access/permission denied for job {a};exit code 1");
+    String steps = "a = bob sbatch %s x;%s scontrol update JobId={a}%s SiteFactor=100";
+    assertTrue(refusal.passAfter(steps.formatted("-n1 : -n1", "bob", "")));
+    assertFalse(refusal.passAfter(steps.formatted("-n1 : -n1", "bob", "+1")));
+    assertFalse(refusal.passAfter(steps.formatted("-n1 : -n1", "operator", "")));
+    assertFalse(refusal.passAfter(steps.formatted("-n1", "bob", "")));
+  }
+
+  @Test
   void thePurgeExcusesNoHoldOfAnAdministrator() throws IOException {
     String others = ";{a}|FAILED||None";
     Results weaker =
