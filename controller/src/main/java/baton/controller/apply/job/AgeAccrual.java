@@ -11,14 +11,21 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.AccrueLimits;
 import baton.controller.rules.priority.Multifactor;
-import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Which waiting jobs become more urgent with age, where limits let only some. */
 public final class AgeAccrual {
   private static final String TASK = "updating the accrue time of job";
+
+  /**
+   * New records that one command may get for tasks that age. Each costs time in apply and repeats
+   * the array's texts in snapshots, and the limits on a submission assume no more than this.
+   */
+  private static final int MOST_NEW_RECORDS = 1000;
 
   private AgeAccrual() {}
 
@@ -30,15 +37,23 @@ public final class AgeAccrual {
       return;
     }
     AccrueLimits limits = new AccrueLimits(change::state);
+    Stream<Job> beginners =
+        change.changedJobs().stream()
+            .filter(id -> ages(change.job(id)) && !ages(change.jobBefore(id)))
+            .map(change::job);
+    if (change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {
+      // All of them are counted at first, so the youngest must be the first to give way.
+      beginners = beginners.sorted(Comparator.comparing(JobArrays::place).reversed());
+    }
+    int mostRecords = change.jobs().size() + MOST_NEW_RECORDS;
     change.each(
-        TASK, List.copyOf(change.changedJobs()), id -> id, id -> update(change, limits, id));
+        TASK,
+        beginners.toList(),
+        Job::id,
+        job -> update(change, limits, job, mostRecords - change.jobs().size()));
   }
 
-  private static void update(Change change, AccrueLimits limits, JobId id) {
-    Job job = change.job(id);
-    if (!ages(job) || ages(change.jobBefore(id))) {
-      return;
-    }
+  private static void update(Change change, AccrueLimits limits, Job job, int spareRecords) {
     long room = limits.room(job);
     if (room == Long.MAX_VALUE) {
       return;
@@ -49,16 +64,21 @@ public final class AgeAccrual {
         begin != null
             && begin.isAfter(change.now())
             && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS);
-    boolean agesByTask =
-        !isDeferred && JobArrays.isUnsplit(job) && change.follows(ArrayRule.ARRAYS_ACCRUE_BY_TASK);
     long count = JobArrays.jobCount(job);
+    // A large array that has room for all its tasks ages as one record.
+    boolean agesByTask =
+        !isDeferred
+            && JobArrays.isUnsplit(job)
+            && (room < 0 || count <= spareRecords)
+            && change.follows(ArrayRule.ARRAYS_ACCRUE_BY_TASK);
     if (room < 0 || isDeferred || agesByTask) {
       change.put(job.toBuilder().accrueTime(null));
       limits.add(job, -count);
     }
     // The room is what remains with all of the array's tasks counted.
-    if (agesByTask && count + room > 0) {
-      splitOff(change, limits, change.job(id), Math.min(count, count + room));
+    long tasks = Math.min(count + Math.min(0, room), spareRecords);
+    if (agesByTask && tasks > 0) {
+      splitOff(change, limits, change.job(job.id()), tasks);
     }
   }
 

@@ -8,6 +8,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.job.JobArrays;
@@ -15,6 +16,7 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -128,6 +130,76 @@ class AccrueTimeTest {
     limited.alice(one -> one.maxJobsAccrue(9));
     cluster.accepted(Fixture.batch().arrayIndexes("1-5").beginTime(cluster.now().plusSeconds(600)));
     assertEquals(3, cluster.state().jobs().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100000, 1, 100000", "50000, 1001, 1000"})
+  void aLargeArrayGetsFewRecordsAtOnce(int room, int records, int ageing) {
+    Fixture cluster = withLargeArrays(room);
+    cluster.accepted(Fixture.batch().arrayIndexes("1-100000"));
+    assertEquals(records, cluster.state().jobs().size());
+    assertEquals(ageing, ageingIn(cluster, JobId.of(1)));
+  }
+
+  @Test
+  void arraysThatOneCommandFreesShareTheBoundOnNewRecords() {
+    Fixture cluster = withLargeArrays(100_000);
+    List<JobId> arrays = freedTogether(cluster, "1-600", "1-600", "1-600");
+    assertEquals(1 + 600 + 2, cluster.state().jobs().size());
+    arrays.forEach(array -> assertEquals(600, ageingIn(cluster, array)));
+  }
+
+  @Test
+  void theOldestOfTheJobsThatOneCommandFreesGetTheRoom() {
+    Fixture cluster = withLargeArrays(8);
+    List<JobId> jobs = freedTogether(cluster, null, "1-5", "1-5", null, "1-5");
+    assertEquals(List.of(1, 5, 2, 0, 0), jobs.stream().map(job -> ageingIn(cluster, job)).toList());
+  }
+
+  @Test
+  void tasksThatAgeKeepTheirThrottleAndTheirDependents() {
+    Fixture cluster = withLargeArrays(9);
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("1-3%1"));
+    JobId after = cluster.accepted(Fixture.batch().dependency("afterok:" + array));
+    for (long task = 1; task <= 3; task++) {
+      cluster.schedule();
+      List<Job> running =
+          cluster.state().jobs().values().stream()
+              .filter(job -> job.state() == JobState.RUNNING)
+              .toList();
+      assertEquals(List.of(task), running.stream().map(Job::arrayTaskId).toList());
+      cluster.end(running.get(0).id(), 0);
+    }
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(after).state());
+  }
+
+  private static Fixture withLargeArrays(int room) {
+    return new LimitedCluster()
+        .configure(config -> config.maxJobCount(200_000).maxArraySize(200_000))
+        .qos(one -> one.groupJobsAccrue(room))
+        .cluster;
+  }
+
+  /** Submits arrays, or a single job for null, and ends the job that they all wait for. */
+  private static List<JobId> freedTogether(Fixture cluster, String... indexes) {
+    JobId first = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    List<JobId> jobs =
+        Stream.of(indexes)
+            .map(tasks -> Fixture.batch().arrayIndexes(tasks).dependency("afterany:" + first))
+            .map(cluster::accepted)
+            .toList();
+    cluster.end(first, 0);
+    return jobs;
+  }
+
+  private static int ageingIn(Fixture cluster, JobId id) {
+    return cluster.state().jobs().values().stream()
+        .filter(job -> job.id().equals(id) || id.equals(job.arrayJobId()))
+        .filter(job -> job.accrueTime() != null)
+        .mapToInt(JobArrays::jobCount)
+        .sum();
   }
 
   private static List<Long> ageingTasks(Fixture cluster) {
