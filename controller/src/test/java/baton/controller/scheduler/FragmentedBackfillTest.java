@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backfill skips the ends that free only a part of a node, if the job needs more. */
@@ -34,7 +35,6 @@ final class FragmentedBackfillTest {
         Fixture.batch().minNodes(2).maxNodes(2).taskCount(8).minCpus(8),
         Fixture.batch().minNodes(4).maxNodes(4).taskCount(13).minCpus(13),
         Fixture.batch().taskCount(121).minCpus(121),
-        Fixture.batch().taskCount(41).cpusPerTask(2).minCpus(82),
         Fixture.batch().taskCount(81).minCpus(81).memoryMiB(250).memoryPerCpu(true));
   }
 
@@ -59,6 +59,16 @@ final class FragmentedBackfillTest {
     assertPlannedLast(JobId.of(2 * NODES + 1));
   }
 
+  /** Each node has three CPUs left once its short job has ended, which is a task and a half. */
+  @ParameterizedTest
+  @CsvSource({"22.05, 1, 20", "22.05, 3, 280", "24.11, 1, 600"})
+  void cpusBeyondWholeTasksCountWhereNodesOfferThem(String release, int ofNode, long minutes) {
+    cluster.configure(config -> config.release(release));
+    fragment();
+    JobRequest.Builder request = Fixture.batch().taskCount(41).cpusPerTask(2).minCpus(82);
+    assertPlanned(cluster.accepted(request.minCpusPerNode(ofNode).timeLimitMinutes(60)), minutes);
+  }
+
   private void fragment() {
     for (int node = 1; node <= NODES; node++) {
       cluster.accepted(on(node).memoryMiB(300).timeLimitMinutes(LONG_MINUTES));
@@ -68,9 +78,13 @@ final class FragmentedBackfillTest {
   }
 
   private void assertPlannedLast(JobId id) {
+    assertPlanned(id, LONG_MINUTES);
+  }
+
+  private void assertPlanned(JobId id, long minutes) {
     Plan plan = cluster.schedule();
     assertEquals(
-        Duration.ofMinutes(LONG_MINUTES),
+        Duration.ofMinutes(minutes),
         Duration.between(cluster.now(), cluster.job(id).expectedStart()));
     assertTrue(plan.tried() <= MOST_SELECTIONS, plan.tried() + " selections");
   }

@@ -74,7 +74,14 @@ final class TotalsBoundTest {
       case 3 -> request.overcommit(true);
       case 4, 5 -> hasGpus ? request.cpusPerTres("gres/gpu:" + (1 + random.nextInt(2))) : request;
       case 6 -> request.shareMode(ShareMode.FOR_USER);
-      default -> request;
+      default -> withLargerTasks(request);
     };
+  }
+
+  /** Tasks of three CPUs fill no node of these clusters. */
+  private static JobRequest.Builder withLargerTasks(JobRequest.Builder request) {
+    return request.taskCount() == NoVal.NO_VAL
+        ? request
+        : request.cpusPerTask(3).minCpus(3 * request.taskCount());
   }
 }

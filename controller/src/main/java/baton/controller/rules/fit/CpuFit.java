@@ -71,6 +71,12 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
     return hasRoom && hasMemoryForMinCpus(capacity, request) ? cpus : 0;
   }
 
+  /** True if {@link #cpus} never counts CPUs beyond those that whole tasks fill. */
+  public boolean offersWholeTasks(JobRequest request, GresRequest gres) {
+    int perTask = NodeCapacity.cpusPerTask(request);
+    return wholeTasks && gres.isNone() && request.minCpusPerNode() % perTask == 0;
+  }
+
   /** The cores that a job may get of a node that it shares. */
   public NodeCapacity cores(
       NodeCapacity capacity, JobRequest request, GresRequest gres, int selectParameters) {

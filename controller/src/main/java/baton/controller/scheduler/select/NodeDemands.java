@@ -86,13 +86,14 @@ final class NodeDemands {
     return new TotalDemand(each, mostNodes(nodes, request, partition), totals);
   }
 
-  /** A node contributes only whole tasks, and only the CPUs for which it has memory. */
+  /** A node contributes only the CPUs for which it has memory, and mostly only whole tasks. */
   private static Total cpus(
       PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
     long ofCore = nodes.cpusOfCore();
     boolean isPlain = gres.isNone() && !nodes.rules.wholeNodes();
     long ofTask = NodeCapacity.cpusPerTask(request);
-    long unit = isPlain && request.taskCount() * ofTask == request.minCpus() ? ofTask : 1;
+    boolean inTasks = isPlain && nodes.rules.cpus().offersWholeTasks(request, gres);
+    long unit = inTasks && request.taskCount() * ofTask == request.minCpus() ? ofTask : 1;
     long perCpu =
         isPlain && request.memoryPerCpu() && nodes.allocatesMemory(partition)
             ? request.memoryMiB()
