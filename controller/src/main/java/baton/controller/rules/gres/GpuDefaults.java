@@ -10,6 +10,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobDefaults;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.setting.Setting;
 import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
@@ -47,14 +48,15 @@ public final class GpuDefaults {
     }
     JobRequest.Builder full = request.toBuilder();
     boolean cpusGiven =
-        request.cpusPerTask() != NoVal.NO_VAL16
+        givenCpusPerTask(config, request) != NoVal.NO_VAL16
             || request.cpusPerTres() != null
             || request.tasksPerGpu() != NoVal.NO_VAL16;
     long cpus = cpusGiven ? 0 : value(config, partition, CPUS, Settings.DEF_CPU_PER_GPU);
     if (cpus > 0) {
       full.cpusPerTres("gpu:" + cpus);
       long perTask = gres.needs().stream().mapToLong(GresNeed::perTask).max().orElse(0) * cpus;
-      full.cpusPerTask(perTask > 1 ? (int) perTask : request.cpusPerTask());
+      full.cpusPerTask(
+          perTask > NodeCapacity.cpusPerTask(request) ? (int) perTask : request.cpusPerTask());
     }
     boolean memoryGiven = RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags());
     long memory =
@@ -68,6 +70,18 @@ public final class GpuDefaults {
       full.memoryMiB(0).memoryPerCpu(false);
     }
     return full.build();
+  }
+
+  /**
+   * JobRule.DEVICES_LEAVE_MIN_CPUS. CPUs per task that MaxMemPerCPU has set do not turn the default
+   * off, whose CPUs may be needed for the minimum that the limit has set too. Older releases apply
+   * the default as well, but split such tasks across nodes, which Baton's selection cannot.
+   */
+  private static int givenCpusPerTask(ClusterConfig config, JobRequest request) {
+    return request.originalSize() != null
+            && Behaviour.GRES_MUST_LEAVE_MIN_CPUS.in(EmulatedRelease.of(config))
+        ? request.originalSize().cpusPerTask()
+        : request.cpusPerTask();
   }
 
   /**

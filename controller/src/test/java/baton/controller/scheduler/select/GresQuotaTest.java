@@ -52,6 +52,15 @@ class GresQuotaTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"24.11", "26.05"})
+  void theDefaultBringsTheCpusThatMaxMemPerCpuRequires(String release) {
+    cluster.configure(config -> config.maxMemoryMiB(250).maxMemoryPerCpu(true));
+    JobRequest.Builder request =
+        Fixture.batch().tresPerJob("gres:gpu:8").taskCount(8).minCpus(8).memoryMiB(2000);
+    assertEquals(List.of(8, 8), cpus(release, request));
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"22.05", "24.11", "26.05"})
   void tasksThatShareOneNode(String release) {
     JobRequest.Builder request =
