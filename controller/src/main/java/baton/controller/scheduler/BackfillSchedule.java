@@ -11,6 +11,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.Fragmentation;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
@@ -421,8 +422,11 @@ final class BackfillSchedule {
     tried++;
     Duration time = RequestShape.time(component, partition);
     Instant unkept = Collections.max(List.of(start, kept.start().plus(time)));
+    Instant end = start.plus(time);
+    // reservations judge a job by its start and its whole length
+    ReservedNodes reserved = pool.during(start, end).reserved(component, partition);
     return NodeSelector.find(
-        pool.during(unkept, start.plus(time)).within(kept.allocation()), component, partition);
+        pool.during(unkept, end).within(kept.allocation()), component, partition, reserved);
   }
 
   /** As {@link #findNow}, as a place. */

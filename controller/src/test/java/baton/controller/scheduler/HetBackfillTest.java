@@ -25,6 +25,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
@@ -208,6 +209,20 @@ class HetBackfillTest {
     List<JobId> het = submitted(wholeNodes("main", 1, 10), wholeNodes("main", 2, 10));
     cluster.schedule();
     assertEquals(List.of("n1", "n[2-3]"), each(het).map(Job::expectedNodes).toList());
+  }
+
+  /** With time slices it may run twice as long, so only its own earlier start ends in time. */
+  @Test
+  void aComponentIsNotExpectedOnANodeThatIsReservedBeforeItsLastSlice() {
+    List<Partition> both = cluster.state().config().partitions();
+    Partition sliced = both.get(0).toBuilder().maxShare(OverSubscribeFlag.FORCE.bit() | 2).build();
+    cluster.configure(
+        config -> RandomSite.GANG.configure(config).partitions(List.of(sliced, both.get(1))));
+    started(wholeNodes("side", 2, 45));
+    reserve("n1", 0, 220, 60);
+    List<JobId> het = submitted(wholeNodes("main", 1, 100), wholeNodes("side", 2, 10));
+    cluster.schedule();
+    assertEquals(List.of("n2", "n[5-6]"), each(het).map(Job::expectedNodes).toList());
   }
 
   @Test

@@ -281,7 +281,7 @@ public final class NodePool {
   }
 
   /** What reservations leave to a job in this span of time; nothing is reserved in an idle pool. */
-  ReservedNodes reserved(Job job, Partition partition) {
+  public ReservedNodes reserved(Job job, Partition partition) {
     return isIdle() ? ReservedNodes.NONE : nodes.reserved().of(job, partition, from, until);
   }
 
