@@ -18,11 +18,13 @@ import baton.controller.scheduler.queue.CompleteWait;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.Precedence;
+import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Uid;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -45,6 +47,9 @@ public final class ImmediateStart {
           JobReason.PARTITION_NODE_LIMIT,
           JobReason.PARTITION_TIME_LIMIT,
           JobReason.NODE_NOT_AVAILABLE);
+
+  /** Kinds of waiting jobs for which one allocation reads all nodes. Any further one is ahead. */
+  private static final int MOST_SEARCHES = 5;
 
   private ImmediateStart() {}
 
@@ -158,6 +163,7 @@ public final class ImmediateStart {
     Precedence precedence = new Precedence(snapshot, job, own);
     ArrayRun arrays = new ArrayRun(snapshot);
     UnplaceableJobs unplaceable = null;
+    Set<RequestShape> searched = new HashSet<>();
     for (Job other : snapshot.pendingJobs()) {
       if (PreemptionPolicy.awaitsRoom(other)
           && Objects.equals(other.request().reservation(), job.request().reservation())
@@ -178,6 +184,10 @@ public final class ImmediateStart {
         continue;
       }
       if (!mayBeUnplaceable(other, mayWait)) {
+        return false;
+      }
+      searched.add(RequestShape.of(other, JobQueue.partition(snapshot, other, other.partition())));
+      if (searched.size() > MOST_SEARCHES) {
         return false;
       }
       if (unplaceable == null) {
@@ -217,10 +227,12 @@ public final class ImmediateStart {
             || !isKeptOutOfItsPartition(snapshot, partitionFilter, other));
   }
 
+  /** With one partition, {@code BadConstraints} has no other cause, so no search is needed. */
   private static boolean isKeptOutOfItsPartition(
       ClusterState snapshot, PartitionFilter partitionFilter, Job job) {
     Partition partition = JobQueue.partition(snapshot, job, job.partition());
-    return isKeptBack(snapshot, partitionFilter.of(job, partition));
+    return job.reason() == JobReason.BAD_CONSTRAINTS
+        || isKeptBack(snapshot, partitionFilter.of(job, partition));
   }
 
   /** Only a plan knows which free cores a preemptor has claimed. */

@@ -23,6 +23,7 @@ public final class Events {
             AmongManyNodes.events(),
             AmongManyUsers.events(),
             AtALikelyLimit.events(),
+            BehindUnplaceableJobs.events(),
             WithReservations.events(),
             UnderGangScheduling.events(),
             OfAllNodes.events(),

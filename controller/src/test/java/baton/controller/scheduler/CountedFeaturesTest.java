@@ -92,10 +92,13 @@ final class CountedFeaturesTest {
     assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
 
-  @Test
-  void anUnplaceableJobIsNotAheadOfAnImmediateOne() {
+  @ParameterizedTest
+  @CsvSource({"1", "50"})
+  void anUnplaceableJobIsNotAheadOfAnImmediateOne(int kinds) {
     makeIslands();
-    scheduled(twoNodes("[a*1&b*1]"));
+    for (int minutes = 1; minutes <= kinds; minutes++) {
+      scheduled(twoNodes("[a*1&b*1]").timeLimitMinutes(minutes));
+    }
     Job later = cluster.job(cluster.accepted(Fixture.batch()));
     assertNull(ImmediateStart.whyNotNext(cluster.state(), later, cluster.now()));
   }
