@@ -2,10 +2,12 @@ package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
@@ -23,14 +25,19 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.gres.GresFlag;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Requests for which enough nodes exist, but whose selection may still fail. n1 has feature b and
@@ -77,6 +84,50 @@ final class CountedFeaturesTest {
     reportGpus(2);
     JobRequest.Builder request = twoNodes("[a*1&b*1]").tasksPerNode(1).tresPerTask("gres/gpu:1");
     assertEquals(JobState.RUNNING, scheduled(request).state());
+  }
+
+  @Test
+  void aJobIsRefusedIfItsCountedNodesLackItsGpus() {
+    assertNotNull(refused(twoNodes("a*1").tresPerJob("gres/gpu:3")));
+    assertNotNull(refused(twoNodes("[b*1&a*1]").tresPerTask("gres/gpu:2")));
+    assertNull(refused(twoNodes("b*1").tresPerJob("gres/gpu:3")));
+  }
+
+  @Test
+  void aContiguousJobIsRefusedIfItsCountedNodesHaveGaps() {
+    assertNotNull(refused(twoNodes("a*2").contiguous(true)));
+    assertNotNull(refused(Fixture.batch().features("[b*1&a*2]").minNodes(3).contiguous(true)));
+    assertNull(refused(twoNodes("[a*1&b*1]").contiguous(true)));
+  }
+
+  /** The selection may choose better while some nodes are busy, so each subset is tried. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a*1", "a*2", "(a|b)*2", "[a*1&b*1]", "[b*1&a*2]", "a*1&(a|b)*2"})
+  void noNodesCanRunARefusedJob(String features) {
+    reportGpus(2);
+    List<UnaryOperator<JobRequest.Builder>> options =
+        List.of(
+            job -> job.contiguous(true),
+            job -> job.contiguous(true).tresPerJob("gres/gpu:2"),
+            job -> job.tresPerJob("gres/gpu:3"),
+            job -> job.tresPerJob("gres/gpu:5"),
+            job -> job.tresPerTask("gres/gpu:1"),
+            job -> job.tresPerTask("gres/gpu:2"),
+            job -> job.tresPerTask("gres/gpu:2").tasksPerNode(1));
+    for (UnaryOperator<JobRequest.Builder> option : options) {
+      for (int nodes = 1; nodes <= 3; nodes++) {
+        JobRequest.Builder request =
+            Fixture.batch().features(features).minNodes(nodes).taskCount(nodes).minCpus(nodes);
+        Job job = refused(option.apply(request));
+        for (long busy = 0; job != null && busy < 1 << FEATURES.size(); busy++) {
+          NodePool rest =
+              new NodePool(cluster.state(), cluster.now())
+                  .without(BitSet.valueOf(new long[] {busy}));
+          Partition main = cluster.state().partitions().require(job.partition());
+          assertNull(NodeSelector.find(rest, job, main), job.request().toString());
+        }
+      }
+    }
   }
 
   @Test
@@ -203,6 +254,13 @@ final class CountedFeaturesTest {
     Job job = scheduled(Fixture.batch().features("c").partitions(both));
     assertEquals(JobReason.BAD_CONSTRAINTS, job.reason());
     assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(job));
+  }
+
+  /** Null unless the job is refused for its nodes. */
+  private Job refused(JobRequest.Builder request) {
+    return cluster.submit(request.build()) instanceof Reply.JobFailed failed
+        ? cluster.job(failed.jobId())
+        : null;
   }
 
   private Outlook outlook(Job job) {

@@ -159,7 +159,10 @@ public enum NodeRule implements FormatRule {
   CONFIG_OVERRIDE_MAY_BE_SINGULAR(Format.V5),
 
   /** A configuration, a new node or its report releases the jobs with BadConstraints that fit. */
-  NEW_NODES_AND_CONFIGURATIONS_RELEASE_JOBS(Format.V5);
+  NEW_NODES_AND_CONFIGURATIONS_RELEASE_JOBS(Format.V5),
+
+  /** The nodes of a counted feature must alone have the job's GPUs, and obey --contiguous. */
+  COUNTED_NODES_FIT_ALONE(Format.V5);
 
   private final Format since;
 

@@ -161,12 +161,24 @@ public record Feasibility(ClusterState state) {
         }
       }
     }
-    if (hasRoom && fit.suffices(least, most, minCpus) && gres.suffices() && near.suffices()) {
+    boolean suffices = hasRoom && fit.suffices(least, most, minCpus) && gres.suffices();
+    if (suffices && near.suffices() && holdsCounts(request, partition, fit, near, counted)) {
       return null;
     }
     // JobRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
     boolean nowhere = sinceV5 ? !hasLargeNode : fit.isEmpty();
     return new Infeasible(near.error(), nowhere ? text : null, nowhere);
+  }
+
+  /** NodeRule.COUNTED_NODES_FIT_ALONE. */
+  private boolean holdsCounts(
+      JobRequest request, Partition partition, FeatureFit fit, TopologyFit near, long mostNodes) {
+    return !state.facts().format().atLeast(Format.V5)
+        || fit.holdsEachCount(
+            near.isContiguous(),
+            (count, nodes) ->
+                GresRequest.asksForNothing(request)
+                    || GresFit.suffices(state, count.partOf(request), partition, mostNodes, nodes));
   }
 
   /**

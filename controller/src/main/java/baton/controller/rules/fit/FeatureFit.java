@@ -9,12 +9,22 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Whether nodes, all idle, suffice for a job with its constraint on their features. */
 final class FeatureFit {
   /** A node that is large enough for a part of the job. */
-  private record Candidate(String name, Set<String> features, int cpus, long weight, int order) {}
+  private record Candidate(Node node, Set<String> features, int cpus, int order) {
+    String name() {
+      return node.name().value();
+    }
+
+    long weight() {
+      return node.definition().weight();
+    }
+  }
 
   private final Constraints wanted;
   private final Set<String> required;
@@ -69,13 +79,7 @@ final class FeatureFit {
       cpusSoFar = new LargestSum(mostCounted);
     }
     cpusSoFar.add(cpus);
-    candidates.add(
-        new Candidate(
-            node.name().value(),
-            NodeLifecycle.activeFeatures(node),
-            cpus,
-            node.definition().weight(),
-            order));
+    candidates.add(new Candidate(node, NodeLifecycle.activeFeatures(node), cpus, order));
   }
 
   boolean isEmpty() {
@@ -116,20 +120,48 @@ final class FeatureFit {
     return false;
   }
 
+  /**
+   * False if the nodes of a count cannot be selected, which happens before the job's others. Asks
+   * only what holds for every choice of them: busy nodes may change that choice.
+   *
+   * @param together whether the job's method obeys --contiguous
+   * @param haveGres whether some nodes have the GRES of a count's part of the job
+   */
+  boolean holdsEachCount(boolean together, BiPredicate<Constraints.Count, Stream<Node>> haveGres) {
+    boolean needsRun = together;
+    for (Constraints.Count count : wanted.counts()) {
+      List<Candidate> own =
+          candidates.stream().filter(one -> count.accepts(one.features())).toList();
+      if ((needsRun && runs(own).stream().allMatch(run -> run.size() < count.nodes()))
+          || !haveGres.test(count, own.stream().map(Candidate::node))) {
+        return false;
+      }
+      // a later count requires these nodes, and required nodes may have gaps
+      needsRun &= count.endsApart();
+    }
+    return true;
+  }
+
+  private static List<List<Candidate>> runs(List<Candidate> some) {
+    List<Candidate> sorted = some.stream().sorted(Comparator.comparing(Candidate::order)).toList();
+    List<List<Candidate>> runs = new ArrayList<>();
+    int start = 0;
+    for (int end = 1; end <= sorted.size(); end++) {
+      if (end == sorted.size() || sorted.get(end).order() != sorted.get(end - 1).order() + 1) {
+        runs.add(sorted.subList(start, end));
+        start = end;
+      }
+    }
+    return runs;
+  }
+
   private boolean anyRunHolds(
       List<Candidate> some, Set<String> all, long least, long most, long minCpus) {
     if (!contiguous) {
       return holds(some, all, least, most, minCpus);
     }
-    List<Candidate> sorted = some.stream().sorted(Comparator.comparing(Candidate::order)).toList();
-    int start = 0;
-    for (int end = 1; end <= sorted.size(); end++) {
-      if (end == sorted.size() || sorted.get(end).order() != sorted.get(end - 1).order() + 1) {
-        if (holds(sorted.subList(start, end), all, least, most, minCpus)) {
-          return true;
-        }
-        start = end;
-      }
+    if (runs(some).stream().anyMatch(run -> holds(run, all, least, most, minCpus))) {
+      return true;
     }
     // An update may name nodes with gaps. If they suffice, the job gets them wherever they are.
     List<Candidate> named = some.stream().filter(one -> all.contains(one.name())).toList();

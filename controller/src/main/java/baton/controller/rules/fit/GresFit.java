@@ -1,6 +1,7 @@
 package baton.controller.rules.fit;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -20,6 +21,7 @@ import baton.protocol.type.BitString;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Whether nodes, all idle, have the generic resources that a job asks for. */
 final class GresFit {
@@ -121,6 +123,21 @@ final class GresFit {
       found.computeIfAbsent(need, first -> new LargestSum(mostNodes)).add(share.of(need));
     }
     return share.cpus();
+  }
+
+  /** True if these nodes have what the request asks for as a whole. Reads no more than it must. */
+  static boolean suffices(
+      ClusterState state,
+      JobRequest request,
+      Partition partition,
+      long mostNodes,
+      Stream<Node> nodes) {
+    GresFit gres = new GresFit(state.config(), request, state.facts().format(), mostNodes);
+    boolean memory = SelectPlugin.allocatesMemory(state.config(), partition);
+    return nodes.anyMatch(
+        node ->
+            gres.cpus(node, partition, gres.idleCpus(node, partition, memory)) > 0
+                && gres.suffices());
   }
 
   /** True if the nodes so far have what is asked for as a whole. */

@@ -3,12 +3,12 @@ package baton.controller.rules.fit;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TorusLayout;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.placement.Candidate;
@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Whether a switch or block could hold a request, were all nodes idle. */
 final class TopologyFit {
@@ -151,14 +152,9 @@ final class TopologyFit {
   }
 
   private boolean hasGres(IntStream places) {
-    GresFit gres = new GresFit(state.config(), request, state.facts().format(), most);
-    boolean memory = SelectPlugin.allocatesMemory(state.config(), partition);
-    return places
-        .mapToObj(place -> state.nodes().require(state.order().names().get(place)))
-        .anyMatch(
-            node ->
-                gres.cpus(node, partition, gres.idleCpus(node, partition, memory)) > 0
-                    && gres.suffices());
+    Stream<Node> chosen =
+        places.mapToObj(place -> state.nodes().require(state.order().names().get(place)));
+    return GresFit.suffices(state, request, partition, most, chosen);
   }
 
   /** The error for a request that the nodes cannot hold, for this or any other cause. */
