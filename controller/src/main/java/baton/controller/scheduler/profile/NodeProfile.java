@@ -97,10 +97,7 @@ final class NodeProfile {
 
   /** The step that begins at this slot, which may be a new one. */
   private int cut(int slot) {
-    int at = size;
-    while (at > 0 && begin[at - 1] > slot) {
-      at--;
-    }
+    int at = stepAt(slot) + 1;
     if (begin[at - 1] == slot) {
       return at - 1;
     }

@@ -46,7 +46,7 @@ final class NodeDemands {
       GresRequest gres,
       Partition partition,
       NodeDemand each) {
-    long total = each.kind() == null ? 0 : counted(nodes, gres).perJob();
+    long total = devicesPerJob(nodes, gres, each);
     if (total == 0) {
       return List.of();
     }
@@ -79,7 +79,7 @@ final class NodeDemands {
     if (needsAllCpus(request) && request.minCpus() > 0) {
       totals.add(cpus(nodes, request, gres, partition));
     }
-    long devices = each.kind() == null ? 0 : counted(nodes, gres).perJob();
+    long devices = devicesPerJob(nodes, gres, each);
     if (devices > 0) {
       totals.add(new Total(devices, (cores, memoryMiB, left) -> left));
     }
@@ -102,6 +102,11 @@ final class NodeDemands {
         request.minCpus() / unit,
         (cores, memoryMiB, left) ->
             Math.min(cores * ofCore, perCpu == 0 ? Long.MAX_VALUE : memoryMiB / perCpu) / unit);
+  }
+
+  /** A total such as {@code --gpus} of the resource that is counted; 0 for none. */
+  private static long devicesPerJob(PlannedNodes nodes, GresRequest gres, NodeDemand each) {
+    return each.kind() == null ? 0 : counted(nodes, gres).perJob();
   }
 
   private static boolean needsAllCpus(JobRequest request) {
