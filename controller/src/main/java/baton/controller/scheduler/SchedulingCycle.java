@@ -6,6 +6,7 @@ import baton.controller.command.NodeReplacement;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.reservation.PartSearch;
 import baton.controller.scheduler.select.NodePool;
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -45,7 +46,7 @@ final class SchedulingCycle implements Plan.Sequel {
   }
 
   SchedulingCycle(ClusterState snapshot, Instant now, NodePool pool) {
-    this.replacements = pool.replaceNodes();
+    this.replacements = pool.replaceNodes((state, one) -> PartSearch.replacing(state, one, now));
     this.cycle = new CycleContext(snapshot, now, pool);
     this.waiting = new PendingJobs(cycle);
     this.main = new MainScheduler(cycle, waiting);

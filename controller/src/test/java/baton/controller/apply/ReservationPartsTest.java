@@ -50,23 +50,33 @@ class ReservationPartsTest {
   private final Fixture cluster = Fixture.withNodes(2);
 
   private void configure(String release) {
+    configure(release, 8, 8);
+  }
+
+  private void configure(String release, int... coresOfEachNode) {
     List<NodeDefinition> nodes = new ArrayList<>();
-    for (NodeName name : List.of(NodeName.of("n1"), NodeName.of("n2"))) {
+    for (int cores : coresOfEachNode) {
       nodes.add(
           NodeDefinition.builder()
-              .name(name)
-              .cpus(8)
-              .coresPerSocket(8)
+              .name(NodeName.of("n" + (nodes.size() + 1)))
+              .cpus(cores)
+              .coresPerSocket(cores)
               .realMemoryMiB(1000)
               .gres("gpu:4")
               .build());
     }
-    cluster.configure(config -> config.release(release).nodes(nodes).parameters(PARAMETERS));
+    Partition main =
+        cluster.state().config().partitions().get(0).toBuilder()
+            .members(nodes.stream().map(NodeDefinition::name).toList())
+            .build();
+    cluster.configure(
+        config ->
+            config.release(release).nodes(nodes).partitions(List.of(main)).parameters(PARAMETERS));
     GresLine gpus = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build();
     for (NodeDefinition node : nodes) {
       cluster.register(
           node.name(),
-          told -> told.cpus(8).coresPerSocket(8).realMemoryMiB(1000).gres(List.of(gpus)));
+          told -> told.cpus(node.cpus()).coresPerSocket(node.coresPerSocket()).realMemoryMiB(1000).gres(List.of(gpus)));
     }
   }
 
@@ -217,6 +227,21 @@ class ReservationPartsTest {
     cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
     cluster.schedule();
     assertEquals("n2:2-3 n1:2 n2:0", given(cluster.state().reservations().values()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 10, n1:0-1", "24.11, 10, n3:0-1", "26.05, 1001, n1:0-1"})
+  void movedCoresAreSelectedAsForANewReservation(String release, long memoryMiB, String moved) {
+    configure(release, 8, 8, 2);
+    List<NodeName> others = List.of(NodeName.of("n1"), NodeName.of("n3"));
+    others.forEach(node -> cluster.setNode(node, NodeFlag.DRAIN.bit()));
+    assertEquals("n2:0-1", make(wish("r").coreCount(2), null, 2, 0));
+    others.forEach(node -> cluster.setNode(node, NodeFlag.UNDRAIN.bit()));
+    configure(release, 8, 8, 2); // The nodes must respond again.
+    cluster.configure(config -> config.defaultMemoryMiB(memoryMiB));
+    cluster.setNode(NodeName.of("n2"), NodeState.DOWN.value());
+    cluster.schedule();
+    assertEquals(moved, given(cluster.state().reservations().values()));
   }
 
   @Test

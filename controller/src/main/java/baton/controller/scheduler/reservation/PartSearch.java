@@ -25,6 +25,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.DefaultPartition;
 import baton.controller.rules.reservation.ReservationAccess;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.reservation.TrialMoments;
 import baton.controller.scheduler.select.NodePool;
@@ -89,6 +90,23 @@ public final class PartSearch {
   public static Found of(
       ClusterState state, ReservationChanges wanted, Longs coreCounts, Instant now) {
     return new PartSearch(state, wanted, coreCounts, now).found();
+  }
+
+  /** As many cores of one node as a reservation has, for one that must leave its own node. */
+  public static List<ReservedCores> replacing(ClusterState state, Reservation one, Instant now) {
+    Longs counts = Longs.of(NodeResources.heldBy(one.cores().get(0)).cores().cardinality());
+    Reservations.Span span = Reservations.span(one, now);
+    ReservationChanges same =
+        ReservationChanges.builder()
+            .start(span.start())
+            .end(span.end())
+            .flags(one.flags())
+            .partition(one.partition().value())
+            .features(one.features())
+            .nodeCount(1)
+            .coreCount(counts.get(0))
+            .build();
+    return of(state, same, counts, now).parts();
   }
 
   /** When it is to hold, as far as the search is concerned. */

@@ -25,8 +25,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -56,18 +59,15 @@ final class FreshNodes {
   }
 
   /**
-   * Replaces what can be replaced; the plan goes on with these nodes.
+   * Replaces whole nodes where it can; the plan goes on with these nodes.
    *
    * @return null if there is nothing to replace, or nothing to replace it with
    */
   NodeReplacement replace(Reservation one) {
-    if (!isReplaced(one)) {
+    if (!Reservations.hasWholeNodes(one) || !isReplaced(one)) {
       return null;
     }
     Instant start = Reservations.span(one, nodes.now()).start();
-    if (!Reservations.hasWholeNodes(one)) {
-      return moveCores(one, start);
-    }
     // before that it does not matter who uses them
     boolean idle = Reservations.has(one, ReservationFlag.REPLACE) && !start.isAfter(nodes.now());
     List<NodeName> lost = new ArrayList<>();
@@ -95,29 +95,61 @@ final class FreshNodes {
         .build();
   }
 
-  /** The first free cores of the first node that has as many as the lost one gave. */
-  private NodeReplacement moveCores(Reservation one, Instant start) {
+  /**
+   * Moves a reservation of cores away from a lost node; the plan goes on with the new cores.
+   *
+   * @param search selects cores as for a new reservation
+   * @return null if it stays
+   */
+  NodeReplacement moveCores(
+      Reservation one, BiFunction<ClusterState, Reservation, List<ReservedCores>> search) {
+    if (!hasCoresOfOneNode(one) || !isReplaced(one)) {
+      return null;
+    }
     ReservedCores lost = one.cores().get(0);
     if (isInOrder(nodes.placeOf(lost.node())) && !hasLeftPartition(one, lost.node())) {
       return null;
     }
     int count = NodeResources.heldBy(lost).cores().cardinality();
+    Map<NodeName, BitString> free = nodesWithCores(one, count);
+    if (free.isEmpty()) {
+      return null; // Every plan comes here until cores are free, and a search would cost more.
+    }
+    // The search may fail for default memory, which the reservation does not hold.
+    Map.Entry<NodeName, BitString> best =
+        search.apply(nodes.snapshot(), one).stream()
+            .filter(part -> free.containsKey(part.node()))
+            .map(
+                part ->
+                    Map.entry(
+                        part.node(), NodeResources.heldBy(part).cores().and(free.get(part.node()))))
+            .filter(part -> part.getValue().cardinality() >= count)
+            .findFirst()
+            .orElse(free.entrySet().iterator().next());
+    int[] first = best.getValue().indices().limit(count).toArray();
+    Resources taken = Resources.ofCores(BitString.ofIndices(best.getValue().size(), first));
+    List<ReservedCores> cores = List.of(NodeResources.reserved(best.getKey(), taken));
+    nodes.replace(one.toBuilder().nodes(List.of(best.getKey())).cores(cores).build());
+    return NodeReplacement.builder()
+        .reservationId(one.id())
+        .leaving(one.nodes())
+        .coming(List.of(best.getKey()))
+        .cores(cores)
+        .build();
+  }
+
+  /** The free cores of each candidate that has this many; the best node first. */
+  private Map<NodeName, BitString> nodesWithCores(Reservation one, int count) {
+    Instant start = Reservations.span(one, nodes.now()).start();
     ReservedNodes others = ReservedNodes.besides(nodes.snapshot(), one, nodes.now());
+    Map<NodeName, BitString> found = new LinkedHashMap<>();
     for (NodeName name : candidates(one, others).toList()) {
       BitString free = freeCores(one, name, start).andNot(others.closedPart(name).cores());
       if (free.cardinality() >= count) {
-        BitString first = BitString.ofIndices(free.size(), free.indices().limit(count).toArray());
-        List<ReservedCores> cores = List.of(NodeResources.reserved(name, Resources.ofCores(first)));
-        nodes.replace(one.toBuilder().nodes(List.of(name)).cores(cores).build());
-        return NodeReplacement.builder()
-            .reservationId(one.id())
-            .leaving(one.nodes())
-            .coming(List.of(name))
-            .cores(cores)
-            .build();
+        found.put(name, free);
       }
     }
-    return null;
+    return found;
   }
 
   private BitString freeCores(Reservation one, NodeName name, Instant start) {
@@ -142,7 +174,6 @@ final class FreshNodes {
     return state.facts().format().atLeast(Format.V5)
         && !maintained
         && !Reservations.hasAny(one, FIXED)
-        && (Reservations.hasWholeNodes(one) || hasCoresOfOneNode(one))
         && Reservations.span(one, nodes.now()).end().isAfter(nodes.now());
   }
 

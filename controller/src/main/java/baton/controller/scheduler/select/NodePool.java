@@ -40,6 +40,8 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.function.BiFunction;
+import baton.controller.model.ReservedCores;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -568,11 +570,19 @@ public final class NodePool {
     return ends;
   }
 
-  /** Finds other nodes for all reservations that have some which they cannot offer. */
-  public List<NodeReplacement> replaceNodes() {
+  /**
+   * Finds other nodes for all reservations that have some which they cannot offer.
+   *
+   * @param coreSearch selects other cores for a reservation that has only part of its node
+   */
+  public List<NodeReplacement> replaceNodes(
+      BiFunction<ClusterState, Reservation, List<ReservedCores>> coreSearch) {
     List<NodeReplacement> found = new ArrayList<>();
+    FreshNodes fresh = new FreshNodes(nodes);
     for (Reservation one : nodes.snapshot().reservations().values()) {
-      replaceNodes(one, found);
+      Optional.ofNullable(
+              Reservations.hasWholeNodes(one) ? fresh.replace(one) : fresh.moveCores(one, coreSearch))
+          .ifPresent(found::add);
     }
     return found;
   }
@@ -583,16 +593,10 @@ public final class NodePool {
     for (String name : Reservations.namesOf(request)) {
       Reservations.find(nodes.snapshot().reservations(), name)
           .filter(one -> Reservations.has(one, ReservationFlag.REPLACE))
-          .ifPresent(one -> replaceNodes(one, found));
+          .map(one -> new FreshNodes(nodes).replace(one))
+          .ifPresent(found::add);
     }
     return found;
-  }
-
-  private void replaceNodes(Reservation one, List<NodeReplacement> found) {
-    NodeReplacement replacement = new FreshNodes(nodes).replace(one);
-    if (replacement != null) {
-      found.add(replacement);
-    }
   }
 
   /** Sets an allocation of this plan aside. */
