@@ -65,7 +65,7 @@ public final class StoredCounts {
 
   private static void count(Change change, Job.Builder next, boolean hasFailedToStart) {
     Job job = next.build();
-    if (hasFailedToStart && NodeTrial.staysUntried(change.state(), job)) {
+    if ((hasFailedToStart || job.trialNodes() != 0) && NodeTrial.getsNoTrial(change.state(), job)) {
       return;
     }
     Partition partition = JobsPartition.of(change.state(), job, change.partition(job.partition()));

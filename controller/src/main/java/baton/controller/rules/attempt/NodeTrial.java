@@ -58,9 +58,13 @@ public final class NodeTrial {
 
   /** True if a job has had no trial, and gets none while so few nodes of each partition are up. */
   public static boolean staysUntried(ClusterState state, Job job) {
+    return job.trialNodes() == 0 && getsNoTrial(state, job);
+  }
+
+  /** True if slurmctld's scheduler selects nothing, because each partition has too few nodes up. */
+  public static boolean getsNoTrial(ClusterState state, Job job) {
     long wanted = Math.max(1, job.request().minNodes());
-    return job.trialNodes() == 0
-        && job.request().partitions().stream().allMatch(name -> hasFewerUp(state, name, wanted));
+    return job.request().partitions().stream().allMatch(name -> hasFewerUp(state, name, wanted));
   }
 
   private static boolean hasFewerUp(ClusterState state, PartitionName name, long wanted) {

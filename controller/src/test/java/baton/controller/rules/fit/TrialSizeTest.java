@@ -18,6 +18,9 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,22 @@ final class TrialSizeTest {
 
   private static JobRequest.Builder tasks(int count) {
     return Fixture.batch().maxNodes(0).taskCount(count).minCpus(count);
+  }
+
+  @Test
+  void theSizeOfTheSubmissionStaysWhileEachPartitionHasTooFewNodesUp() {
+    Partition main = cluster.state().config().partitions().get(0);
+    List<NodeName> two = main.members().subList(1, 3);
+    Partition small =
+        main.toBuilder().name(PartitionName.of("small")).flags(0).members(two).build();
+    cluster.configure(config -> config.partitions(List.of(main, small)));
+    two.forEach(node -> cluster.setNode(node, NodeFlag.DRAIN.bit()));
+    JobRequest.Builder range = Fixture.batch().minNodes(2).maxNodes(3).minCpus(2);
+    JobId smallFirst = cluster.accepted(range.partitions(List.of(small.name(), main.name())));
+    JobId mainFirst = cluster.accepted(range.partitions(List.of(main.name(), small.name())));
+    cluster.schedule();
+    assertEquals(2, cluster.job(smallFirst).trialNodes());
+    assertEquals(3, cluster.job(mainFirst).trialNodes());
   }
 
   @Test
