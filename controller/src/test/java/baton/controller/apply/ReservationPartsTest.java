@@ -76,7 +76,11 @@ class ReservationPartsTest {
     for (NodeDefinition node : nodes) {
       cluster.register(
           node.name(),
-          told -> told.cpus(node.cpus()).coresPerSocket(node.coresPerSocket()).realMemoryMiB(1000).gres(List.of(gpus)));
+          told ->
+              told.cpus(node.cpus())
+                  .coresPerSocket(node.coresPerSocket())
+                  .realMemoryMiB(1000)
+                  .gres(List.of(gpus)));
     }
   }
 

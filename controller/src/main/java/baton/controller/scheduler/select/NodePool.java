@@ -11,6 +11,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
+import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Gres;
@@ -40,12 +41,11 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
-import java.util.function.BiFunction;
-import baton.controller.model.ReservedCores;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -581,7 +581,9 @@ public final class NodePool {
     FreshNodes fresh = new FreshNodes(nodes);
     for (Reservation one : nodes.snapshot().reservations().values()) {
       Optional.ofNullable(
-              Reservations.hasWholeNodes(one) ? fresh.replace(one) : fresh.moveCores(one, coreSearch))
+              Reservations.hasWholeNodes(one)
+                  ? fresh.replace(one)
+                  : fresh.moveCores(one, coreSearch))
           .ifPresent(found::add);
     }
     return found;
