@@ -23,7 +23,8 @@ public final class AgeAccrual {
 
   /**
    * New records that one command may get for tasks that age. Each costs time in apply and repeats
-   * the array's texts in snapshots, and the limits on a submission assume no more than this.
+   * the array's texts in snapshots, and the limits on a submission assume no more than this. The
+   * periodic pass allows each array as many, or one large array would keep all others from ageing.
    */
   private static final int MOST_NEW_RECORDS = 1000;
 
@@ -155,7 +156,8 @@ public final class AgeAccrual {
       change.put(job.toBuilder().accrueTime(change.now()));
       limits.add(job, JobArrays.jobCount(job));
     } else if (room > 0) {
-      splitOff(change, limits, job, room);
+      boolean isBounded = change.follows(ArrayRule.ARRAYS_ACCRUE_BY_TASK);
+      splitOff(change, limits, job, isBounded ? Math.min(room, MOST_NEW_RECORDS) : room);
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.command.TimePassed;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -139,6 +140,18 @@ class AccrueTimeTest {
     cluster.accepted(Fixture.batch().arrayIndexes("1-100000"));
     assertEquals(records, cluster.state().jobs().size());
     assertEquals(ageing, ageingIn(cluster, JobId.of(1)));
+  }
+
+  @Test
+  void eachPeriodGivesRecordsToFewMoreTasksOfALargeArray() {
+    Fixture cluster = withLargeArrays(2500);
+    cluster.configure(config -> config.priorityType("priority/multifactor"));
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("1-100000"));
+    for (int ageing : List.of(2000, 2500, 2500)) {
+      cluster.pass(600);
+      cluster.apply(TimePassed.builder().time(cluster.now()).build());
+      assertEquals(ageing, ageingIn(cluster, array));
+    }
   }
 
   @Test
