@@ -78,6 +78,10 @@ public final class UsageCount {
     if (change.follows(AccountingRule.USAGE_IS_OF_WHAT_JOBS_HAD)) {
       change.each(TASK, List.copyOf(change.changedJobs()), id -> id, id -> resized(change, id));
     }
+    countEnded(change);
+  }
+
+  private static void countEnded(Change change) {
     if (change.transitions().isEmpty() || !AccountingSettings.enforcesLimits(change.config())) {
       return;
     }
@@ -129,6 +133,10 @@ public final class UsageCount {
     }
     if (last != null) {
       decay(change, Math.max(0, Duration.between(last, change.now()).toSeconds()));
+    }
+    if (change.follows(AccountingRule.LAST_PERIODS_ARE_CHARGED)) {
+      // the follow-up comes after the new period has begun, and finds no time left to count
+      countEnded(change);
     }
     change.each(
         TASK,

@@ -164,6 +164,9 @@ public enum AccountingRule implements FormatRule {
   /** Jobs get completion records (JobCompType); the key was ignored. */
   JOBS_GET_COMPLETION_RECORDS(Format.V5),
 
+  /** A job that ends in the command that counts all usage is charged its last period too. */
+  LAST_PERIODS_ARE_CHARGED(Format.V5),
+
   /** Allocations and plans that were judged by the same state count for each other. */
   CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS(Format.V5);
 

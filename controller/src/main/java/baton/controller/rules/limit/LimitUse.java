@@ -1,5 +1,9 @@
 package baton.controller.rules.limit;
 
+import java.util.Objects;
+import baton.controller.model.Format;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.priority.Multifactor;
 import baton.controller.model.Accounting;
 import baton.controller.model.Allocation;
 import baton.controller.model.Association;
@@ -34,6 +38,10 @@ public final class LimitUse {
   private final ClusterState state;
   private final Accounting accounting;
   private final Instant now;
+
+  /** Starts are checked in {@code apply} too, so the format decides. */
+  private final boolean countsLag;
+
   private final Map<AssociationId, RunningUsage> associations = new HashMap<>();
   private final Map<Of, RunningUsage> qos = new HashMap<>();
 
@@ -41,6 +49,10 @@ public final class LimitUse {
     this.state = state;
     this.accounting = state.accounting();
     this.now = now;
+    this.countsLag =
+        AccountingSettings.enforcesSafely(state.config())
+            && Multifactor.isConfigured(state.config())
+            && state.facts().format().atLeast(Format.V5);
   }
 
   /** As if nothing ran: what remains is what a job could never have. */
@@ -72,7 +84,19 @@ public final class LimitUse {
             ? job.startTime().plus(Duration.ofMinutes(NoVal.INFINITE))
             : job.endTime();
     long seconds = end == null ? 0 : Math.max(0, Duration.between(now, end).toSeconds());
-    add(job, job.partition(), Amounts.of(JobTres.held(state, job)), seconds, nodes(allocation));
+    Amounts held = Amounts.of(JobTres.held(state, job));
+    add(job, job.partition(), held, seconds, uncountedSeconds(job), nodes(allocation));
+  }
+
+  /** How long a job has run since usage was counted last. Only priority/multifactor counts it. */
+  private long uncountedSeconds(Job job) {
+    if (!countsLag || job.startTime() == null) {
+      return 0;
+    }
+    Instant since = Objects.requireNonNullElse(job.resizeTime(), job.startTime());
+    Instant counted = state.facts().prioritiesAt();
+    since = counted != null && counted.isAfter(since) ? counted : since;
+    return Math.max(0, Duration.between(since, now).toSeconds());
   }
 
   /** The nodes by their places in the cluster's order. */
@@ -89,13 +113,19 @@ public final class LimitUse {
 
   /** A job starts. */
   void add(Job job, PartitionName partition, Amounts held, long secondsLeft, BitSet nodes) {
+    add(job, partition, held, secondsLeft, 0, nodes);
+  }
+
+  private void add(
+      Job job, PartitionName partition, Amounts held, long secondsLeft, long uncounted, BitSet nodes) {
     Qos own = accounting.qos().get(job.qosId()).orElse(null);
-    boolean counts = own != null && own.usageFactor() >= 0;
-    Amounts left =
-        held.timesBounded(counts ? (long) (secondsLeft * own.usageFactor()) : secondsLeft);
+    double factor = own != null && own.usageFactor() >= 0 ? own.usageFactor() : 1;
+    Amounts left = held.timesBounded((long) (secondsLeft * factor));
+    Amounts booked =
+        uncounted == 0 ? left : held.timesBounded((long) ((secondsLeft + uncounted) * factor));
     Association association = accounting.associations().get(job.associationId()).orElse(null);
     for (Association one = association; one != null; one = accounting.above(one)) {
-      associations.computeIfAbsent(one.id(), id -> new RunningUsage()).add(held, left, nodes);
+      associations.computeIfAbsent(one.id(), id -> new RunningUsage()).add(held, left, booked, nodes);
     }
     Uid user = job.request().userId();
     String account = association == null ? null : association.account();
@@ -105,7 +135,7 @@ public final class LimitUse {
               new Of(one.id(), null, null),
               new Of(one.id(), user, null),
               new Of(one.id(), null, account))) {
-        qos.computeIfAbsent(each, key -> new RunningUsage()).add(held, left, nodes);
+        qos.computeIfAbsent(each, key -> new RunningUsage()).add(held, left, booked, nodes);
       }
     }
   }

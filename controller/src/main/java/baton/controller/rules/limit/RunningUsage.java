@@ -9,12 +9,13 @@ public final class RunningUsage {
 
   private final Amounts tres = Amounts.none();
   private final Amounts seconds = Amounts.none();
+  private final Amounts booked = Amounts.none();
   private final BitSet nodes = new BitSet();
   private long jobs;
 
   RunningUsage copy() {
     RunningUsage copy = new RunningUsage();
-    copy.add(tres, seconds, nodes);
+    copy.add(tres, seconds, booked, nodes);
     copy.jobs = jobs;
     return copy;
   }
@@ -22,13 +23,16 @@ public final class RunningUsage {
   /**
    * A job more.
    *
+   * @param secondsBooked with those that it has run since usage was counted last
    * @param itsNodes by their places in the cluster's order
    */
-  void add(Amounts held, Amounts secondsLeft, BitSet itsNodes) {
+  void add(Amounts held, Amounts secondsLeft, Amounts secondsBooked, BitSet itsNodes) {
     jobs++;
     tres.add(held);
     seconds.add(secondsLeft);
     seconds.bound();
+    booked.add(secondsBooked);
+    booked.bound();
     nodes.or(itsNodes);
   }
 
@@ -63,6 +67,11 @@ public final class RunningUsage {
   /** What they may use yet until their time is up. */
   Amounts minutes() {
     return seconds.dividedBy(SECONDS_A_MINUTE);
+  }
+
+  /** What they may still add to past usage, which lags by up to PriorityCalcPeriod. */
+  long bookedMinutes(long id) {
+    return booked.of(id) / SECONDS_A_MINUTE;
   }
 
   /** What they have of one resource. */

@@ -232,7 +232,8 @@ final class TresLimits {
         limits,
         (id, limit) -> {
           long used = limited.isFree() ? 0 : past.applyAsLong(id);
-          boolean unsafe = books.isSafe() && used + minutes(running, id) > limit;
+          long booked = limited.isFree() ? 0 : running.bookedMinutes(id);
+          boolean unsafe = books.isSafe() && used + booked + time.of(id) > limit;
           return asked.of(id) > 0 && (used >= limit || unsafe);
         },
         reasons);

@@ -1,5 +1,7 @@
 package baton.controller.rules.limit;
 
+import baton.controller.model.JobReason;
+import baton.controller.model.flag.EnforceFlag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
@@ -105,6 +107,34 @@ class SpentLimitsTest {
     cluster.end(other, 0);
     pass(1);
     assertEquals(JobState.TIMEOUT, state(left));
+  }
+
+  @Test
+  void aJobThatTimesOutWhenUsageIsCountedPaysForItsLastPeriod() {
+    cluster.configure(
+        config -> config.priority(config.priority().toBuilder().halfLifeSeconds(0).build()));
+    JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(5));
+    cluster.schedule();
+    pass(300);
+    assertEquals(JobState.TIMEOUT, state(id));
+    assertEquals(300, cluster.state().usages().of(LimitedCluster.ALICE).wallSeconds());
+  }
+
+  @Test
+  void safeLimitsCountWhatHasRunSinceUsageWasCounted() {
+    cluster.configure(
+        config ->
+            config.accountingStorageEnforce(
+                config.accountingStorageEnforce() | EnforceFlag.SAFE.bit()));
+    limited.account(one -> one.groupTresMinutes(TresAmounts.of("1=20")));
+    cluster.accepted(Fixture.batch().timeLimitMinutes(10));
+    cluster.schedule();
+    pass(240);
+    JobId tooLong = cluster.accepted(Fixture.batch().timeLimitMinutes(11));
+    JobId fitting = cluster.accepted(Fixture.batch().timeLimitMinutes(10));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_GRP_CPU_MIN, cluster.job(tooLong).reason());
+    assertEquals(JobState.RUNNING, state(fitting));
   }
 
   @Test
