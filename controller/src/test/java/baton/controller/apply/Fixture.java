@@ -65,8 +65,14 @@ public final class Fixture {
   private static final int MOST_AUDITED = 500;
 
   private final List<Consumer<Delta>> followers = new ArrayList<>();
+  private final List<Witness> witnesses = new ArrayList<>();
   private ClusterState state = ClusterState.empty();
   private Instant now = Instant.ofEpochSecond(1_700_000_000);
+
+  /** Sees a command, the state that it met, and its outcome. */
+  public interface Witness {
+    void saw(ClusterState before, Command command, Outcome outcome);
+  }
 
   public static Fixture withNodes(int count) {
     return withNodes(count, Format.newest());
@@ -136,6 +142,11 @@ public final class Fixture {
     followers.add(follower);
   }
 
+  /** Reports each command from now on. */
+  public void onCommand(Witness witness) {
+    witnesses.add(witness);
+  }
+
   public Instant now() {
     return now;
   }
@@ -173,6 +184,7 @@ public final class Fixture {
     if (small) {
       DeltaAudit.check(state, outcome.delta(), outcome.next());
     }
+    witnesses.forEach(witness -> witness.saw(state, command, outcome));
     state = outcome.next();
     followers.forEach(follower -> follower.accept(outcome.delta()));
     return outcome;

@@ -7,7 +7,6 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
@@ -339,17 +338,12 @@ public final class RandomCluster {
       changes.nodeCount(1 + random.nextInt(2));
     }
     if (chance(2)) {
-      changes.coreCount(1 + random.nextInt(2));
+      long nodes = changes.nodes() == null ? changes.nodeCount() : 1;
+      changes.coreCount(nodes * (1 + random.nextInt(2)));
     }
     if (chance(1)) {
       changes.licenses("cad:1");
     }
-    fixture.apply(
-        UpdateReservation.builder()
-            .time(fixture.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes.build())
-            .build());
+    RandomReservations.create(fixture, changes);
   }
 }

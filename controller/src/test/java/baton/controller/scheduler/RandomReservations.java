@@ -1,5 +1,8 @@
 package baton.controller.scheduler;
 
+import baton.controller.command.NodeResponse;
+import baton.controller.command.NodesResponded;
+import baton.protocol.type.NoVal;
 import baton.controller.apply.Fixture;
 import baton.controller.command.DeleteReservation;
 import baton.controller.command.ReservationChanges;
@@ -67,14 +70,18 @@ public final class RandomReservations {
     }
     for (Reservation one : existing()) {
       if (oneIn(4)) {
-        send(changes().name(one.name().value()), false);
+        send(fixture, changes().name(one.name().value()), false);
       } else if (oneIn(8)) {
         DeleteReservation.Builder delete = DeleteReservation.builder().name(one.name().value());
         fixture.apply(delete.time(fixture.now()).caller(Fixture.ROOT).build());
       }
     }
     if (oneIn(3)) {
-      fixture.setNode(any(nodes()), (oneIn(2) ? NodeFlag.DRAIN : NodeFlag.RESUME).bit());
+      NodeName node = any(nodes());
+      fixture.setNode(node, (oneIn(2) ? NodeFlag.DRAIN : NodeFlag.RESUME).bit());
+      // a resumed node that answers no ping goes down, with its jobs
+      List<NodeResponse> answers = List.of(NodeResponse.builder().node(node).build());
+      fixture.apply(NodesResponded.builder().time(fixture.now()).nodes(answers).build());
     }
   }
 
@@ -98,16 +105,19 @@ public final class RandomReservations {
       case 2 -> flag(wish, ReservationFlag.REPLACE).nodeCount(count());
       case 3 -> flag(wish, ReservationFlag.REPLACE_DOWN).nodeCount(count());
       case 4 -> wish.nodeCount(count());
-      case 5 -> findCores(wish.coreCount(count()));
+      case 5 -> wish.coreCount(count());
       default -> wish.nodes(someNodes());
     }
-    send(wish, true);
+    create(fixture, wish);
   }
 
-  /** The handler does this search before it sends the command. */
-  private void findCores(ReservationChanges.Builder wish) {
-    Longs counts = Longs.of(wish.coreCount(), 0);
-    wish.parts(PartSearch.of(fixture.state(), wish.build(), counts, fixture.now()).parts());
+  /** Like the handler, searches for cores before it sends the command. */
+  static void create(Fixture fixture, ReservationChanges.Builder wish) {
+    if (wish.coreCount() != NoVal.NO_VAL) {
+      Longs counts = Longs.of(wish.coreCount(), 0);
+      wish.parts(PartSearch.of(fixture.state(), wish.build(), counts, fixture.now()).parts());
+    }
+    send(fixture, wish, true);
   }
 
   private ReservationChanges.Builder changes() {
@@ -128,7 +138,7 @@ public final class RandomReservations {
     return changes.flags(changes.flags() | flag.bit());
   }
 
-  private void send(ReservationChanges.Builder changes, boolean create) {
+  private static void send(Fixture fixture, ReservationChanges.Builder changes, boolean create) {
     UpdateReservation.Builder update = UpdateReservation.builder().changes(changes.build());
     fixture.apply(update.time(fixture.now()).caller(Fixture.ROOT).create(create).build());
   }
