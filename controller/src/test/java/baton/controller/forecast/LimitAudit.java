@@ -3,12 +3,17 @@ package baton.controller.forecast;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.TresKind;
+import baton.controller.model.Usage;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.QosFlag;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.share.UsageSums;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -18,10 +23,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** Counts what one start adds to the running jobs, without the code of {@code rules.limit}. */
+/** Counts what one job adds to the others, without the code of {@code rules.limit}. */
 final class LimitAudit {
   private static final long UNSET = NoVal.INFINITE;
 
@@ -30,6 +36,9 @@ final class LimitAudit {
   private final Job job;
   private final List<Job> others;
   private final List<String> exceeded = new ArrayList<>();
+
+  /** A limit on past usage and what has been used of it, in minutes. */
+  private record Budget(String name, long limit, long used, Predicate<Job> whose) {}
 
   private LimitAudit(ClusterState state, Instant now, Job job, List<Job> others) {
     this.state = state;
@@ -44,11 +53,132 @@ final class LimitAudit {
     audit.checkJobs();
     if ((job.liftedLimits() & LiftedLimit.TIME) == 0) {
       audit.checkWall();
+      audit.checkWallBudgets();
     }
     if ((job.liftedLimits() & ~(LiftedLimit.TIME | LiftedLimit.QOS)) == 0) {
       state.accounting().tres().forEach(audit::checkTres);
     }
     return audit.exceeded;
+  }
+
+  /** The limits on submitted jobs that a new job exceeds beside these others. */
+  static List<String> overfull(ClusterState state, Instant now, Job job, List<Job> others) {
+    List<String> exceeded = new ArrayList<>();
+    for (PartitionName partition : job.request().partitions()) {
+      LimitAudit audit =
+          new LimitAudit(state, now, job.toBuilder().partition(partition).build(), others);
+      audit.checkSubmissions();
+      exceeded.addAll(audit.exceeded);
+    }
+    return exceeded;
+  }
+
+  /** True if a running job has used up a limit on minutes. slurmctld skips the root's here. */
+  static boolean isSpent(ClusterState state, Instant now, Job job) {
+    LimitAudit audit = new LimitAudit(state, now, job, List.of());
+    Stream<Budget> ofTres =
+        state.accounting().tres().stream()
+            .filter(kind -> audit.amount(job, kind) > 0)
+            .flatMap(audit::budgets);
+    return Stream.concat(audit.wallBudgets(), ofTres)
+            .anyMatch(budget -> !budget.name().equals("root") && budget.used() >= budget.limit())
+        || state.accounting().tres().stream().anyMatch(audit::hasSpentItsOwn);
+  }
+
+  private boolean hasSpentItsOwn(TresKind kind) {
+    Instant since = job.suspendTime() == null ? job.startTime() : job.suspendTime();
+    long minutes = (Duration.between(since, now).toSeconds() + job.beforeSuspendSeconds()) / 60;
+    long limit =
+        firstQos(of(kind, Qos::maxTresMinutesPerJob))
+            .map(qos -> qos.maxTresMinutesPerJob().of(kind.id(), UNSET))
+            .orElse(own().maxTresMinutesPerJob().of(kind.id(), UNSET));
+    return limit != UNSET && minutes * amount(job, kind) >= limit;
+  }
+
+  private void checkSubmissions() {
+    ToLongFunction<List<Job>> count = jobs -> jobs.stream().mapToLong(JobArrays::jobCount).sum();
+    if (!checkQos("GrpSubmit", Qos::groupSubmitJobs, any -> true, count)) {
+      checkAccounts("GrpSubmit", Association::groupSubmitJobs, count);
+    }
+    boolean ofUser = checkQos("MaxSubmitPU", Qos::maxSubmitJobsPerUser, this::hasUser, count);
+    boolean ofAccount =
+        checkQos("MaxSubmitPA", Qos::maxSubmitJobsPerAccount, this::hasAccount, count);
+    if (!ofUser && !ofAccount) {
+      check("MaxSubmit", own().maxSubmitJobs(), one -> accountsOf(one).contains(own()), count);
+    }
+  }
+
+  /** As in slurmctld, what running jobs may still use does not count against GrpWall. */
+  private void checkWallBudgets() {
+    wallBudgets().forEach(budget -> checkBudget("GrpWall", budget, job.timeLimitMinutes()));
+  }
+
+  /** A running job has booked all its time that is not in the usage yet. */
+  private void checkTresBudgets(TresKind kind) {
+    for (Budget budget : budgets(kind).toList()) {
+      long booked =
+          Stream.concat(others.stream().filter(budget.whose()), Stream.of(job))
+              .mapToLong(
+                  one -> amount(one, kind) * (uncountedSeconds(state, one, now) + secondsLeft(one)))
+              .sum();
+      checkBudget("GrpTRESMins " + kind.type(), budget, booked / 60);
+    }
+  }
+
+  /** How long a job has run since usage was counted last. */
+  static long uncountedSeconds(ClusterState state, Job job, Instant now) {
+    Instant last = state.facts().prioritiesAt();
+    Instant since = last == null || last.isBefore(job.startTime()) ? job.startTime() : last;
+    return Duration.between(since, now).toSeconds();
+  }
+
+  private void checkBudget(String name, Budget budget, long booked) {
+    boolean isSafe = AccountingSettings.enforcesSafely(state.config());
+    if (budget.used() + (isSafe ? booked : 1) > budget.limit()) {
+      exceeded.add(
+          "job %s, %s of %s: %d used and %d booked of %d"
+              .formatted(job.id(), name, budget.name(), budget.used(), booked, budget.limit()));
+    }
+  }
+
+  private Stream<Budget> wallBudgets() {
+    return budgets(Qos::groupWallMinutes, Association::groupWallMinutes, Usage::wallSeconds);
+  }
+
+  private Stream<Budget> budgets(TresKind kind) {
+    return budgets(
+        of(kind, Qos::groupTresMinutes),
+        of(kind, Association::groupTresMinutes),
+        usage -> UsageSums.of(usage, kind.id()));
+  }
+
+  private Stream<Budget> budgets(
+      ToLongFunction<Qos> ofQos,
+      ToLongFunction<Association> ofAssociation,
+      ToDoubleFunction<Usage> seconds) {
+    Qos qos = firstQos(ofQos).orElse(null);
+    if (qos != null) {
+      long used = (long) seconds.applyAsDouble(state.usages().of(qos.id())) / 60;
+      return Stream.of(new Budget(qos.name(), ofQos.applyAsLong(qos), used, one -> has(one, qos)));
+    }
+    return accountsOf(job).stream()
+        .filter(level -> ofAssociation.applyAsLong(level) != UNSET)
+        .map(
+            level ->
+                new Budget(
+                    level.account(),
+                    ofAssociation.applyAsLong(level),
+                    minutesBelow(level, seconds),
+                    one -> accountsOf(one).contains(level)));
+  }
+
+  private long minutesBelow(Association level, ToDoubleFunction<Usage> seconds) {
+    double sum =
+        state.usages().associations().values().stream()
+            .filter(one -> state.accounting().isWithin(one.association(), level.id()::equals))
+            .mapToDouble(one -> seconds.applyAsDouble(one.usage()))
+            .sum();
+    return (long) sum / 60;
   }
 
   private void checkJobs() {
@@ -78,6 +208,7 @@ final class LimitAudit {
     if (has == 0) {
       return;
     }
+    checkTresBudgets(kind);
     String name = kind.type();
     ToLongFunction<List<Job>> sum =
         name.equals("node")
@@ -154,13 +285,13 @@ final class LimitAudit {
   /** True if a QOS sets the limit, which hides that of the next QOS and of associations. */
   private boolean checkQos(
       String name, ToLongFunction<Qos> limit, Predicate<Job> whose, ToLongFunction<List<Job>> use) {
-    Optional<Qos> first = qosOf(job).filter(qos -> limit.applyAsLong(qos) != UNSET).findFirst();
+    Optional<Qos> first = firstQos(limit);
     first.ifPresent(
         qos ->
             check(
                 name + " of " + qos.name(),
                 limit.applyAsLong(qos),
-                whose.and(one -> qosOf(one).anyMatch(qos::equals)),
+                whose.and(one -> has(one, qos)),
                 use));
     return first.isPresent();
   }
@@ -180,6 +311,19 @@ final class LimitAudit {
         exceeded.add("job %s, %s: %d > %d".formatted(job.id(), name, used, limit));
       }
     }
+  }
+
+  private Optional<Qos> firstQos(ToLongFunction<Qos> limit) {
+    return qosOf(job).filter(qos -> limit.applyAsLong(qos) != UNSET).findFirst();
+  }
+
+  /** A pending job counts for the QOS of all its partitions. */
+  private boolean has(Job one, Qos qos) {
+    return one.state() == JobState.PENDING
+        ? one.request().partitions().stream()
+            .flatMap(name -> qosOf(one.toBuilder().partition(name).build()))
+            .anyMatch(qos::equals)
+        : qosOf(one).anyMatch(qos::equals);
   }
 
   private Stream<Qos> qosOf(Job one) {

@@ -15,6 +15,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
 import baton.controller.model.job.SignalNumbers;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -24,12 +25,15 @@ import baton.controller.scheduler.RandomSite;
 import baton.controller.scheduler.RandomWorkflows;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.ShrinkingMode;
 
 /**
  * A random queue with limits, arrays and dependencies runs until nothing more starts. No start may
@@ -40,43 +44,69 @@ final class LimitedQueueTest {
   private static final String SEED = "1";
 
   private static final int ROUNDS = 4;
+  private static final Duration ROUND = Duration.ofMinutes(20);
 
   private DependencyAudit dependencies;
   private QueueRun run;
 
   @Property(tries = 100, seed = SEED)
   void jobsWaitForLimitsAndDependenciesAndNoLonger(@ForAll long seed, @ForAll RandomSite site) {
-    dependencies = new DependencyAudit();
-    run = QueueRun.of(submitJobs(seed, site), this::auditStarts);
+    runQueue(submitJobs(seed, site, false));
+  }
+
+  @Property(tries = 40, seed = SEED, shrinking = ShrinkingMode.OFF)
+  void usageAndSubmissionsKeepToTheirLimits(@ForAll long seed, @ForAll RandomSite site) {
+    runQueue(submitJobs(seed, site, true));
+  }
+
+  private void runQueue(Fixture fixture) {
+    run = QueueRun.of(fixture, this::auditStarts);
     List<JobId> behind = run.starved();
     assertEquals(List.of(), run.pending(this::awaitsNobody), "held by a dependency");
     assertEquals(
         List.of(),
         run.pending(job -> !behind.contains(job.id()) && keepsToLimits(job)),
         "held by a limit");
-    // as in slurmctld, a job at a limit then keeps nodes, even from its own other partitions
-    if (!SchedulerParameters.ASSOC_LIMIT_STOP.in(run.state().config())) {
-      assertEquals(List.of(), behind, "held by other jobs");
-      assertEquals(List.of(), run.pending(this::startsWithFewerChoices), "held by a choice");
-    }
+    assertTrue(behind.isEmpty() || limitsStopOthers(), () -> "held by other jobs: " + behind);
+    assertEquals(
+        List.of(),
+        run.pending(job -> !behind.contains(job.id()) && startsWithFewerChoices(job)),
+        "held by a choice");
     assertNothingCounts(withoutQueue());
   }
 
-  private Fixture submitJobs(long seed, RandomSite site) {
+  private Fixture submitJobs(long seed, RandomSite site, boolean hasBudgets) {
+    dependencies = new DependencyAudit();
     RandomCluster cluster = new RandomCluster(seed, site::configure);
     Fixture fixture = cluster.fixture();
     Random random = new Random(new Random(seed).nextLong());
-    RandomAccounting accounting = new RandomAccounting(cluster, random);
+    RandomAccounting accounting = new RandomAccounting(cluster, random, hasBudgets);
     RandomWorkflows workflows = new RandomWorkflows(cluster, random);
     fixture.onDelta(delta -> dependencies.see(fixture.state()));
+    BudgetAudit budgets = hasBudgets ? new BudgetAudit(fixture) : null;
     for (int round = 0; round < ROUNDS; round++) {
       cluster.liveOn();
       accounting.liveOn();
       workflows.liveOn();
       ClusterState before = fixture.state();
       auditStarts(before, fixture.now(), fixture.schedule());
+      if (hasBudgets) {
+        TimedCluster.run(fixture, ROUND, budgets, new TimedStarts());
+      }
     }
     return fixture;
+  }
+
+  private final class TimedStarts implements TimedCluster.Observer {
+    @Override
+    public void planned(ClusterState before, Plan plan, ClusterState after, Instant now) {
+      auditStarts(before, now, plan);
+    }
+
+    @Override
+    public void rests(ClusterState state, Instant now) {
+      dependencies.see(state);
+    }
   }
 
   private void auditStarts(ClusterState state, Instant now, Plan plan) {
@@ -132,31 +162,69 @@ final class LimitedQueueTest {
         state.toBuilder()
             .config(state.config().toBuilder().accountingStorageEnforce(0).build())
             .build();
-    Plan plan = Scheduler.plan(free, run.now(), Budget.unlimited());
+    Plan plan = plan(free);
     List<Job> started = started(StateMachine.apply(free, plan.toCommand(run.now())).next(), plan);
     return !started.isEmpty()
         && started.stream().allMatch(one -> one.liftedLimits() == 0)
         && exceeded(state, run.now(), started).isEmpty();
   }
 
-  /** True if the job starts once it names only one of its partitions and QOS. */
+  /** As in slurmctld, a job at a limit keeps nodes from later jobs under assoc_limit_stop. */
+  private boolean limitsStopOthers() {
+    ClusterState left = run.state();
+    for (Job job : run.state().pendingJobs()) {
+      if (!HetGroups.isComponent(job) && meetsLimit(job)) {
+        left = left.without(job.id());
+      }
+    }
+    return stopsAtLimits() && starts(left);
+  }
+
+  private boolean stopsAtLimits() {
+    return SchedulerParameters.ASSOC_LIMIT_STOP.in(run.state().config());
+  }
+
+  /**
+   * True if the job starts once it names only one of its partitions and QOS. As in slurmctld, a
+   * limit in one of them may hold it in two cases. Under assoc_limit_stop, it keeps nodes from its
+   * own later turns. Components take the first partitions with room, and are only then summed up.
+   */
   private boolean startsWithFewerChoices(Job job) {
     if (job.request().partitions().size() == 1 && !JobQos.isList(job.request().qos())) {
       return false;
     }
+    return choices(job).anyMatch(this::starts)
+        && !((stopsAtLimits() || HetGroups.isComponent(job)) && meetsLimit(job));
+  }
+
+  /** True if a limit holds the job, or one of its components, in some partition and QOS. */
+  private boolean meetsLimit(Job job) {
+    return choices(job)
+        .map(state -> StateMachine.apply(state, plan(state).toCommand(run.now())).next())
+        .flatMap(state -> state.pendingJobs().stream())
+        .anyMatch(one -> one.reason().limit() != null);
+  }
+
+  /** States in which the job is alone, and names one of its partitions and QOS. */
+  private Stream<ClusterState> choices(Job job) {
     ClusterState state = QueueRun.alone(run.state(), job);
+    List<ClusterState> choices = new ArrayList<>();
     for (PartitionName partition : job.request().partitions()) {
       for (Job one : JobQos.each(state, job)) {
         Job.Builder narrow = one.toBuilder().partition(partition);
         narrow.request(job.request().toBuilder().partitions(List.of(partition)).qos(null).build());
-        if (!Scheduler.plan(state.with(narrow.build()), run.now(), Budget.unlimited())
-            .starts()
-            .isEmpty()) {
-          return true;
-        }
+        choices.add(state.with(narrow.build()));
       }
     }
-    return false;
+    return choices.stream();
+  }
+
+  private boolean starts(ClusterState state) {
+    return !plan(state).starts().isEmpty();
+  }
+
+  private Plan plan(ClusterState state) {
+    return Scheduler.plan(state, run.now(), Budget.unlimited());
   }
 
   private ClusterState withoutQueue() {

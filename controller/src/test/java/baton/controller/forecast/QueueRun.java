@@ -5,10 +5,12 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
+import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
@@ -88,7 +90,8 @@ final class QueueRun {
     while (now().isBefore(end)) {
       List<Job> running = schedule();
       if (running.isEmpty() && pending(QueueRun::keepsIdleNodes).isEmpty()) {
-        passedOver.addAll(pending(job -> isInItsReservation(job) && startsAlone(job)));
+        passedOver.addAll(
+            pending(job -> isInItsReservation(job) && !yieldsToSlot(job) && startsAlone(job)));
       }
       cluster.advance(running.isEmpty() ? nextTurn(end) : now().plusSeconds(1), running);
     }
@@ -97,6 +100,21 @@ final class QueueRun {
   /** As in slurmctld, a component does so while another waits for a reservation's end. */
   private static boolean keepsIdleNodes(Job job) {
     return HetGroups.isComponent(job) && job.expectedStart() != null;
+  }
+
+  /**
+   * As in slurmctld, preemptors come before jobs in reservations. A slot of theirs after the
+   * reservation's end therefore holds a job that would outlast it.
+   */
+  private boolean yieldsToSlot(Job job) {
+    Instant end = now().plus(Duration.ofMinutes(job.timeLimitMinutes()));
+    PreemptionPolicy policy = PreemptionPolicy.of(state());
+    return jobs(JobState.PENDING).stream()
+        .filter(other -> other.expectedStart() != null && other.expectedStart().isBefore(end))
+        .anyMatch(
+            other ->
+                JobQueue.byTier(state(), other).stream()
+                    .anyMatch(partition -> policy.prevails(other, partition, job)));
   }
 
   private Instant nextTurn(Instant latest) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
@@ -39,11 +38,14 @@ final class ReservationHarm implements TimedCluster.Observer {
         !plan.replacements().isEmpty()
             || plan.starts().stream().anyMatch(start -> !start.replacements().isEmpty());
     for (Job job : after.jobs().values()) {
-      if (JobLifecycle.isRunning(job) && JobLifecycle.isPending(before.jobs().require(job.id()))) {
+      if (JobLifecycle.isActive(job) && JobLifecycle.isPending(before.jobs().require(job.id()))) {
         Reservation own = own(after, job);
         if (own != null) {
           guests.add(job.id());
           checkGuest(after, job, own, moves);
+        } else {
+          guests.remove(job.id());
+          checkOutsider(after, job, now);
         }
         checkLicenses(before, job, now);
       }
@@ -77,6 +79,12 @@ final class ReservationHarm implements TimedCluster.Observer {
     }
   }
 
+  private static void checkOutsider(ClusterState state, Job job, Instant now) {
+    for (Reservation one : state.reservations().values()) {
+      check(!runsInto(job, one, now), job, "starts without access into", one);
+    }
+  }
+
   private static void checkLicenses(ClusterState before, Job job, Instant now) {
     long needed = licenses(job.heldLicenses());
     if (needed == 0) {
@@ -95,7 +103,7 @@ final class ReservationHarm implements TimedCluster.Observer {
   @Override
   public void rests(ClusterState state, Instant now) {
     for (Job job : state.jobs().values()) {
-      if (JobLifecycle.isRunning(job) && !guests.contains(job.id())) {
+      if (JobLifecycle.isRunning(job) && !guests.contains(job.id()) && !isDelayed(state, job)) {
         for (Reservation one : state.reservations().values()) {
           boolean tolerates =
               Reservations.hasAny(one, ReservationFlag.IGNORE_JOBS, ReservationFlag.FLOATING);
@@ -103,6 +111,13 @@ final class ReservationHarm implements TimedCluster.Observer {
         }
       }
     }
+  }
+
+  /** As in slurmctld, suspension, a boot or a grace time moves a job's end past a reservation. */
+  private static boolean isDelayed(ClusterState state, Job job) {
+    return job.suspendTime() != null
+        || job.preemptTime() != null
+        || state.config().parameters().stream().anyMatch(one -> one.name().equals("SuspendTime"));
   }
 
   @Override
@@ -116,7 +131,7 @@ final class ReservationHarm implements TimedCluster.Observer {
                 && !Reservations.has(own, ReservationFlag.FLEXIBLE)
                 && !own.end().plus(Settings.RESV_OVER_RUN.in(before.config())).isAfter(now);
         check(
-            isOver || next.state() == JobState.RUNNING || HetGroups.isComponent(job),
+            isOver || JobLifecycle.isActive(next) || HetGroups.isComponent(job),
             job,
             "is ended early in",
             own);

@@ -21,6 +21,9 @@ final class ReservedQueueTest {
   private static final int ROUNDS = 4;
   private static final Duration ROUND = Duration.ofHours(2);
 
+  /** Most jobs still run when the next ones arrive. */
+  private static final Duration SHORT_ROUND = Duration.ofMinutes(8);
+
   /** Each weekly reservation comes again in this time. */
   private static final Duration LAST_ROUND = Duration.ofDays(8);
 
@@ -33,7 +36,29 @@ final class ReservedQueueTest {
   @Property(tries = 60, seed = SEED, shrinking = ShrinkingMode.OFF)
   void aJobStartsIfItsReservationHasRoom(@ForAll long seed) {
     TimedCluster.Observer audit = new ReservationWaits();
-    Fixture fixture = submitJobs(seed, audit);
+    assertNoneStarves(submitJobs(seed, audit));
+  }
+
+  @Property(tries = 30, seed = SEED, shrinking = ShrinkingMode.OFF)
+  void preemptionAndTimeSlicesKeepToReservations(@ForAll long seed) {
+    RandomPolicy policy = new RandomPolicy(seed);
+    RandomCluster cluster = new RandomCluster(seed, policy::configure);
+    RandomReservations reservations =
+        new RandomReservations(cluster, new Random(new Random(seed).nextLong()));
+    Fixture fixture = cluster.fixture();
+    TimedCluster.Observer harm = new ReservationHarm();
+    for (int round = 0; round < 2 * ROUNDS; round++) {
+      reservations.liveOn();
+      cluster.liveOn();
+      policy.assignQos(fixture);
+      // an administrator or a new job may take a preemptor's room, so each round is judged alone
+      TimedCluster.run(fixture, SHORT_ROUND, harm, new VainPreemptions());
+    }
+    TimedCluster.run(fixture, ROUND, harm, new VainPreemptions());
+    assertNoneStarves(fixture);
+  }
+
+  private static void assertNoneStarves(Fixture fixture) {
     // without backfill, a job that awaits a drained node holds up its partition
     if (fixture.state().config().schedulerType().endsWith("backfill")) {
       assertEquals(List.of(), QueueRun.of(fixture).starved());

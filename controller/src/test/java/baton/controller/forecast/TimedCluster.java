@@ -45,12 +45,12 @@ final class TimedCluster {
 
   private final Fixture fixture;
   private final IdealCluster cluster;
-  private final Observer observer;
+  private final List<Observer> observers;
   private Instant nextPreemption = Instant.MAX;
 
-  private TimedCluster(Fixture fixture, Observer observer) {
+  private TimedCluster(Fixture fixture, List<Observer> observers) {
     this.fixture = fixture;
-    this.observer = observer;
+    this.observers = observers;
     Work unlimited = new Work(Long.MAX_VALUE / 2, () -> true);
     Timing timing = Timing.OTHERS.get(0); // its nodes do not clean up together
     this.cluster =
@@ -58,18 +58,18 @@ final class TimedCluster {
   }
 
   /** Runs a fixture's queue for so long. */
-  static void run(Fixture fixture, Duration time, Observer observer) {
-    new TimedCluster(fixture, observer).runUntil(fixture.now().plus(time));
+  static void run(Fixture fixture, Duration time, Observer... observers) {
+    new TimedCluster(fixture, List.of(observers)).runUntil(fixture.now().plus(time));
   }
 
   private void runUntil(Instant end) {
     for (Instant next = fixture.now(); next.isBefore(end); next = nextEvent()) {
       ClusterState before = cluster.state();
       cluster.advance(next, List.of());
-      observer.timePassed(before, cluster.state(), next);
+      observers.forEach(one -> one.timePassed(before, cluster.state(), cluster.now()));
       booting().filter(node -> !bootEnd(node).isAfter(cluster.now())).forEach(this::register);
       react();
-      observer.rests(cluster.state(), cluster.now());
+      observers.forEach(one -> one.rests(cluster.state(), cluster.now()));
     }
     fixture.show(old -> cluster.state());
     fixture.pass(Duration.between(fixture.now(), cluster.now()).toSeconds());
@@ -96,7 +96,7 @@ final class TimedCluster {
     }
     ClusterState before = cluster.state();
     cluster.apply(plan.toCommand(cluster.now()));
-    observer.planned(before, plan, cluster.state(), cluster.now());
+    observers.forEach(one -> one.planned(before, plan, cluster.state(), cluster.now()));
   }
 
   private Instant nextEvent() {

@@ -56,8 +56,13 @@ public final class RandomAccounting {
 
   private final Random random;
   private final Fixture fixture;
+  private final boolean hasBudgets;
 
-  public RandomAccounting(RandomCluster cluster, Random random) {
+  /**
+   * @param hasBudgets whether to limit past usage and submissions too. Usage then never decays.
+   */
+  public RandomAccounting(RandomCluster cluster, Random random, boolean hasBudgets) {
+    this.hasBudgets = hasBudgets;
     this.random = random;
     this.fixture = cluster.fixture();
     fixture.configure(this::enforce);
@@ -80,17 +85,24 @@ public final class RandomAccounting {
   }
 
   private ClusterConfig.Builder enforce(ClusterConfig.Builder config) {
-    if (oneIn(2)) {
+    if (hasBudgets || oneIn(2)) {
       config
           .priorityType("priority/multifactor")
           .priority(config.priority().toBuilder().weightQos(1000).weightAge(100).build());
     }
+    if (hasBudgets) {
+      config.priority(config.priority().toBuilder().halfLifeSeconds(0).build());
+    }
+    int safe = hasBudgets && oneIn(2) ? EnforceFlag.SAFE.bit() : 0;
     if (oneIn(6)) {
       config.schedulerParameters("assoc_limit_stop");
     }
     return config
         .accountingStorageEnforce(
-            EnforceFlag.ASSOCIATIONS.bit() | EnforceFlag.LIMITS.bit() | EnforceFlag.QOS.bit())
+            EnforceFlag.ASSOCIATIONS.bit()
+                | EnforceFlag.LIMITS.bit()
+                | EnforceFlag.QOS.bit()
+                | safe)
         .parameters(
             Stream.concat(config.parameters().stream(), Stream.of(Fixture.SLURMDBD)).toList())
         .partitions(config.partitions().stream().map(this::withQos).toList());
@@ -174,14 +186,22 @@ public final class RandomAccounting {
         .minTresPerJob(leastTres())
         .groupTresRunMinutes(cpuMinutes())
         .maxTresMinutesPerJob(cpuMinutes())
+        .groupTresMinutes(tresBudget())
+        .groupWallMinutes(wallBudget())
+        .groupSubmitJobs(submissions())
+        .maxSubmitJobsPerUser(submissions())
+        .maxSubmitJobsPerAccount(submissions())
         .build();
   }
 
   private Association limited(Association one) {
     Association.Builder next =
         one.toBuilder().groupJobs(jobs()).groupTres(tres()).groupTresRunMinutes(cpuMinutes());
+    next.groupTresMinutes(tresBudget()).groupWallMinutes(wallBudget());
+    next.groupSubmitJobs(submissions());
     if (one.user() != null) {
       next.maxJobs(jobs())
+          .maxSubmitJobs(submissions())
           .maxJobsAccrue(jobs())
           .maxWallMinutesPerJob(wall())
           .maxTresPerJob(tres())
@@ -230,6 +250,20 @@ public final class RandomAccounting {
 
   private TresAmounts cpuMinutes() {
     return oneIn(15) ? TresAmounts.of(Map.of(CPU, 50L + random.nextInt(1000))) : TresAmounts.NONE;
+  }
+
+  private TresAmounts tresBudget() {
+    return hasBudgets && oneIn(4)
+        ? TresAmounts.of(Map.of(any(List.of(CPU, CPU, CPU, NODE, GPU)), 20L + random.nextInt(600)))
+        : TresAmounts.NONE;
+  }
+
+  private long wallBudget() {
+    return hasBudgets && oneIn(8) ? 10 + random.nextInt(300) : NoVal.INFINITE;
+  }
+
+  private long submissions() {
+    return hasBudgets && oneIn(8) ? 1 + random.nextInt(12) : NoVal.INFINITE;
   }
 
   private boolean oneIn(int cases) {

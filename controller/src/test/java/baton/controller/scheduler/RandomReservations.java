@@ -1,10 +1,9 @@
 package baton.controller.scheduler;
 
-import baton.controller.command.NodeResponse;
-import baton.controller.command.NodesResponded;
-import baton.protocol.type.NoVal;
 import baton.controller.apply.Fixture;
 import baton.controller.command.DeleteReservation;
+import baton.controller.command.NodeResponse;
+import baton.controller.command.NodesResponded;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterConfig;
@@ -16,6 +15,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.scheduler.reservation.PartSearch;
 import baton.protocol.type.Longs;
+import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

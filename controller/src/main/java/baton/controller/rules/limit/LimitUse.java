@@ -1,13 +1,10 @@
 package baton.controller.rules.limit;
 
-import java.util.Objects;
-import baton.controller.model.Format;
-import baton.controller.rules.AccountingSettings;
-import baton.controller.rules.priority.Multifactor;
 import baton.controller.model.Accounting;
 import baton.controller.model.Allocation;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
@@ -15,7 +12,9 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -25,6 +24,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * What jobs that run have of what limits count: by association and those above it, by QOS, and by
@@ -117,7 +117,12 @@ public final class LimitUse {
   }
 
   private void add(
-      Job job, PartitionName partition, Amounts held, long secondsLeft, long uncounted, BitSet nodes) {
+      Job job,
+      PartitionName partition,
+      Amounts held,
+      long secondsLeft,
+      long uncounted,
+      BitSet nodes) {
     Qos own = accounting.qos().get(job.qosId()).orElse(null);
     double factor = own != null && own.usageFactor() >= 0 ? own.usageFactor() : 1;
     Amounts left = held.timesBounded((long) (secondsLeft * factor));
@@ -125,7 +130,9 @@ public final class LimitUse {
         uncounted == 0 ? left : held.timesBounded((long) ((secondsLeft + uncounted) * factor));
     Association association = accounting.associations().get(job.associationId()).orElse(null);
     for (Association one = association; one != null; one = accounting.above(one)) {
-      associations.computeIfAbsent(one.id(), id -> new RunningUsage()).add(held, left, booked, nodes);
+      associations
+          .computeIfAbsent(one.id(), id -> new RunningUsage())
+          .add(held, left, booked, nodes);
     }
     Uid user = job.request().userId();
     String account = association == null ? null : association.account();

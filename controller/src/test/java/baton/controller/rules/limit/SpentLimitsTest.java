@@ -1,15 +1,15 @@
 package baton.controller.rules.limit;
 
-import baton.controller.model.JobReason;
-import baton.controller.model.flag.EnforceFlag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.EnforceFlag;
 import baton.protocol.type.JobId;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
