@@ -67,9 +67,14 @@ public final class CoreOverlap {
   /** The rules for a job that starts now; empty if gang scheduling lets it overlap no other. */
   public static Optional<CoreOverlap> of(
       ClusterState state, Job job, Partition partition, Instant now) {
-    return Gang.isOn(state) && !HetGroups.isComponent(job) && partition.maxShare() != 0
+    return Gang.isOn(state) && !HetGroups.isComponent(job) && lendsCores(state, partition)
         ? Optional.of(new CoreOverlap(state, job, partition, now))
         : Optional.empty();
+  }
+
+  /** To select/linear, OverSubscribe=EXCLUSIVE is the same as NO. */
+  private static boolean lendsCores(ClusterState state, Partition partition) {
+    return partition.maxShare() != 0 || SelectPlugin.isLinear(state.config());
   }
 
   public JobClass jobClass() {
@@ -122,6 +127,7 @@ public final class CoreOverlap {
         holdings.stream().filter(this::isOfPartition).map(held -> held.taken().cores()).toList();
     BitString full = SharedCores.full(own, extent.rows());
     BitString overfull = SharedCores.full(own, extent.rows() + 1);
+    boolean joins = hasFreeRow(holdings, extent.rows());
     List<Holding> obstacles = new ArrayList<>(holdings.size());
     for (Holding held : holdings) {
       Job other = state.jobs().get(held.jobId()).orElse(null);
@@ -131,11 +137,38 @@ public final class CoreOverlap {
       } else if (isOfPartition(held)) {
         obstacles.add(held.keepingCores(extent.extraRow() && suspends(other) ? overfull : full));
       } else {
-        boolean yields = theirs.priorityTier() <= extent.tier() && mayOverlapTier(other, theirs);
+        boolean yields =
+            theirs.priorityTier() <= extent.tier() && mayOverlapTier(other, theirs, joins);
         obstacles.add(yields ? held.keepingCores(BitString.EMPTY) : held);
       }
     }
     return obstacles;
+  }
+
+  /** The jobs that the job preempts by taking their node under select/linear. */
+  public List<Job> victims(List<Holding> holdings) {
+    return hasFreeRow(holdings, Gang.rows(partition))
+        ? List.of()
+        : holdings.stream()
+            .filter(held -> !held.suspended())
+            .flatMap(held -> state.jobs().get(held.jobId()).stream())
+            .filter(this::suspends)
+            .toList();
+  }
+
+  /** True if select/linear lets the job share a node. It counts the jobs of all partitions. */
+  private boolean hasFreeRow(List<Holding> holdings, int rows) {
+    if (!linear || isExclusive(job, partition)) {
+      return false;
+    }
+    List<Holding> active = holdings.stream().filter(held -> !held.suspended()).toList();
+    return active.size() < rows && active.stream().allMatch(this::isShared);
+  }
+
+  private boolean isShared(Holding held) {
+    Job other = state.jobs().get(held.jobId()).orElse(null);
+    Partition theirs = state.partitions().get(held.partition()).orElse(null);
+    return other != null && theirs != null && !isExclusive(other, theirs);
   }
 
   private boolean isOfPartition(Holding held) {
@@ -144,8 +177,8 @@ public final class CoreOverlap {
 
   /** The other job is pending if the current plan has given it this holding. */
   private boolean mayOverlap(Holding held, Job other, Partition theirs) {
-    boolean needsAllGres = linear || job.request().shareMode() == ShareMode.ALONE;
-    return theirs.maxShare() != 0
+    boolean needsAllGres = !linear && job.request().shareMode() == ShareMode.ALONE;
+    return lendsCores(state, theirs)
         && !HetGroups.isComponent(other)
         && !JobLifecycle.isCompleting(other)
         && !(needsAllGres && !held.held().gres().isNone())
@@ -153,13 +186,15 @@ public final class CoreOverlap {
         && (!isExclusive(other, theirs) || policy.mayPreempt(job, partition, other, now));
   }
 
-  private boolean mayOverlapTier(Job other, Partition theirs) {
+  private boolean mayOverlapTier(Job other, Partition theirs, boolean joins) {
     int above = partition.priorityTier() - theirs.priorityTier();
     if (above == 0) {
       return false; // neither job would be suspended
     }
     if (linear) {
-      return above > 0 && suspends(other);
+      Job lower = above > 0 ? other : job;
+      boolean mayPause = !policy.isEnabled() || policy.modeOf(lower) == PreemptMode.SUSPEND;
+      return (joins && mayPause) || (above > 0 && suspends(other));
     }
     if (policy.type() == PreemptType.PARTITION_PRIO) {
       return above > 0 && theirs.preemptMode() != PreemptMode.OFF.bit();

@@ -1,10 +1,20 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Allocation;
+import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.preemption.CoreOverlap;
+import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -12,6 +22,12 @@ import java.util.function.Function;
 /** Under gang scheduling, finds allocated cores for a job that has found no idle ones. */
 final class OverlapSearch {
   private OverlapSearch() {}
+
+  /** A job that may be suspended, and its nodes in the partition by their places. */
+  private record Victim(Job job, List<Integer> places) {}
+
+  /** An allocation that suspends none but these jobs. */
+  private record Room(Allocation allocation, List<Victim> victims) {}
 
   /**
    * The allocation that overlaps least; null for none.
@@ -37,6 +53,10 @@ final class OverlapSearch {
     if (any == null) {
       return null;
     }
+    if (SelectPlugin.isLinear(nodes.snapshot().config())) {
+      NodePool wide = pool.overlapping(new Overlap(overlap, widest));
+      return sparingJobs(wide, new Room(any, victims(pool, partition, overlap)), select);
+    }
     return overlap
         .extents()
         .takeWhile(extent -> !extent.equals(widest))
@@ -44,6 +64,63 @@ final class OverlapSearch {
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(any);
+  }
+
+  /**
+   * select/linear chooses whom to suspend as it chooses whom to end. The last job of the shortest
+   * prefix was needed, so a second pass tries it first, and then the jobs with the most nodes.
+   */
+  private static Allocation sparingJobs(
+      NodePool wide, Room any, Function<NodePool, Allocation> select) {
+    Room first = shortestPrefix(wide, any, any.victims(), select);
+    if (first.victims().size() < 2) {
+      return first.allocation();
+    }
+    List<Victim> order = new ArrayList<>(first.victims());
+    Collections.rotate(order, 1);
+    order.subList(1, order.size()).sort(Comparator.comparingInt(one -> -one.places().size()));
+    List<Victim> all = new ArrayList<>(order);
+    all.addAll(any.victims().subList(order.size(), any.victims().size()));
+    return shortestPrefix(wide, new Room(first.allocation(), order), all, select).allocation();
+  }
+
+  /** Shortens a prefix of {@code all} that is known to suffice. Most jobs need a short one. */
+  private static Room shortestPrefix(
+      NodePool wide, Room known, List<Victim> all, Function<NodePool, Allocation> select) {
+    Room room = known;
+    int tooFew = -1;
+    while (room.victims().size() - tooFew > 1) {
+      int count = Math.min(2 * tooFew + 2, (tooFew + room.victims().size()) / 2);
+      BitSet spared = new BitSet();
+      all.subList(count, all.size()).forEach(one -> one.places().forEach(spared::set));
+      Allocation found = select.apply(wide.alsoWithout(spared));
+      if (found == null) {
+        tooFew = count;
+      } else {
+        room = new Room(found, all.subList(0, count));
+      }
+    }
+    return room;
+  }
+
+  /** The jobs that may be suspended on a partition's nodes, in the order of preemption. */
+  private static List<Victim> victims(NodePool pool, Partition partition, CoreOverlap overlap) {
+    PlannedNodes nodes = pool.nodes();
+    Map<JobId, Victim> byId = new HashMap<>();
+    for (int place : nodes.members(partition).stream().toArray()) {
+      List<Holding> holdings =
+          nodes.occupationsOf(place).stream()
+              .filter(one -> !one.isSlot() && pool.concerns(one))
+              .map(Occupation::holding)
+              .toList();
+      for (Job job : overlap.victims(holdings)) {
+        byId.computeIfAbsent(job.id(), id -> new Victim(job, new ArrayList<>()))
+            .places()
+            .add(place);
+      }
+    }
+    Comparator<Job> order = PreemptionPolicy.of(nodes.snapshot()).victimOrder();
+    return byId.values().stream().sorted(Comparator.comparing(Victim::job, order)).toList();
   }
 
   /** The pool in which a job may overlap all but higher tiers; empty if it may overlap nothing. */

@@ -23,6 +23,7 @@ import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Format;
 import baton.controller.model.GangRole;
+import baton.controller.model.GresLine;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -38,6 +39,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gang.Granularity;
+import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.protocol.message.MessageType;
@@ -52,6 +54,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -406,6 +409,96 @@ class GangSchedulingTest {
     action.run();
     ledger.check(cluster.state());
     return ledger.told().stream().map(Message::type).toList();
+  }
+
+  private void linearSite(int nodes, int rows, Parameter... more) {
+    site(nodes, rows, PreemptMode.SUSPEND, more);
+    cluster.configure(c -> c.selectType("select/linear").selectTypeParameters(0));
+  }
+
+  private void change(String name, UnaryOperator<Partition.Builder> how) {
+    List<Partition> partitions =
+        cluster.state().config().partitions().stream()
+            .map(one -> one.name().value().equals(name) ? how.apply(one.toBuilder()).build() : one)
+            .toList();
+    cluster.configure(c -> c.partitions(partitions));
+  }
+
+  private static JobRequest.Builder onNodes(String partition, int count) {
+    return request(partition, count).minNodes(count).maxNodes(count);
+  }
+
+  @Test
+  void linearSuspendsAJobWithGpusButLeavesItThose() {
+    linearSite(1, 1, parameter("GresTypes", "gpu"));
+    NodeDefinition node = cluster.state().config().nodes().get(0).toBuilder().gres("gpu:2").build();
+    cluster.configure(c -> c.nodes(List.of(node)));
+    GresLine two = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
+    cluster.register(node.name(), told -> told.gres(List.of(two)));
+    submit(request("low", 1).tresPerNode("gres:gpu:1"));
+    JobId both = submit(request("high", 1).tresPerNode("gres:gpu:2"));
+    assertEquals("RP", states());
+    cancel(both);
+    submit(request("high", 1).tresPerNode("gres:gpu:1"));
+    assertEquals("SCR", states());
+  }
+
+  @Test
+  void linearSuspendsInAndForExclusivePartitions() {
+    for (String name : List.of("low", "high")) {
+      linearSite(1, 1);
+      change(name, partition -> partition.maxShare(0));
+      submit("low", 1);
+      submit("high", 1);
+      submit("high", 1);
+      assertEquals("SRP", states(), name);
+    }
+  }
+
+  @Test
+  void linearSuspendsNobodyInPlaceOfAnIdleNode() {
+    linearSite(3, 1);
+    submit("low", 1);
+    submit("low", 1);
+    submit(onNodes("high", 2));
+    assertEquals("SRR", states());
+  }
+
+  @Test
+  void linearSuspendsTheSmallerJob() {
+    linearSite(3, 1);
+    submit(onNodes("low", 2));
+    submit("low", 1);
+    submit("high", 1);
+    assertEquals("RSR", states());
+  }
+
+  @Test
+  void linearSparesTheSmallerJobIfTheLargerMustYield() {
+    linearSite(3, 1);
+    submit("low", 1);
+    submit(onNodes("low", 2));
+    submit(onNodes("high", 2));
+    assertEquals("RSR", states());
+  }
+
+  @Test
+  void linearSharesWithAHigherTierUpToTheCount() {
+    linearSite(1, 2);
+    submit("high", 1);
+    submit("low", 1);
+    submit("low", 1);
+    assertEquals("RSP", states());
+  }
+
+  @Test
+  void linearSharesAcrossTiersWithoutAPreemptType() {
+    linearSite(1, 2);
+    cluster.configure(c -> c.parameters(List.of()).preemptMode(PreemptFlag.GANG.bit()));
+    submit("low", 1);
+    submit("high", 1);
+    submit("high", 1);
+    assertEquals("SRP", states());
   }
 
   @Test
