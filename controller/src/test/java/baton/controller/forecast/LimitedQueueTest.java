@@ -67,7 +67,7 @@ final class LimitedQueueTest {
         List.of(),
         run.pending(job -> !behind.contains(job.id()) && keepsToLimits(job)),
         "held by a limit");
-    assertTrue(behind.isEmpty() || limitsStopOthers(), () -> "held by other jobs: " + behind);
+    assertTrue(behind.isEmpty() || limitsStopOthers(behind), () -> "held by other jobs: " + behind);
     assertEquals(
         List.of(),
         run.pending(job -> !behind.contains(job.id()) && startsWithFewerChoices(job)),
@@ -170,10 +170,10 @@ final class LimitedQueueTest {
   }
 
   /** As in slurmctld, a job at a limit keeps nodes from later jobs under assoc_limit_stop. */
-  private boolean limitsStopOthers() {
+  private boolean limitsStopOthers(List<JobId> behind) {
     ClusterState left = run.state();
     for (Job job : run.state().pendingJobs()) {
-      if (!HetGroups.isComponent(job) && meetsLimit(job)) {
+      if (!behind.contains(job.id()) && !HetGroups.isComponent(job) && meetsLimit(job)) {
         left = left.without(job.id());
       }
     }
