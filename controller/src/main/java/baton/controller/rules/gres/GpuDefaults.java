@@ -48,7 +48,7 @@ public final class GpuDefaults {
     }
     JobRequest.Builder full = request.toBuilder();
     boolean cpusGiven =
-        givenCpusPerTask(config, request) != NoVal.NO_VAL16
+        givenCpusPerTask(request) != NoVal.NO_VAL16
             || request.cpusPerTres() != null
             || request.tasksPerGpu() != NoVal.NO_VAL16;
     long cpus = cpusGiven ? 0 : value(config, partition, CPUS, Settings.DEF_CPU_PER_GPU);
@@ -72,14 +72,9 @@ public final class GpuDefaults {
     return full.build();
   }
 
-  /**
-   * JobRule.DEVICES_LEAVE_MIN_CPUS. CPUs per task that MaxMemPerCPU has set do not turn the default
-   * off, whose CPUs may be needed for the minimum that the limit has set too. Older releases apply
-   * the default as well, but split such tasks across nodes, which Baton's selection cannot.
-   */
-  private static int givenCpusPerTask(ClusterConfig config, JobRequest request) {
+  /** CPUs per task that MaxMemPerCPU has set do not turn the default off. */
+  private static int givenCpusPerTask(JobRequest request) {
     return request.originalSize() != null
-            && Behaviour.GRES_MUST_LEAVE_MIN_CPUS.in(EmulatedRelease.of(config))
         ? request.originalSize().cpusPerTask()
         : request.cpusPerTask();
   }

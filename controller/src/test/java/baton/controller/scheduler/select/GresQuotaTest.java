@@ -62,6 +62,15 @@ class GresQuotaTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  void theDefaultAppliesToTasksThatMaxMemPerCpuHasEnlarged(String release) {
+    cluster.configure(config -> config.maxMemoryMiB(250).maxMemoryPerCpu(true));
+    JobRequest.Builder request =
+        Fixture.batch().tresPerNode("gres:gpu:4").memoryMiB(500).memoryPerCpu(true);
+    assertEquals(List.of(8), cpus(release, request));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11", "26.05"})
   void tasksThatShareOneNode(String release) {
     JobRequest.Builder request =
         Fixture.batch().tresPerJob("gres:gpu:1").maxNodes(1).taskCount(4).minCpus(4);

@@ -354,12 +354,32 @@ class JobShapesTest {
   }
 
   @Test
+  void anOfferAboveTheNeedsOfTheJobPassesForItsMinimum() {
+    JobRequest.Builder job =
+        nodes(1, 0).tresPerJob("gres/gpu:1").bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit());
+    assertEquals("2/1", given(job.taskCount(1).minCpusPerNode(5)));
+  }
+
+  @Test
+  void anOvercommittedJobKeepsANodeWhoseNearCoresAreTooFew() {
+    JobRequest.Builder job = nodes(1, 0).tresPerJob("gres/gpu:1").taskCount(2).overcommit(true);
+    assertEquals("2/1", given(job.minCpusPerNode(4)));
+  }
+
+  @Test
   void aBoundTaskNeedsItsMinimumOnOneSocketIn2205() {
     cluster.configure(config -> config.release("22.05"));
     JobRequest.Builder job =
         nodes(1, 0).tresPerJob("gres:gpu:1").bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit());
     assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.minCpusPerNode(20).build()));
     assertEquals("16/1", given(job.minCpusPerNode(16)));
+  }
+
+  @Test
+  void aTaskThatExceedsASocketTakesCoresFarFromItsGpus() {
+    cluster.configure(config -> config.release("22.05"));
+    JobRequest.Builder job = nodes(1, 0).tresPerJob("gres:gpu:2").cpusPerTres("gres:gpu:2");
+    assertEquals("18/2", given(job.cpusPerTask(18).minCpusPerNode(18)));
   }
 
   @Test

@@ -5,7 +5,6 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.GresKind;
-import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
@@ -14,6 +13,7 @@ import baton.protocol.type.NoVal;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -43,9 +43,6 @@ final class CoreBinding {
   private final long step;
   private long leastCores = ANY_TASKS;
   private boolean cpusComeWithDevices;
-
-  /** Whether the CPUs that divide evenly among the node's devices are fewer than --mincpus. */
-  private boolean evenShareIsSmall;
 
   /**
    * What a job may use.
@@ -99,24 +96,34 @@ final class CoreBinding {
       List<SocketGres> gres,
       boolean near,
       boolean whole) {
-    CoreBinding binding = new CoreBinding(request, node, rules, cpus, cores, near);
+    Function<Boolean, Bound> attempt =
+        onlyNear -> new CoreBinding(request, node, rules, cpus, cores, onlyNear).bindAll(gres);
+    Bound found = attempt.apply(near);
+    if (found == null || !rules.follow(Behaviour.GRES_MUST_LEAVE_MIN_CPUS)) {
+      return found;
+    }
+    GresRequest asked = new GresRequest(gres.stream().map(one -> one.need).toList());
+    MinCpus minimum = new MinCpus(request, asked, whole, NodeCapacity.usedOfCore(request, node));
+    boolean isLost = !near && minimum.losesNode(() -> attempt.apply(true));
+    return !isLost && minimum.allows(found.cpus()) ? found : null;
+  }
+
+  private Bound bindAll(List<SocketGres> gres) {
     List<SocketGres> own =
         gres.stream()
             .map(SocketGres::copy)
             .sorted(Comparator.comparingInt(CoreBinding::freedom))
             .toList();
-    boolean needsSockets = binding.exceedsOnlySocket(own);
+    boolean needsSockets = exceedsOnlySocket(own);
     for (SocketGres one : own) {
-      if (binding.mostTasks == 0 || !binding.bind(one)) {
+      if (mostTasks == 0 || !bind(one)) {
         return null;
       }
     }
-    Bound found = binding.result(own);
-    boolean isShort =
-        found == null
-            || (needsSockets && found.cpus() < request.minCpusPerNode())
-            || binding.lacksMinCpus(found, whole);
-    return isShort ? null : found;
+    Bound found = result(own);
+    // JobRule.ONLY_WHOLE_TASKS_FIT: the CPUs of the devices may be fewer than one task needs
+    boolean holdsNoTask = mostTasks == 0 && rules.format().atLeast(Format.V5);
+    return holdsNoTask || (needsSockets && cpus < request.minCpusPerNode()) ? null : found;
   }
 
   /**
@@ -130,26 +137,6 @@ final class CoreBinding {
         && gres.stream().anyMatch(one -> one.need.perJob() > 0 && one.anywhere == 0)
         && IntStream.range(0, sockets)
             .allMatch(socket -> coresOf(socket) * usedOfCore < request.minCpusPerNode());
-  }
-
-  /**
-   * JobRule.DEVICES_LEAVE_MIN_CPUS. Without a number of tasks, the minimum decides how many CPUs a
-   * job gets. Otherwise slurmctld checks it only for a total such as --gpus, and only on a node
-   * that offers no more than the job could take there.
-   */
-  private boolean lacksMinCpus(Bound found, boolean whole) {
-    // slurmctld drops a node that fails with the even share, and tries no other cores of it
-    long offered = evenShareIsSmall ? Math.min(cpus, leastTasks * cpusPerTask) : cpus;
-    if (offered >= request.minCpusPerNode() || !rules.follow(Behaviour.GRES_MUST_LEAVE_MIN_CPUS)) {
-      return false;
-    }
-    if (request.taskCount() == NoVal.NO_VAL && !request.overcommit() && !whole) {
-      return true;
-    }
-    GresRequest asked = new GresRequest(found.gres().stream().map(one -> one.need).toList());
-    long ofJob = Math.max(request.minCpus(), GresCpus.ofJob(asked, request, request.minNodes()));
-    boolean hasSpare = !whole && offered > ofJob - (request.minNodes() - 1) * usedOfCore;
-    return !hasSpare && asked.needs().stream().anyMatch(need -> need.perJob() > 0);
   }
 
   /** Those that need certain sockets come first. */
@@ -228,9 +215,8 @@ final class CoreBinding {
     cpusComeWithDevices |= need.cpusEach() > 0;
     int cpusEach = gres.cpusEach(cpusPerTask);
     boolean divides = cpusEach == 0 && rules.followCores() && !GresKind.isShare(gres.stock.name());
-    int even = divides ? evenCpus(need) : 0;
     if (divides && near) {
-      cpusEach = even;
+      cpusEach = evenCpus(need);
     }
     BitSet wanted = new BitSet();
     long count = besideCores(gres, most, cpusEach, wanted);
@@ -245,7 +231,6 @@ final class CoreBinding {
     if (count == 0 || need.perNode() > count || need.perTask() > count) {
       return false;
     }
-    evenShareIsSmall |= even > 0 && even * count < request.minCpusPerNode();
     count = limitTasks(gres, count, cpusEach);
     mostTasks = mostTasks == ANY_TASKS ? mostTasks : mostTasks / step * step;
     if (mostTasks == 0) {
