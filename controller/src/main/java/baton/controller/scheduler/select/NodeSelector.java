@@ -709,13 +709,14 @@ public final class NodeSelector {
       JobRequest sized, List<NodeOffer> chosen, Map<Integer, Integer> taken) {
     Map<Integer, Integer> cpus = cpuShares(sized, chosen, taken);
     int[] available = chosen.stream().mapToInt(offer -> cpus.get(offer.index())).toArray();
-    TaskLayout layout =
-        new TaskLayout(
-            sized,
-            chosen,
-            available,
-            TaskCount.isLaidOut(pool.nodes().snapshot(), request),
-            tasksByNode);
+    boolean asGiven = TaskCount.isLaidOut(pool.nodes().snapshot(), request);
+    Map<NodeName, Integer> listed = tasksByNode;
+    if (listed.isEmpty() && asGiven && wantsDevices && !exclusive && !linear) {
+      Map<NodeName, Integer> inOrder = new LinkedHashMap<>();
+      taken.keySet().forEach(place -> inOrder.put(pool.nodes().at(place).name(), cpus.get(place)));
+      listed = TaskLayout.besideDevices(sized, inOrder);
+    }
+    TaskLayout layout = new TaskLayout(sized, chosen, available, asGiven, listed);
     if (linear) {
       return LinearOffers.allocation(request, partition, chosen, layout);
     }

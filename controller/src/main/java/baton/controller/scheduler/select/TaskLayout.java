@@ -9,6 +9,7 @@ import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.NoVal;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -36,7 +37,7 @@ final class TaskLayout {
    * @param offers the chosen nodes
    * @param available CPUs taken on each
    * @param asGiven whether a given number of tasks is laid out as it is
-   * @param listed the tasks of each node under an arbitrary distribution
+   * @param listed the tasks of each node, where a list or the choice of nodes has settled them
    */
   TaskLayout(
       JobRequest request,
@@ -61,7 +62,7 @@ final class TaskLayout {
     // slurmctld then never starts the job. The spare CPUs alone may leave a node below its minimum.
     boolean isShort = asGiven && !counted && IntStream.of(tasks).sum() < wanted;
     int least = isShort && !request.overcommit() ? request.minCpusPerNode() : 0;
-    if (request.tasksPerNode() > 0) {
+    if (request.tasksPerNode() > 0 && cpusPerTask == 1 && !furtherTasksShareCpus()) {
       addCpusOfDevices();
     }
     for (int n = 0; n < cpus.length; n++) {
@@ -70,7 +71,38 @@ final class TaskLayout {
     }
   }
 
-  /** CPUs that come with devices are the job's also where it has no task for them. */
+  /**
+   * The tasks of a job with a total of devices, such as --gpus. slurmctld settles them as it takes
+   * the nodes: each gets as many as its CPUs hold, and leaves one for each later node.
+   *
+   * @param taken CPUs by node, in the order of taking
+   * @return nothing where the job's tasks go around its nodes instead
+   */
+  static Map<NodeName, Integer> besideDevices(JobRequest request, Map<NodeName, Integer> taken) {
+    boolean settles =
+        request.taskCount() != NoVal.NO_VAL
+            && !request.overcommit()
+            && request.cpusPerTres() == null
+            && TaskDistribution.base(request.taskDistribution()) != TaskDistribution.PLANE
+            && GresRequest.of(request).needs().stream().anyMatch(need -> need.perJob() > 0);
+    if (!settles) {
+      return Map.of();
+    }
+    Map<NodeName, Integer> tasks = new HashMap<>();
+    long spare = Math.max(0, request.taskCount() - taken.size());
+    for (Map.Entry<NodeName, Integer> node : taken.entrySet()) {
+      int fit = Math.max(1, node.getValue() / NodeCapacity.cpusPerTask(request));
+      int more = (int) Math.min(spare, fit - 1);
+      tasks.put(node.getKey(), 1 + more);
+      spare -= more;
+    }
+    return tasks;
+  }
+
+  /**
+   * CPUs that come with devices are the job's also where it has no task for them. Beside larger
+   * tasks it gets only {@link NodeOffer#leastCpus}.
+   */
   private void addCpusOfDevices() {
     long missing =
         GresCpus.ofJob(GresRequest.of(request), request, cpus.length) - IntStream.of(cpus).sum();
@@ -92,11 +124,8 @@ final class TaskLayout {
     long most = (long) nodes * Math.max(1, request.tasksPerNode());
     most = Math.max(most, Math.max(request.minCpus(), (long) nodes * request.minCpusPerNode()));
     most = Math.max(most, GresCpus.ofJob(GresRequest.of(request), request, nodes));
-    if (request.overcommit()) {
-      // more than one of a node where its devices want CPUs
-      boolean counted = request.taskCount() != NoVal.NO_VAL;
-      int taken = IntStream.of(available).sum();
-      return counted ? Math.max(nodes, Math.min(taken, request.taskCount())) : nodes;
+    if (request.overcommit() && request.taskCount() != NoVal.NO_VAL) {
+      return Math.max(nodes, Math.min(IntStream.of(available).sum(), request.taskCount()));
     }
     if (cpusPerTask > 1) {
       most =
@@ -126,6 +155,7 @@ final class TaskLayout {
         placed++;
       }
     }
+    int[] ofBegunCores = cpus.clone();
     boolean progress = true;
     while (placed < most && progress) {
       progress = false;
@@ -140,11 +170,22 @@ final class TaskLayout {
     }
     if (!request.overcommit()) {
       addSpareCpus(most - placed);
+    } else if (furtherTasksShareCpus()) {
+      System.arraycopy(ofBegunCores, 0, cpus, 0, cpus.length);
     }
   }
 
+  /** Overcommitted tasks begin no further core, unless they or their devices ask for their own. */
+  private boolean furtherTasksShareCpus() {
+    GresOffer gres = offers.get(0).gres();
+    return request.overcommit()
+        && request.tresPerTask() == null
+        && (gres == null || !gres.keepsCpus());
+  }
+
   private boolean hasPlanes() {
-    return TaskDistribution.base(request.taskDistribution()) == TaskDistribution.PLANE
+    return !furtherTasksShareCpus()
+        && TaskDistribution.base(request.taskDistribution()) == TaskDistribution.PLANE
         && NodeCapacity.isLimit(request.planeSize());
   }
 

@@ -13,6 +13,7 @@ import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job has CPUs for its tasks, also where its GPUs bring fewer. */
@@ -67,6 +68,14 @@ class GresQuotaTest {
     JobRequest.Builder request =
         Fixture.batch().tresPerNode("gres:gpu:4").memoryMiB(500).memoryPerCpu(true);
     assertEquals(List.of(8), cpus(release, request));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 1", "23.11, 4", "24.11, 4"})
+  void overcommittedTasksGetTheCpusOfTheirGpusFrom2311(String release, int cpus) {
+    JobRequest.Builder request =
+        Fixture.batch().tresPerNode("gres:gpu:2").taskCount(4).overcommit(true);
+    assertEquals(List.of(cpus), cpus(release, request));
   }
 
   @ParameterizedTest

@@ -353,6 +353,14 @@ class JobShapesTest {
     assertEquals("2/1 2/1", given(uneven.minCpusPerNode(4)));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"24.11", "26.05"})
+  void theFirstNodeTakesAllTasksThatItsCpusHoldBesideATotalOfGpus(String release) {
+    cluster.configure(config -> config.release(release));
+    JobRequest.Builder job = nodes(2, 2).tresPerJob("gres/gpu:4").taskCount(4).minCpus(4);
+    assertEquals("4/3 2/1", given(job.minCpusPerNode(3)));
+  }
+
   @Test
   void anOfferAboveTheNeedsOfTheJobPassesForItsMinimum() {
     JobRequest.Builder job =

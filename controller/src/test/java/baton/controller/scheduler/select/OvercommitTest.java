@@ -3,6 +3,7 @@ package baton.controller.scheduler.select;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.rules.tres.JobTres;
@@ -18,6 +19,16 @@ class OvercommitTest {
   @ParameterizedTest
   @CsvSource({"2, 2, 4, 2", "1, 2, 4, 1", "2, 1, 4, 1", "2, 2, 1, 1"})
   void severalSocketsBringASecondThread(int threads, int sockets, int tasks, int cpus) {
+    assertEquals(cpus, cpus(threads, Fixture.batch().socketsPerNode(sockets).taskCount(tasks)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, 1", "2, 4, 2", "2, 1, 1"})
+  void aMinimumBringsNoSecondCore(int threads, int tasks, int cpus) {
+    assertEquals(cpus, cpus(threads, Fixture.batch().minCpusPerNode(4).taskCount(tasks)));
+  }
+
+  private long cpus(int threads, JobRequest.Builder request) {
     NodeName name = NodeName.of("n1");
     NodeDefinition node =
         NodeDefinition.builder()
@@ -37,9 +48,8 @@ class OvercommitTest {
                 .coresPerSocket(4)
                 .threadsPerCore(threads)
                 .realMemoryMiB(4000));
-    JobId id =
-        cluster.accepted(Fixture.batch().overcommit(true).socketsPerNode(sockets).taskCount(tasks));
+    JobId id = cluster.accepted(request.overcommit(true));
     cluster.schedule();
-    assertEquals(cpus, JobTres.held(cluster.state(), cluster.job(id)).tres().cpus());
+    return JobTres.held(cluster.state(), cluster.job(id)).tres().cpus();
   }
 }

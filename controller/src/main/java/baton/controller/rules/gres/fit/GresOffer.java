@@ -8,6 +8,7 @@ import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -149,6 +150,12 @@ public final class GresOffer {
   /** From 24.05, a node's CPUs per device are settled before the job's other nodes are known. */
   public boolean bringsCpus() {
     return rules.followCores() && parts.stream().anyMatch(part -> part.need.cpusEach() > 0);
+  }
+
+  /** True if even overcommitted tasks get the CPUs that come with their devices. */
+  public boolean keepsCpus() {
+    return Behaviour.GRES_KEEP_THEIR_CPUS.in(rules.release())
+        && parts.stream().anyMatch(part -> part.need.cpusEach() > 0);
   }
 
   /** True if CR_ONE_TASK_PER_CORE limits the job's tasks, but not the CPUs of its devices. */
