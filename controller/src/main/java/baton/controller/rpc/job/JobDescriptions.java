@@ -155,8 +155,7 @@ final class JobDescriptions {
         .contiguous(asked.contiguous() != NoVal.NO_VAL16 && asked.contiguous() != 0)
         .overcommit(asked.overcommit() != NoVal.NO_VAL8 && asked.overcommit() != 0)
         .openMode(asked.openMode())
-        .shareMode(
-            hasReservedCores(asked, config) || reboots(asked) ? ShareMode.ALONE : asked.shared())
+        .shareMode(needsItsNodesAlone(asked, config) ? ShareMode.ALONE : asked.shared())
         .bitFlags(asked.bitFlags())
         .profile(asked.profile())
         .waitAllNodes(asked.waitAllNodes())
@@ -230,6 +229,12 @@ final class JobDescriptions {
         asked.ntasksPerCore() == NoVal.NO_VAL16
             && SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(config.selectTypeParameters());
     return one ? 1 : orUnlimited16(asked.ntasksPerCore());
+  }
+
+  /** select/linear sets no cores aside, so asking for them leaves {@code --oversubscribe} valid. */
+  private static boolean needsItsNodesAlone(JobDescription asked, ClusterConfig config) {
+    boolean sharesAnyway = asked.shared() == ShareMode.SHARED && SelectPlugin.isLinear(config);
+    return reboots(asked) || (hasReservedCores(asked, config) && !sharesAnyway);
   }
 
   /**
