@@ -145,19 +145,29 @@ final class PendingReasons {
       return new Shown(job.reason(), job.stateDescription());
     }
     restated.add(job.id());
-    Shown submitted =
-        stage == Stage.SKIPPED && isNew(job) ? missedAlone(entry.asked(), entry.partition()) : null;
+    boolean missedNodes = isNew(job) && (stage == Stage.SKIPPED || namesReservedNode(entry));
+    Shown submitted = missedNodes ? missedAlone(entry.asked(), entry.partition()) : null;
     if (submitted != null) {
       return submitted;
     }
     RequestShape shape = RequestShape.of(entry.asked(), entry.partition());
     Shown shown = lackingInFront.get(shape);
-    shown = shown == null ? select(entry, shape, found) : shown;
+    shown = shown == null ? select(entry, shape, found) : withAwaitedNodes(entry, shown);
     if (shown.reason() != JobReason.RESOURCES
         || partitionFilter.neverFits(entry.asked(), entry.partition())) {
       lackingInFront.put(shape, shown);
     }
     return shown;
+  }
+
+  /** The job of this shape that came first may await the nodes of their --nodelist by now. */
+  private Shown withAwaitedNodes(JobQueue.Entry entry, Shown first) {
+    Job job = entry.asked();
+    if (job.request().requiredNodes() == null || !NodeSelector.FOR_OTHERS.equals(first.text())) {
+      return first;
+    }
+    NodePool open = pool.without(blocked.awaited());
+    return new Shown(first.reason(), NodeSelector.missing(open, job, entry.partition()));
   }
 
   /**

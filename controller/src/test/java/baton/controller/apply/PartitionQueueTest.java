@@ -124,6 +124,32 @@ final class PartitionQueueTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"22.05, UnavailableNodes:n3", "26.05, May be reserved for other job"})
+  void aReservedNodeThatAJobInFrontNamesIsUnavailableOnlyAfterAnUpdate(String release, String text) {
+    cluster.configure(config -> config.release(release));
+    ReservationChanges.Builder forRoot =
+        ReservationChanges.builder().name("r").users("root").nodes("n[1-3]").durationMinutes(600);
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(forRoot.start(cluster.now()).build())
+            .build());
+    JobId first = cluster.accepted(asking(20, "main").requiredNodes("n3"));
+    JobId updated = cluster.accepted(asking(20, "main"));
+    cluster.schedule();
+    cluster.update(updated, JobChanges.builder().requiredNodes("n3"));
+    JobId alike = cluster.accepted(asking(20, "main").requiredNodes("n3"));
+    JobId longer = cluster.accepted(asking(30, "main").requiredNodes("n3"));
+    cluster.schedule();
+    assertWaits(JobReason.NODE_NOT_AVAILABLE, "ReqNodeNotAvail, " + text, updated);
+    for (JobId id : List.of(first, alike, longer)) {
+      assertWaits(JobReason.NODE_NOT_AVAILABLE, FOR_OTHERS, id);
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({"22.05, UnavailableNodes:n1", "26.05, May be reserved for other job"})
   void jobsThatNeedNodesOfAJobInFrontSaySoAndBlockNobody(String release, String text) {
     cluster.configure(config -> config.release(release));

@@ -79,7 +79,9 @@ public final class NodeSelector {
       RequestFlag.USE_MIN_NODES.bit() | RequestFlag.IMPLICIT_MAX_NODES.bit();
   private static final int MOST_NODES = 500_000;
   private static final int ANY_COUNT = 0;
-  private static final String FOR_OTHERS = "ReqNodeNotAvail, May be reserved for other job";
+
+  /** The reason's text for a job that lacks nodes, if it names none. */
+  public static final String FOR_OTHERS = "ReqNodeNotAvail, May be reserved for other job";
 
   private final NodePool pool;
   private final JobRequest request;
