@@ -234,15 +234,25 @@ class ReservationPartsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"22.05, 10, n1:0-1", "24.11, 10, n3:0-1", "26.05, 1001, n1:0-1"})
-  void movedCoresAreSelectedAsForANewReservation(String release, long memoryMiB, String moved) {
+  @CsvSource({
+    "22.05, 10, 0, n1:0-1",
+    "24.11, 10, 0, n3:0-1",
+    "26.05, 1001, 0, n1:0-1",
+    "24.11, 10, 1001, n3:0-1"
+  })
+  void movedCoresAreSelectedAsForANewReservation(
+      String release, long memoryMiB, long partitionMiB, String moved) {
     configure(release, 8, 8, 2);
     List<NodeName> others = List.of(NodeName.of("n1"), NodeName.of("n3"));
     others.forEach(node -> cluster.setNode(node, NodeFlag.DRAIN.bit()));
     assertEquals("n2:0-1", make(wish("r").coreCount(2), null, 2, 0));
     others.forEach(node -> cluster.setNode(node, NodeFlag.UNDRAIN.bit()));
     configure(release, 8, 8, 2); // The nodes must respond again.
-    cluster.configure(config -> config.defaultMemoryMiB(memoryMiB));
+    Partition main =
+        cluster.state().config().partitions().get(0).toBuilder()
+            .defaultMemoryMiB(partitionMiB)
+            .build();
+    cluster.configure(config -> config.defaultMemoryMiB(memoryMiB).partitions(List.of(main)));
     cluster.setNode(NodeName.of("n2"), NodeState.DOWN.value());
     cluster.schedule();
     assertEquals(moved, given(cluster.state().reservations().values()));

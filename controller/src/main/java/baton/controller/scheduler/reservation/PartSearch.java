@@ -106,7 +106,13 @@ public final class PartSearch {
             .nodeCount(1)
             .coreCount(counts.get(0))
             .build();
-    return of(state, same, counts, now).parts();
+    // slurmctld's request names no partition here, so the cluster's default memory counts.
+    ClusterState seen = state.with(withoutDefaultMemory(state.partitions().require(one.partition())));
+    return of(seen, same, counts, now).parts();
+  }
+
+  private static Partition withoutDefaultMemory(Partition partition) {
+    return partition.toBuilder().defaultMemoryMiB(0).defaultMemoryPerCpu(false).build();
   }
 
   /** When it is to hold, as far as the search is concerned. */
@@ -253,10 +259,7 @@ public final class PartSearch {
   private Allocation withMemory(
       ClusterState seen, JobRequest request, Partition partition, ReservedNodes reserved) {
     // Only a partition that the request names overrides the cluster's default.
-    Partition defaults =
-        wanted.partition() == null
-            ? partition.toBuilder().defaultMemoryMiB(0).defaultMemoryPerCpu(false).build()
-            : partition;
+    Partition defaults = wanted.partition() == null ? withoutDefaultMemory(partition) : partition;
     JobRequest usual =
         wanted.gres() == null ? PartitionMemory.defaultOf(state, defaults, request) : request;
     Allocation found = soonest(seen, usual, partition, reserved);
