@@ -125,7 +125,8 @@ final class PartitionQueueTest {
 
   @ParameterizedTest
   @CsvSource({"22.05, UnavailableNodes:n3", "26.05, May be reserved for other job"})
-  void aReservedNodeThatAJobInFrontNamesIsUnavailableOnlyAfterAnUpdate(String release, String text) {
+  void aReservedNodeThatAJobInFrontNamesIsUnavailableOnlyAfterAnUpdate(
+      String release, String text) {
     cluster.configure(config -> config.release(release));
     ReservationChanges.Builder forRoot =
         ReservationChanges.builder().name("r").users("root").nodes("n[1-3]").durationMinutes(600);

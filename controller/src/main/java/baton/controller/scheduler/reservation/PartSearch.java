@@ -107,7 +107,8 @@ public final class PartSearch {
             .coreCount(counts.get(0))
             .build();
     // slurmctld's request names no partition here, so the cluster's default memory counts.
-    ClusterState seen = state.with(withoutDefaultMemory(state.partitions().require(one.partition())));
+    ClusterState seen =
+        state.with(withoutDefaultMemory(state.partitions().require(one.partition())));
     return of(seen, same, counts, now).parts();
   }
 
