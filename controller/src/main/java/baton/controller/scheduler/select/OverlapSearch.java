@@ -1,20 +1,16 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Allocation;
-import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.preemption.CoreOverlap;
-import baton.controller.rules.preemption.PreemptionPolicy;
-import baton.protocol.type.JobId;
+import baton.controller.scheduler.select.GangRoom.Victim;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,9 +18,6 @@ import java.util.function.Function;
 /** Under gang scheduling, finds allocated cores for a job that has found no idle ones. */
 final class OverlapSearch {
   private OverlapSearch() {}
-
-  /** A job that may be suspended, and its nodes in the partition by their places. */
-  private record Victim(Job job, List<Integer> places) {}
 
   /** An allocation that suspends none but these jobs. */
   private record Room(Allocation allocation, List<Victim> victims) {}
@@ -55,7 +48,8 @@ final class OverlapSearch {
     }
     if (SelectPlugin.isLinear(nodes.snapshot().config())) {
       NodePool wide = pool.overlapping(new Overlap(overlap, widest));
-      return sparingJobs(wide, new Room(any, victims(pool, partition, overlap)), select);
+      List<Victim> victims = nodes.gangRoom.victims(wide, partition, overlap);
+      return sparingJobs(wide, new Room(any, victims), select);
     }
     return overlap
         .extents()
@@ -101,26 +95,6 @@ final class OverlapSearch {
       }
     }
     return room;
-  }
-
-  /** The jobs that may be suspended on a partition's nodes, in the order of preemption. */
-  private static List<Victim> victims(NodePool pool, Partition partition, CoreOverlap overlap) {
-    PlannedNodes nodes = pool.nodes();
-    Map<JobId, Victim> byId = new HashMap<>();
-    for (int place : nodes.members(partition).stream().toArray()) {
-      List<Holding> holdings =
-          nodes.occupationsOf(place).stream()
-              .filter(one -> !one.isSlot() && pool.concerns(one))
-              .map(Occupation::holding)
-              .toList();
-      for (Job job : overlap.victims(holdings)) {
-        byId.computeIfAbsent(job.id(), id -> new Victim(job, new ArrayList<>()))
-            .places()
-            .add(place);
-      }
-    }
-    Comparator<Job> order = PreemptionPolicy.of(nodes.snapshot()).victimOrder();
-    return byId.values().stream().sorted(Comparator.comparing(Victim::job, order)).toList();
   }
 
   /** The pool in which a job may overlap all but higher tiers; empty if it may overlap nothing. */

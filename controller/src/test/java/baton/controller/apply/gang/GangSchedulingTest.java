@@ -42,10 +42,15 @@ import baton.controller.rules.gang.Granularity;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.preemption.PreemptMode;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -499,6 +504,33 @@ class GangSchedulingTest {
     submit("high", 1);
     submit("high", 1);
     assertEquals("SRP", states());
+  }
+
+  /** The first start takes the last row of n1. The job there is then a victim, and the last one. */
+  @Test
+  void linearSeesTheRowsThatTheSamePlanHasTaken() {
+    linearSite(2, 2);
+    submit(request("low", 1).requiredNodes("n2"));
+    submit(request("low", 1).requiredNodes("n2"));
+    submit("low", 1);
+    jobs.add(cluster.accepted(request("high", 1)));
+    submit("high", 1);
+    assertEquals("SSSRR", states());
+  }
+
+  @Test
+  void linearRanksItsVictimsOncePerPlan() {
+    int nodes = 500;
+    linearSite(nodes, 1);
+    IntStream.range(0, nodes).forEach(any -> cluster.accepted(request("low", 1)));
+    cluster.schedule();
+    IntStream.range(0, nodes).forEach(any -> cluster.accepted(request("high", 1)));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    Plan plan = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+    long bytes = (threads.getCurrentThreadAllocatedBytes() - before) / nodes;
+    assertEquals(nodes, plan.starts().size());
+    assertTrue(bytes < 500_000, bytes + " bytes for each start");
   }
 
   @Test
