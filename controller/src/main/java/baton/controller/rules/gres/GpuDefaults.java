@@ -27,6 +27,9 @@ public final class GpuDefaults {
   private static final int CPUS = 1;
   private static final int MEMORY = 2;
 
+  /** How slurmctld shows a default. What clients send begins with "gres". */
+  private static final String DEFAULT_PREFIX = "gpu:";
+
   private GpuDefaults() {}
 
   /** What a job asks for where it runs. */
@@ -53,7 +56,7 @@ public final class GpuDefaults {
             || request.tasksPerGpu() != NoVal.NO_VAL16;
     long cpus = cpusGiven ? 0 : value(config, partition, CPUS, Settings.DEF_CPU_PER_GPU);
     if (cpus > 0) {
-      full.cpusPerTres("gpu:" + cpus);
+      full.cpusPerTres(DEFAULT_PREFIX + cpus);
       long perTask = gres.needs().stream().mapToLong(GresNeed::perTask).max().orElse(0) * cpus;
       full.cpusPerTask(
           perTask > NodeCapacity.cpusPerTask(request) ? (int) perTask : request.cpusPerTask());
@@ -64,12 +67,17 @@ public final class GpuDefaults {
             ? 0
             : value(config, partition, MEMORY, Settings.DEF_MEM_PER_GPU_MIB);
     if (memory > 0) {
-      full.memoryPerTres("gpu:" + memory);
+      full.memoryPerTres(DEFAULT_PREFIX + memory);
     }
     if (!memoryGiven && (memory > 0 || request.memoryPerTres() != null)) {
       full.memoryMiB(0).memoryPerCpu(false);
     }
     return full.build();
+  }
+
+  /** True for a request whose CPUs per GPU are the default. */
+  public static boolean givesCpus(JobRequest request) {
+    return request.cpusPerTres() != null && request.cpusPerTres().startsWith(DEFAULT_PREFIX);
   }
 
   /** CPUs per task that MaxMemPerCPU has set do not turn the default off. */

@@ -713,7 +713,8 @@ public final class NodeSelector {
     int[] available = chosen.stream().mapToInt(offer -> cpus.get(offer.index())).toArray();
     boolean asGiven = TaskCount.isLaidOut(pool.nodes().snapshot(), request);
     Map<NodeName, Integer> listed = tasksByNode;
-    if (listed.isEmpty() && asGiven && wantsDevices && !exclusive && !linear) {
+    boolean settles = Behaviour.GRES_TOTALS_SETTLE_TASKS.in(pool.nodes().placement.release());
+    if (listed.isEmpty() && settles && wantsDevices && !exclusive && !linear) {
       Map<NodeName, Integer> inOrder = new LinkedHashMap<>();
       taken.keySet().forEach(place -> inOrder.put(pool.nodes().at(place).name(), cpus.get(place)));
       listed = TaskLayout.besideDevices(sized, inOrder);

@@ -66,8 +66,10 @@ final class TaskLayout {
       addCpusOfDevices();
     }
     for (int n = 0; n < cpus.length; n++) {
-      cpus[n] =
-          Math.max(cpus[n], Math.min(available[n], Math.max(least, offers.get(n).leastCpus())));
+      NodeOffer offer = offers.get(n);
+      // 24.05 offers the CPUs of devices, but gives overcommitted tasks no more than their own
+      int ofDevices = furtherTasksShareCpus() && offer.bringsCpus() ? 0 : offer.leastCpus();
+      cpus[n] = Math.max(cpus[n], Math.min(available[n], Math.max(least, ofDevices)));
     }
   }
 

@@ -32,12 +32,16 @@ class GresQuotaTest {
 
   /** The CPUs that it gets on each node, with DefCpuPerGPU=2. */
   private List<Integer> cpus(String release, JobRequest.Builder request) {
+    return cpus(release, "2", request);
+  }
+
+  private List<Integer> cpus(String release, String cpusPerGpu, JobRequest.Builder request) {
     List<NodeName> names = List.of(NodeName.of("n1"), NodeName.of("n2"));
     List<NodeDefinition> nodes = names.stream().map(GresQuotaTest::defined).toList();
     List<Parameter> parameters =
         List.of(
             Parameter.builder().name("GresTypes").value("gpu").build(),
-            Parameter.builder().name("DefCpuPerGPU").value("2").build());
+            Parameter.builder().name("DefCpuPerGPU").value(cpusPerGpu).build());
     cluster.configure(config -> config.release(release).nodes(nodes).parameters(parameters));
     List<GresLine> gpus =
         List.of(GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build());
@@ -71,8 +75,27 @@ class GresQuotaTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"22.05, 1", "23.11, 4", "24.11, 4"})
-  void overcommittedTasksGetTheCpusOfTheirGpusFrom2311(String release, int cpus) {
+  @CsvSource({"22.05, 4, 1000", "23.11, 4, 1000", "22.05, 16, 250"})
+  void tasksThatOutgrowTheDefaultFillEachNode(String release, int tasks, int memoryMiB) {
+    cluster.configure(config -> config.maxMemoryMiB(250).maxMemoryPerCpu(true));
+    JobRequest.Builder request =
+        Fixture.batch().tresPerJob("gres:gpu:2").minNodes(2).maxNodes(2).memoryPerCpu(true);
+    request.taskCount(tasks).minCpus(tasks).memoryMiB(memoryMiB);
+    assertEquals(List.of(8, 8), cpus(release, "1", request));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.11, 4, 3", "24.05, 6, 1", "24.11, 6, 1"})
+  void theFirstNodeTakesAllTasksThatItHoldsFrom2405(String release, int first, int second) {
+    JobRequest.Builder request =
+        Fixture.batch().tresPerJob("gres:gpu:2").minNodes(2).maxNodes(2).cpusPerTask(1);
+    request.taskCount(7).minCpus(7).minCpusPerNode(3);
+    assertEquals(List.of(first, second), cpus(release, request));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 1", "23.11, 1", "24.05, 1", "24.11, 4"})
+  void overcommittedTasksGetTheCpusOfTheirGpusFrom2411(String release, int cpus) {
     JobRequest.Builder request =
         Fixture.batch().tresPerNode("gres:gpu:2").taskCount(4).overcommit(true);
     assertEquals(List.of(cpus), cpus(release, request));

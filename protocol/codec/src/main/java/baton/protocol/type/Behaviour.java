@@ -796,8 +796,10 @@ public enum Behaviour {
   GRES_LEAVE_SOCKETS_WHOLE(V23_02),
   /** A node offers the cores and devices of no more tasks than the job has (eval_nodes.c). */
   TASKS_LIMIT_GRES_OFFERS(V25_11),
-  /** A job gets the CPUs of its devices, however few its tasks use (gres_select_filter.c). */
-  GRES_KEEP_THEIR_CPUS(V23_11),
+  /** A job gets the CPUs of its devices, however few its tasks use (dist_tasks.c). */
+  GRES_KEEP_THEIR_CPUS(V24_11),
+  /** With a total of devices, a node's tasks are settled as it is taken (eval_nodes.c). */
+  GRES_TOTALS_SETTLE_TASKS(V24_05),
   /** The CPUs that devices leave on a node must meet --mincpus (eval_nodes.c, dist_tasks.c). */
   GRES_MUST_LEAVE_MIN_CPUS(V24_11),
   /** A prolog is told of the devices by the types that a job got, not that it asked for. */

@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.JobRequest;
+import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
@@ -16,11 +17,19 @@ final class GresQuota {
   private final JobRequest job;
   private final long[] missing;
 
+  /**
+   * Whether the tasks need more CPUs than DefCpuPerGPU brings. Before 24.05, the default then does
+   * not limit a node's CPUs: the last node might not hold all that the others leave over.
+   */
+  private final boolean tasksOutgrowDefault;
+
   GresQuota(JobRequest job) {
     this.job = job;
     this.request = GresRequest.of(job);
     this.needs = request.needs().stream().filter(need -> need.perJob() > 0).toList();
     this.missing = new long[needs.size()];
+    this.tasksOutgrowDefault =
+        GpuDefaults.givesCpus(job) && job.minCpus() > GresCpus.ofJob(request, job, job.minNodes());
   }
 
   boolean isNone() {
@@ -53,7 +62,7 @@ final class GresQuota {
     for (int i = 0; i < missing.length; i++) {
       long here = offer.share().of(needs.get(i));
       int each = needs.get(i).cpusEach();
-      if (each > 0) {
+      if (each > 0 && (offer.bringsCpus() || !tasksOutgrowDefault)) {
         here = Math.min(here, cpus / each);
         used = Math.max(used, (int) here * each);
       }

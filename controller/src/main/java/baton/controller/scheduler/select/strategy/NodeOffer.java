@@ -89,7 +89,7 @@ public record NodeOffer(
   /**
    * True if the job gets the CPUs of all devices that it could have here, even if it needs fewer.
    */
-  boolean bringsCpus() {
+  public boolean bringsCpus() {
     return gres != null && gres.bringsCpus();
   }
 
