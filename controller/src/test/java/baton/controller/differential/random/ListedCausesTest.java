@@ -643,6 +643,18 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAnUnlimitedJobExcusesARefusedIncrement() throws IOException {
+    String error = "Cannot increment/decrement TimeLimit when set to UNLIMITED.";
+    Results refusal =
+        new Results("26.05", "exit code 0", "stderr: scontrol: error: " + error + ";exit code 1");
+    String steps = "a = bob sbatch %s x;root scontrol update JobId={a} TimeLimit%s=5";
+    assertTrue(refusal.passAfter(steps.formatted("--array=5", "+")));
+    assertTrue(refusal.passAfter(steps.formatted("", "-")));
+    assertFalse(refusal.passAfter(steps.formatted("--time=20", "+")));
+    assertFalse(refusal.passAfter(steps.formatted("--partition=short", "+")));
+  }
+
+  @Test
   void aRevokedLaunchExcusesOnlyAJobThatCannotFailByItself() throws IOException {
     Results running =
         new Results("22.05", STATES + "FAILED|n1|NonZeroExitCode", STATES + "RUNNING|n1|None");
