@@ -1,7 +1,7 @@
 package baton.controller.apply;
 
 import baton.controller.apply.accounting.DerivedTimeLimits;
-import baton.controller.apply.accounting.UsageCount;
+import baton.controller.apply.accounting.UsageRounding;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
@@ -143,7 +143,7 @@ final class Configuration {
     Format before = change.facts().format();
     if (!before.atLeast(command.format())) {
       if (!before.atLeast(Format.V5) && command.format().atLeast(Format.V5)) {
-        UsageCount.levelled(change);
+        UsageRounding.levelled(change);
       }
       change.put(change.facts().toBuilder().format(command.format()));
     }

@@ -3,7 +3,7 @@ package baton.controller.apply;
 import baton.controller.apply.accounting.AccountingLists;
 import baton.controller.apply.accounting.DbdRecords;
 import baton.controller.apply.accounting.JobCompQueue;
-import baton.controller.apply.accounting.UsageCount;
+import baton.controller.apply.accounting.UsageRounding;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.NodeRule;
@@ -92,10 +92,10 @@ final class Importing {
     part.accounting().forEach(one -> AccountingLists.changed(change, one));
     Usages usages = first ? Usages.NONE : change.usages();
     for (AssociationUsage one : part.associationUsage()) {
-      usages = usages.with(UsageCount.kept(change, one));
+      usages = usages.with(UsageRounding.kept(change, one));
     }
     for (QosUsage one : part.qosUsage()) {
-      usages = usages.with(UsageCount.kept(change, one));
+      usages = usages.with(UsageRounding.kept(change, one));
     }
     change.put(usages);
     List<BlobId> contents = first ? List.of() : before.broughtContents();

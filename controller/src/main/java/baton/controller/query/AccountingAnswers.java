@@ -12,9 +12,9 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.AssociationManagerFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.limit.LimitUse;
 import baton.controller.rules.limit.RunningUsage;
-import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.share.ShareNode;
 import baton.controller.rules.share.ShareTree;
 import baton.protocol.message.AssociationManagerRequest;
@@ -192,7 +192,7 @@ public final class AccountingAnswers {
 
   /** Without priority/multifactor nothing is shared out, and slurmctld leaves these unset. */
   private AssociationWithUsage.Builder withShares(ShareNode branch) {
-    if (!Multifactor.isConfigured(state.config())) {
+    if (!PriorityPlugin.isMultifactor(state.config())) {
       return AssociationWithUsage.builder()
           .levelShares(NoVal.NO_VAL)
           .sharesNormalized(NO_SHARES)

@@ -11,6 +11,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.ImplicitNodes;
@@ -275,7 +276,7 @@ public final class JobView {
   /** Of a job for several partitions its priority in each; empty where there is only one. */
   private Longs priorities() {
     List<PartitionName> names = request.partitions();
-    if (names.size() < 2 || !Multifactor.isConfigured(state.config())) {
+    if (names.size() < 2 || !PriorityPlugin.isMultifactor(state.config())) {
       return Longs.of();
     }
     Multifactor factors = Multifactor.of(state);

@@ -6,6 +6,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.partition.TierOrder;
@@ -40,7 +41,7 @@ public final class PriorityAnswers {
    */
   public static PriorityFactorsResponse of(
       ClusterState state, Requester requester, PriorityFactorsRequest asked, Failures failures) {
-    boolean multifactor = Multifactor.isConfigured(state.config());
+    boolean multifactor = PriorityPlugin.isMultifactor(state.config());
     if (!multifactor
         && Behaviour.PRIORITIES_NEED_MULTIFACTOR.in(requester.release())
         && asked != null) {

@@ -18,6 +18,7 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.model.job.Sluid;
 import baton.controller.query.JobHoldings;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.accounting.JobRecords;
@@ -30,7 +31,6 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.preemption.PreemptionPolicy;
-import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.step.StepManagers;
 import baton.protocol.error.SlurmError;
@@ -375,7 +375,7 @@ final class JobExport {
         && wasComputed
         && JobLifecycle.isPending(now)
         && JobFacts.isPending(was)
-        && Multifactor.isConfigured(state.config())) {
+        && PriorityPlugin.isMultifactor(state.config())) {
       saved.priority(was.priority());
     }
     if (Gang.isSuspendedManually(state, now)) {

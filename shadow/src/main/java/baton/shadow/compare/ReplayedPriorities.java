@@ -8,6 +8,7 @@ import baton.controller.model.Qos;
 import baton.controller.model.Usage;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.share.ShareTree;
 import baton.controller.rules.tres.JobTres;
@@ -50,7 +51,7 @@ final class ReplayedPriorities {
 
   /** Takes slurmctld's next state, and returns it with the replay's usage. */
   ClusterState follow(ClusterState real, Instant now) {
-    if (!Multifactor.isConfigured(real.config())) {
+    if (!PriorityPlugin.isMultifactor(real.config())) {
       factors = null;
       return real;
     }

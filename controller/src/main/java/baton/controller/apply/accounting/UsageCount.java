@@ -20,9 +20,9 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.QosOrder;
-import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.share.ShareTree;
 import baton.controller.rules.share.UsagePeriod;
 import baton.controller.rules.share.UsageSums;
@@ -59,7 +59,7 @@ public final class UsageCount {
   private static boolean isOn(Change change) {
     ClusterConfig config = change.config();
     return change.follows(AccountingRule.SLURMDBD_IS_TOLD)
-        && Multifactor.isConfigured(config)
+        && PriorityPlugin.isMultifactor(config)
         && AccountingSettings.isOn(config);
   }
 
@@ -156,7 +156,8 @@ public final class UsageCount {
       return;
     }
     change.put(
-        ShareTree.ranked(change.state(), isWritten(change) ? UsageSums::kept : factor -> factor));
+        ShareTree.ranked(
+            change.state(), UsageRounding.isOn(change) ? UsageSums::kept : factor -> factor));
   }
 
   /** A new period: what was used before does not count. */
@@ -240,13 +241,13 @@ public final class UsageCount {
     }
     Usages usages = change.usages();
     for (AssociationUsage one : usages.associations().values()) {
-      Usage left = kept(change, UsageSums.times(one.usage(), factor));
+      Usage left = UsageRounding.kept(change, UsageSums.times(one.usage(), factor));
       usages = usages.with(one.toBuilder().usage(left).build());
     }
     for (QosUsage one : usages.qos().values()) {
       Qos qos = change.accounting().qos().get(one.qos()).orElse(null);
       if (qos == null || !QosFlag.NO_DECAY.isIn(qos.flags())) {
-        Usage left = kept(change, UsageSums.times(one.usage(), factor));
+        Usage left = UsageRounding.kept(change, UsageSums.times(one.usage(), factor));
         usages = usages.with(one.toBuilder().usage(left).build());
       }
     }
@@ -302,54 +303,13 @@ public final class UsageCount {
     AssociationUsage old =
         usages.associations().get(id).orElse(AssociationUsage.builder().association(id).build());
     return usages.with(
-        old.toBuilder().usage(kept(change, UsageSums.plus(usages.of(id), more))).build());
+        old.toBuilder()
+            .usage(UsageRounding.kept(change, UsageSums.plus(usages.of(id), more)))
+            .build());
   }
 
   private static Usages with(Change change, Usages usages, QosId id, Usage more) {
-    Usage sum = kept(change, UsageSums.plus(usages.of(id), more));
+    Usage sum = UsageRounding.kept(change, UsageSums.plus(usages.of(id), more));
     return usages.with(QosUsage.builder().qos(id).usage(sum).build());
-  }
-
-  private static boolean isWritten(Change change) {
-    return change.follows(AccountingRule.USAGE_IS_AS_IT_IS_WRITTEN);
-  }
-
-  /** What an import brings of an association. */
-  public static AssociationUsage kept(Change change, AssociationUsage one) {
-    return isWritten(change)
-        ? one.toBuilder()
-            .usage(UsageSums.kept(one.usage()))
-            .fairShare(UsageSums.kept(one.fairShare()))
-            .build()
-        : one;
-  }
-
-  /** What an import brings of a QOS. */
-  public static QosUsage kept(Change change, QosUsage one) {
-    return one.toBuilder().usage(kept(change, one.usage())).build();
-  }
-
-  private static Usage kept(Change change, Usage usage) {
-    return isWritten(change) ? UsageSums.kept(usage) : usage;
-  }
-
-  /**
-   * A replica that has read a snapshot has had other last digits than one that has not. From here
-   * on both have the same: what is left of each number is far coarser than what they differed by.
-   */
-  public static void levelled(Change change) {
-    Usages usages = change.usages();
-    for (AssociationUsage one : usages.associations().values()) {
-      usages =
-          usages.with(
-              one.toBuilder()
-                  .usage(UsageSums.levelled(one.usage()))
-                  .fairShare(UsageSums.levelled(one.fairShare()))
-                  .build());
-    }
-    for (QosUsage one : usages.qos().values()) {
-      usages = usages.with(one.toBuilder().usage(UsageSums.levelled(one.usage())).build());
-    }
-    change.put(usages);
   }
 }

@@ -7,6 +7,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.model.Job;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.AccrueLimits;
@@ -130,7 +131,7 @@ public final class AgeAccrual {
   private static boolean areLimited(Change change) {
     return change.follows(AccountingRule.SLURMDBD_IS_TOLD)
         && AccountingSettings.enforcesLimits(change.config())
-        && !(Multifactor.isConfigured(change.config())
+        && !(PriorityPlugin.isMultifactor(change.config())
             && Multifactor.accruesAlways(change.config()));
   }
 

@@ -13,6 +13,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.priority.PriorityFactors;
@@ -36,7 +37,7 @@ public final class Priorities {
 
   /** True if it is time to compute priorities anew. */
   public static boolean areDue(ClusterConfig config, ClusterFacts facts, Instant now) {
-    if (!Multifactor.isConfigured(config)) {
+    if (!PriorityPlugin.isMultifactor(config)) {
       return false;
     }
     Instant last = facts.prioritiesAt();
@@ -61,7 +62,7 @@ public final class Priorities {
             && change.facts().ownership().runs()
             && change.facts().prioritiesAt() != null
             && (restarts || !change.config().priority().equals(before.priority()));
-    if (isDue && Multifactor.isConfigured(change.config())) {
+    if (isDue && PriorityPlugin.isMultifactor(change.config())) {
       computeAnew(change);
     }
   }
@@ -76,12 +77,12 @@ public final class Priorities {
   /** An import has brought jobs: slurmctld gives all that wait their priority when it starts. */
   public static void imported(Change change) {
     if (change.follows(AccountingRule.FAIR_SHARE_IS_ALWAYS_KNOWN)
-        && Multifactor.isConfigured(change.config())) {
+        && PriorityPlugin.isMultifactor(change.config())) {
       UsageCount.rank(change);
       weigh(change);
     }
     if (change.follows(ClusterRule.NEW_JOBS_FOLLOW_IMPORTED_ONES)
-        && !Multifactor.isConfigured(change.config())) {
+        && !PriorityPlugin.isMultifactor(change.config())) {
       change.jobs().values().stream()
           .filter(job -> job.priority() > 1 && !job.prioritySetByAdmin())
           // slurmctld counts down from the priority that a job had before its nice value
@@ -123,7 +124,7 @@ public final class Priorities {
 
   private static boolean storesFactors(Change change) {
     return change.follows(AccountingRule.PRIORITY_FACTORS_ARE_STORED)
-        && Multifactor.isConfigured(change.config());
+        && PriorityPlugin.isMultifactor(change.config());
   }
 
   private static Job.Builder rank(Change change, Job.Builder next, Multifactor.Factors factors) {
@@ -167,7 +168,7 @@ public final class Priorities {
 
   /** The job's priority in its partition and QOS. One that is held, set by hand or basic stays. */
   public static long now(Change change, Job job) {
-    if (!Multifactor.weighs(job) || !Multifactor.isConfigured(change.config())) {
+    if (!Multifactor.weighs(job) || !PriorityPlugin.isMultifactor(change.config())) {
       return job.priority();
     }
     return Multifactor.of(change.state())
@@ -182,7 +183,7 @@ public final class Priorities {
     if (request.priorityAsked() != NoVal.NO_VAL && request.priorityAsked() != 0) {
       return request.priorityAsked();
     }
-    if (Multifactor.isConfigured(change.config())) {
+    if (PriorityPlugin.isMultifactor(change.config())) {
       return firstFactors(change, request, whose).priority();
     }
     ClusterFacts facts = change.facts();

@@ -17,10 +17,10 @@ import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.tres.OriginalRequest;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
@@ -276,7 +276,7 @@ final class JobUpdates {
     if (!caller.may(Permission.FAVOUR_JOBS) && wanted.nice() < Nice.OFFSET) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
-    if (!Multifactor.isConfigured(change.config())
+    if (!PriorityPlugin.isMultifactor(change.config())
         || !change.follows(JobUpdateRule.NICE_ENDS_NO_HOLDS)) {
       long priority = Math.max(2, next.priority() + before - wanted.nice());
       next.priority(Math.min(priority, NoVal.NO_VAL - 1));

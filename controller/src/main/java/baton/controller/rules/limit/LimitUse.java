@@ -13,8 +13,8 @@ import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -51,7 +51,7 @@ public final class LimitUse {
     this.now = now;
     this.countsLag =
         AccountingSettings.enforcesSafely(state.config())
-            && Multifactor.isConfigured(state.config())
+            && PriorityPlugin.isMultifactor(state.config())
             && state.facts().format().atLeast(Format.V5);
   }
 

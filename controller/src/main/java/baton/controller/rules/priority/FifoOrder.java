@@ -4,6 +4,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.PriorityPlugin;
 import baton.protocol.type.Behaviour;
 
 /**
@@ -18,7 +19,7 @@ public final class FifoOrder {
   public static boolean applies(ClusterState state) {
     ClusterConfig config = state.config();
     return config.schedulerType().endsWith("builtin")
-        && !Multifactor.isConfigured(config)
+        && !PriorityPlugin.isMultifactor(config)
         && Behaviour.BUILTIN_SCHEDULER_MAY_BE_FIFO.in(EmulatedRelease.of(config))
         && state.partitions().values().stream().map(Partition::priorityTier).distinct().count()
             == 1;

@@ -131,11 +131,6 @@ public final class Multifactor {
     this.weightAge = ageCounts ? this.config.weightAge() : 0;
   }
 
-  /** True if the cluster's priorities come from here. */
-  public static boolean isConfigured(ClusterConfig config) {
-    return config.priorityType().endsWith("multifactor");
-  }
-
   /** What counts in a state. */
   public static Multifactor of(ClusterState state) {
     return new Multifactor(state);

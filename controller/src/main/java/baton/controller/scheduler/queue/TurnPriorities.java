@@ -5,6 +5,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
+import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.priority.Multifactor;
 import baton.protocol.type.JobId;
@@ -29,7 +30,7 @@ public final class TurnPriorities {
   public TurnPriorities(ClusterState snapshot, Instant now) {
     this.snapshot = snapshot;
     this.now = now;
-    this.isMultifactor = Multifactor.isConfigured(snapshot.config());
+    this.isMultifactor = PriorityPlugin.isMultifactor(snapshot.config());
   }
 
   /** The stored priority holds for only one pair of partition and QOS. */
