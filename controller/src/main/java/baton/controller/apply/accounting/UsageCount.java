@@ -269,8 +269,7 @@ public final class UsageCount {
       from = job.resizeTime();
     }
     double seconds = Math.max(0, Duration.between(from, until).toSeconds());
-    Qos own = change.accounting().qos().get(job.qosId()).orElse(null);
-    double factor = own != null && own.usageFactor() >= 0 ? own.usageFactor() : 1;
+    double factor = QosOrder.usageFactor(change.accounting(), job.qosId());
     double faded = seconds * StrictMath.pow(perSecond(change), seconds);
     Usage each = eachSecond(change, job);
     Usage used = UsageSums.times(each, faded * factor);

@@ -123,8 +123,7 @@ public final class LimitUse {
       long secondsLeft,
       long uncounted,
       BitSet nodes) {
-    Qos own = accounting.qos().get(job.qosId()).orElse(null);
-    double factor = own != null && own.usageFactor() >= 0 ? own.usageFactor() : 1;
+    double factor = QosOrder.usageFactor(accounting, job.qosId());
     Amounts left = held.timesBounded((long) (secondsLeft * factor));
     Amounts booked =
         uncounted == 0 ? left : held.timesBounded((long) ((secondsLeft + uncounted) * factor));

@@ -30,7 +30,7 @@ record LimitedJob(
   static LimitedJob of(LimitLedger books, Job job, PartitionName partition, long limitMinutes) {
     ClusterState state = books.state();
     Qos own = state.accounting().qos().get(job.qosId()).orElse(null);
-    double factor = own != null && own.usageFactor() >= 0 ? own.usageFactor() : 1;
+    double factor = QosOrder.usageFactor(state.accounting(), job.qosId());
     long minutes = limitMinutes;
     boolean counts = own != null && QosFlag.USAGE_FACTOR_SAFE.isIn(own.flags());
     if (counts && (minutes != NoVal.INFINITE || factor < 1)) {

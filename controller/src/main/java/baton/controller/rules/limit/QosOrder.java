@@ -33,6 +33,12 @@ public final class QosOrder {
     return order.filter(Objects::nonNull).toList();
   }
 
+  /** The UsageFactor of a job's own QOS; 1 if it has none. A partition's QOS does not count. */
+  public static double usageFactor(Accounting accounting, QosId qos) {
+    Qos own = accounting.qos().get(qos).orElse(null);
+    return own != null && own.usageFactor() >= 0 ? own.usageFactor() : 1;
+  }
+
   /** True for a limit that is one. */
   public static boolean isSet(long limit) {
     return limit != NoVal.INFINITE && limit != NoVal.NO_VAL;
