@@ -45,6 +45,11 @@ class FailoverEndToEndIT {
   }
 
   @Test
+  void aControllerWhoseDiskStallsLeavesTheClusterToTheOthers() throws Exception {
+    run(10, "bin/drills/stall");
+  }
+
+  @Test
   void nothingIsLostWhileControllersComeAndGo() throws Exception {
     run(20, "bin/drills/soak", "1", "--every", "15");
   }

@@ -54,6 +54,7 @@ import baton.controller.replication.group.GroupView;
 import baton.controller.replication.identity.MemberName;
 import baton.controller.replication.membership.ClockWatch;
 import baton.controller.replication.membership.ControllerGroup;
+import baton.controller.replication.membership.LagWatch;
 import baton.controller.report.DbdQueueLog;
 import baton.controller.report.JobLog;
 import baton.controller.report.OwnershipFile;
@@ -465,7 +466,9 @@ public final class Controller implements AutoCloseable {
     ServicePorts.Binding binding =
         address ->
             SlurmServer.bind(loops, address, withTokens, limits, handlers, Optional.of(http));
-    ports = new ServicePorts(addresses(), binding, log, opening);
+    ports =
+        new ServicePorts(
+            addresses(), binding, log, opening, () -> configuration.conf().messageTimeout());
     toClose.push(ports);
     ports.begin();
     if (ports.servers().isEmpty()) {
@@ -474,6 +477,7 @@ public final class Controller implements AutoCloseable {
     }
     replicator.follow(ports);
     watchMunge();
+    membership.ifPresent(this::watchLag);
     publishStatus(table, serveWeb(context, jwt, handlers, statistics));
   }
 
@@ -534,9 +538,22 @@ public final class Controller implements AutoCloseable {
             time,
             away -> {
               workers.clock().cutOff(away);
-              ports.pause(away);
+              ports.pause(ServicePorts.Outage.MUNGED, away);
             },
             () -> membership.ifPresent(ControllerGroup::handOver));
+  }
+
+  /** Clients that know no other controller had better wait here. */
+  private void watchLag(ControllerGroup member) {
+    LagWatch watch =
+        new LagWatch(
+            member,
+            lags ->
+                ports.pause(
+                    ServicePorts.Outage.LAG,
+                    lags && configuration.conf().controllers().size() > 1));
+    toClose.push(watch);
+    watch.start();
   }
 
   private void tellSystemd(String socket) {

@@ -13,13 +13,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,32 +42,45 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
     SlurmServer bind(InetSocketAddress address) throws IOException;
   }
 
+  /** Why this controller leaves clients and nodes to the others. */
+  enum Outage {
+    MUNGED,
+    LAG
+  }
+
   private final List<InetSocketAddress> addresses;
   private final Binding binding;
   private final ReplicatorLog log;
   private final ExecutorService executor;
   private final List<SlurmServer> servers = new CopyOnWriteArrayList<>();
+  private final Supplier<Duration> messageTimeout;
+  private final Set<Outage> outages = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
-  private volatile boolean paused;
 
   ServicePorts(
       List<InetSocketAddress> addresses,
       Binding binding,
       ReplicatorLog log,
-      ExecutorService executor) {
+      ExecutorService executor,
+      Supplier<Duration> messageTimeout) {
     this.addresses = addresses;
     this.binding = binding;
     this.log = log;
     this.executor = executor;
+    this.messageTimeout = messageTimeout;
   }
 
   private boolean isOwned() {
     return log.state().facts().ownership() == Ownership.ACTIVE;
   }
 
-  /** Keeps them closed, so that clients and nodes go on to the next controller; or no more. */
-  void pause(boolean pauses) {
-    paused = pauses;
+  /** Keeps them closed during an outage, so that clients and nodes go on to the next controller. */
+  void pause(Outage outage, boolean begins) {
+    if (begins) {
+      outages.add(outage);
+    } else {
+      outages.remove(outage);
+    }
     lookSoon();
   }
 
@@ -92,7 +109,7 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
   @Override
   public void loaded(StateAt<ClusterState> current) {
     boolean owned = current.state().facts().ownership() == Ownership.ACTIVE;
-    if ((owned && !paused) == servers.isEmpty()) {
+    if ((owned && outages.isEmpty()) == servers.isEmpty()) {
       lookSoon();
     }
   }
@@ -114,6 +131,7 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
     if (closed) {
       return;
     }
+    boolean paused = !outages.isEmpty();
     if (isOwned() && !paused && servers.size() < addresses.size()) {
       try {
         open();
@@ -129,8 +147,20 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
       LOG.info("Baton no longer controls the cluster: closing the Slurm ports");
       drain();
     } else if (paused) {
-      drain();
+      stopAccepting();
     }
+  }
+
+  /**
+   * A request in progress may still succeed, so it keeps its connection for as long as its client
+   * waits. The ports can open again meanwhile.
+   */
+  private synchronized void stopAccepting() {
+    for (SlurmServer server : servers) {
+      CompletionStage<Void> unused =
+          server.drain(messageTimeout.get()).thenRunAsync(server::close, executor);
+    }
+    servers.clear();
   }
 
   private synchronized void drain() {

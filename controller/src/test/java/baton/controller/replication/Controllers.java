@@ -34,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -96,13 +97,17 @@ public final class Controllers {
   }
 
   void form(String... ids) throws Exception {
+    form(id -> new Notebook(), List.of(ids));
+  }
+
+  void form(Function<String, Notebook> states, List<String> ids) throws Exception {
     for (String id : ids) {
       peers.put(id, OwnAddress.next());
     }
     for (String id : ids) {
-      start(id);
+      start(id, states.apply(id));
     }
-    await("all are in", () -> names(leaderQuietly()).size() == ids.length);
+    await("all are in", () -> names(leaderQuietly()).size() == ids.size());
   }
 
   Path data(String id) {

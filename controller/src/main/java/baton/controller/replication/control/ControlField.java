@@ -12,6 +12,12 @@ public final class ControlField {
   /** Who are you? Answered by a controller that belongs to no group yet, too. */
   public static final String PROBE = "probe";
 
+  /** From a member: can you answer clients now? */
+  public static final String CURRENT = "current";
+
+  /** In the answer to {@link #CURRENT}: the leader's name. */
+  public static final String LEADER = "leader";
+
   /** Give me a certificate. */
   public static final String JOIN = "join";
 

@@ -78,6 +78,11 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
       group.renew();
       return ControlReplies.done();
     }
+    if (operation.equals(ControlField.CURRENT) && member.isPresent() && now != null) {
+      return isClosed(now.replicator().group().view(), member, operation)
+          ? ControlReplies.refused(member.get() + " is not a member")
+          : LagWatch.answer(now.replicator());
+    }
     boolean isForwarded = member.isPresent() && !request.get(ControlField.FORWARDED).isEmpty();
     if (operation.startsWith(ControlField.OF_MACHINE) && !isForwarded) {
       return ControlReplies.refused("this request must be authenticated with a machine key");
@@ -153,7 +158,8 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
           ? leaderless(request, view)
           : forward(view.leader().get(), member, request, token);
     }
-    if (!isCurrentLeader(now.replicator())) {
+    // What a leader says that others have deposed meanwhile would be wrong.
+    if (!isCurrent(now.replicator(), PROVE_WITHIN)) {
       return leaderless(request, view);
     }
     if (group.identity().authority().isChanging()
@@ -188,13 +194,13 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
         : ControlReplies.leaderless();
   }
 
-  /** What a leader says that others have deposed meanwhile would be wrong. */
-  private boolean isCurrentLeader(Replicator<?, ?, ?> replicator) {
+  /** Whether the state here becomes current in time. Blocks. */
+  static boolean isCurrent(Replicator<?, ?, ?> replicator, Duration within) {
     try {
       return replicator
-          .awaitCurrent(PROVE_WITHIN)
+          .awaitCurrent(within)
           .toCompletableFuture()
-          .get(2 * PROVE_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+          .get(2 * within.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
