@@ -468,7 +468,7 @@ public final class Controller implements AutoCloseable {
             SlurmServer.bind(loops, address, withTokens, limits, handlers, Optional.of(http));
     ports =
         new ServicePorts(
-            addresses(), binding, log, opening, () -> configuration.conf().messageTimeout());
+            addresses(), binding, log::state, opening, () -> configuration.conf().messageTimeout());
     toClose.push(ports);
     ports.begin();
     if (ports.servers().isEmpty()) {

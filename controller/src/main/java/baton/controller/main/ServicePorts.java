@@ -1,7 +1,6 @@
 package baton.controller.main;
 
 import baton.controller.apply.change.Delta;
-import baton.controller.journal.ReplicatorLog;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Ownership;
 import baton.controller.replication.state.StateAt;
@@ -50,7 +49,7 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
 
   private final List<InetSocketAddress> addresses;
   private final Binding binding;
-  private final ReplicatorLog log;
+  private final Supplier<ClusterState> state;
   private final ExecutorService executor;
   private final List<SlurmServer> servers = new CopyOnWriteArrayList<>();
   private final Supplier<Duration> messageTimeout;
@@ -60,18 +59,18 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
   ServicePorts(
       List<InetSocketAddress> addresses,
       Binding binding,
-      ReplicatorLog log,
+      Supplier<ClusterState> state,
       ExecutorService executor,
       Supplier<Duration> messageTimeout) {
     this.addresses = addresses;
     this.binding = binding;
-    this.log = log;
+    this.state = state;
     this.executor = executor;
     this.messageTimeout = messageTimeout;
   }
 
   private boolean isOwned() {
-    return log.state().facts().ownership() == Ownership.ACTIVE;
+    return state.get().facts().ownership() == Ownership.ACTIVE;
   }
 
   /** Keeps them closed during an outage, so that clients and nodes go on to the next controller. */
@@ -153,12 +152,15 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
 
   /**
    * A request in progress may still succeed, so it keeps its connection for as long as its client
-   * waits. The ports can open again meanwhile.
+   * waits. The close comes only then, because a drain does not wait for HTTP. The ports can open
+   * again meanwhile.
    */
   private synchronized void stopAccepting() {
+    Duration patience = messageTimeout.get();
     for (SlurmServer server : servers) {
-      CompletionStage<Void> unused =
-          server.drain(messageTimeout.get()).thenRunAsync(server::close, executor);
+      CompletionStage<Void> unused = server.drain(patience);
+      CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS, executor)
+          .execute(server::close);
     }
     servers.clear();
   }
