@@ -198,6 +198,11 @@ public final class SlurmConf {
     return controllers;
   }
 
+  /** How many addresses clients and nodes try. SlurmctldAddr replaces all of SlurmctldHost. */
+  public int controllerAddressCount() {
+    return values().set("SlurmctldAddr") == null ? controllers.size() : 1;
+  }
+
   /** SlurmctldPort, the first of a range. */
   public int slurmctldPort() {
     return controllerPorts.first();

@@ -543,15 +543,13 @@ public final class Controller implements AutoCloseable {
             () -> membership.ifPresent(ControllerGroup::handOver));
   }
 
-  /** Clients that know no other controller had better wait here. */
   private void watchLag(ControllerGroup member) {
+    member.tellOfPorts(() -> !ports.servers().isEmpty());
     LagWatch watch =
         new LagWatch(
             member,
-            lags ->
-                ports.pause(
-                    ServicePorts.Outage.LAG,
-                    lags && configuration.conf().controllers().size() > 1));
+            () -> configuration.conf().controllerAddressCount(),
+            lags -> ports.pause(ServicePorts.Outage.LAG, lags));
     toClose.push(watch);
     watch.start();
   }

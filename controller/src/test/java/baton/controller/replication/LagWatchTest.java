@@ -8,6 +8,7 @@ import baton.controller.replication.membership.LagWatch;
 import baton.controller.replication.proposal.CommitOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ final class LagWatchTest {
     group = new Controllers(directory, Controllers.CALM_ELECTION_MILLIS);
     IDS.forEach(id -> applying.put(id, new HeldDisk()));
     group.form(id -> new Notebook(() -> applying.get(id).accept(0)), IDS);
+    for (String id : IDS) {
+      group.member(id).group().tellOfPorts(() -> true);
+    }
     group.append();
     group.awaitSame();
   }
@@ -51,13 +55,41 @@ final class LagWatchTest {
     String follower = group.follower();
     List<Boolean> told = new CopyOnWriteArrayList<>();
     hold(List.of(follower));
-    try (LagWatch watch = new LagWatch(group.member(follower).group(), told::add)) {
+    try (LagWatch watch = new LagWatch(group.member(follower).group(), IDS::size, told::add)) {
       watch.start();
       group.await("it lags", () -> !told.isEmpty());
       applying.get(follower).release();
       group.await("it has caught up", () -> told.size() > 1);
     }
     assertEquals(List.of(true, false), told.subList(0, 2));
+  }
+
+  @Test
+  void aFollowerStaysIfClientsKnowOneAddress() throws Exception {
+    String follower = group.follower();
+    hold(List.of(follower));
+    awaitLag(follower, 2);
+    assertFalse(lags(follower, 1));
+  }
+
+  @Test
+  void followersStayIfClientsMayNotKnowTheOnlyMemberThatServes() throws Exception {
+    List<String> followers = new ArrayList<>(IDS);
+    followers.remove(group.leader());
+    hold(followers);
+    awaitLag(followers.get(0), IDS.size());
+    assertFalse(lags(followers.get(0), 2));
+  }
+
+  @Test
+  void aFollowerStaysIfThePortsOfTheOthersAreClosed() throws Exception {
+    String follower = group.follower();
+    hold(List.of(follower));
+    awaitLag(follower, IDS.size());
+    for (String id : IDS) {
+      group.member(id).group().tellOfPorts(() -> id.equals(follower));
+    }
+    assertFalse(lags(follower));
   }
 
   @Test
@@ -96,12 +128,23 @@ final class LagWatchTest {
     group.await("they wait", () -> ids.stream().map(applying::get).allMatch(HeldDisk::isWaitedFor));
   }
 
+  /** On a busy machine the others may answer too late at first. */
+  private void awaitLag(String id, int addresses) throws Exception {
+    try (LagWatch watch = new LagWatch(group.member(id).group(), () -> addresses, lags -> {})) {
+      group.await("it lags", watch::lags);
+    }
+  }
+
   private boolean isCurrent(String id, Duration within) throws Exception {
     return Controllers.get(group.member(id).replicator().awaitCurrent(within));
   }
 
   private boolean lags(String id) throws Exception {
-    try (LagWatch watch = new LagWatch(group.member(id).group(), lags -> {})) {
+    return lags(id, IDS.size());
+  }
+
+  private boolean lags(String id, int addresses) throws Exception {
+    try (LagWatch watch = new LagWatch(group.member(id).group(), () -> addresses, lags -> {})) {
       return watch.lags();
     }
   }

@@ -8,6 +8,7 @@ import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -43,6 +44,15 @@ final class LoadedConfigurationTest {
     assertRefused(
         file + ":4: error: AuthType=auth/none: a cluster that agents manage must use munge",
         () -> LoadedConfiguration.requireMunge(LoadedConfiguration.quietly(file, Release.NEWEST)));
+  }
+
+  @Test
+  void clientsKnowOneAddressWithSlurmctldAddr() throws Exception {
+    Path file = withAuthType("auth/munge");
+    Files.writeString(file, "SlurmctldHost=ctl2\n", StandardOpenOption.APPEND);
+    assertEquals(2, LoadedConfiguration.quietly(file, Release.NEWEST).controllerAddressCount());
+    Files.writeString(file, "SlurmctldAddr=floating\n", StandardOpenOption.APPEND);
+    assertEquals(1, LoadedConfiguration.quietly(file, Release.NEWEST).controllerAddressCount());
   }
 
   private static void assertRefused(String line, Executable start) {

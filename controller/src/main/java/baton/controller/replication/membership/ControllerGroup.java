@@ -42,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -85,6 +86,7 @@ public final class ControllerGroup implements AutoCloseable {
   private volatile GroupStatus.Failover failover;
   private volatile Supplier<Map<String, String>> cluster = Map::of;
   private volatile Supplier<String> confDifference = () -> "";
+  private volatile BooleanSupplier openPorts = () -> false;
 
   /** What other members said last of their slurm.conf, by name. */
   private final Map<String, String> confDifferences = new ConcurrentHashMap<>();
@@ -601,6 +603,16 @@ public final class ControllerGroup implements AutoCloseable {
   /** Who tells that. */
   public void tellOfConfiguration(Supplier<String> difference) {
     confDifference = difference;
+  }
+
+  /** Whether this member accepts Slurm's clients now. */
+  boolean hasOpenPorts() {
+    return openPorts.getAsBoolean();
+  }
+
+  /** Who tells that. */
+  public void tellOfPorts(BooleanSupplier areOpen) {
+    openPorts = areOpen;
   }
 
   /** What the status tells of the cluster, beside the group. */

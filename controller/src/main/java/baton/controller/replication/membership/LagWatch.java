@@ -7,11 +7,13 @@ import baton.controller.replication.control.ControlMessage;
 import baton.controller.replication.control.ControlReplies;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,7 @@ public final class LagWatch implements AutoCloseable {
   private static final Duration CATCH_UP_WITHIN = Duration.ofSeconds(1);
 
   private final ControllerGroup group;
+  private final IntSupplier addresses;
   private final Consumer<Boolean> changed;
   private final ScheduledExecutorService timer = Background.timer("lag-watch");
 
@@ -38,10 +41,12 @@ public final class LagWatch implements AutoCloseable {
 
   /**
    * @param group has begun
+   * @param addresses how many addresses of controllers clients know
    * @param changed told true when this member lags, and false when that is over
    */
-  public LagWatch(ControllerGroup group, Consumer<Boolean> changed) {
+  public LagWatch(ControllerGroup group, IntSupplier addresses, Consumer<Boolean> changed) {
     this.group = group;
+    this.addresses = addresses;
     this.changed = changed;
   }
 
@@ -62,8 +67,19 @@ public final class LagWatch implements AutoCloseable {
   public boolean lags() {
     Replicator<?, ?, ?> replicator = group.running().replicator();
     return !MemberEndpoint.isCurrent(replicator, CURRENT_WITHIN)
-        && group.others().stream().anyMatch(this::servesUnderAnotherLeader)
+        && clientsFindAnother()
         && !MemberEndpoint.isCurrent(replicator, CATCH_UP_WITHIN);
+  }
+
+  /**
+   * Nothing says which members slurm.conf names. But if more members serve than it leaves out,
+   * clients know one of them.
+   */
+  private boolean clientsFindAnother() {
+    List<String> others = group.others();
+    int needed = 1 + Math.max(0, others.size() + 1 - addresses.getAsInt());
+    return needed <= others.size()
+        && others.stream().filter(this::servesUnderAnotherLeader).limit(needed).count() == needed;
   }
 
   /**
@@ -85,7 +101,11 @@ public final class LagWatch implements AutoCloseable {
   }
 
   /** The response to another member's {@link ControlField#CURRENT}. Blocks. */
-  static Map<String, String> answer(Replicator<?, ?, ?> replicator) {
+  static Map<String, String> answer(ControllerGroup group) {
+    if (!group.hasOpenPorts()) {
+      return ControlReplies.waitFor("the Slurm ports of this controller are closed");
+    }
+    Replicator<?, ?, ?> replicator = group.running().replicator();
     if (!MemberEndpoint.isCurrent(replicator, CURRENT_WITHIN)) {
       return ControlReplies.waitFor("this controller is catching up");
     }

@@ -81,7 +81,7 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
     if (operation.equals(ControlField.CURRENT) && member.isPresent() && now != null) {
       return isClosed(now.replicator().group().view(), member, operation)
           ? ControlReplies.refused(member.get() + " is not a member")
-          : LagWatch.answer(now.replicator());
+          : LagWatch.answer(group);
     }
     boolean isForwarded = member.isPresent() && !request.get(ControlField.FORWARDED).isEmpty();
     if (operation.startsWith(ControlField.OF_MACHINE) && !isForwarded) {
