@@ -24,6 +24,7 @@ import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.QosOrder;
 import baton.controller.rules.share.ShareTree;
+import baton.controller.rules.share.UncountedUsage;
 import baton.controller.rules.share.UsagePeriod;
 import baton.controller.rules.share.UsageSums;
 import baton.controller.rules.tres.JobTres;
@@ -92,7 +93,7 @@ public final class UsageCount {
         one -> {
           Job run = one.from();
           if (run != null && holds(run) && (one.ends() || one.requeues())) {
-            count(change, LastSize.of(change, run), change.now());
+            count(change, LastSize.of(change, run));
           }
         });
   }
@@ -106,7 +107,7 @@ public final class UsageCount {
         && holds(before)
         && holds(job)
         && !Objects.equals(before.resizeTime(), job.resizeTime())) {
-      count(change, before, change.now());
+      count(change, before);
     }
   }
 
@@ -144,7 +145,7 @@ public final class UsageCount {
         Job::id,
         job -> {
           if (holds(job) && !boots(change, job)) {
-            count(change, job, change.now());
+            count(change, job);
           }
         });
     rank(change);
@@ -260,15 +261,8 @@ public final class UsageCount {
   }
 
   /** Adds what a job used since usage was counted last. */
-  private static void count(Change change, Job job, Instant until) {
-    Instant last = change.facts().prioritiesAt();
-    Instant from = last == null || last.isBefore(job.startTime()) ? job.startTime() : last;
-    if (job.resizeTime() != null
-        && from.isBefore(job.resizeTime())
-        && change.follows(AccountingRule.USAGE_IS_OF_WHAT_JOBS_HAD)) {
-      from = job.resizeTime();
-    }
-    double seconds = Math.max(0, Duration.between(from, until).toSeconds());
+  private static void count(Change change, Job job) {
+    double seconds = UncountedUsage.seconds(change.facts(), job, change.now());
     double factor = QosOrder.usageFactor(change.accounting(), job.qosId());
     double faded = seconds * StrictMath.pow(perSecond(change), seconds);
     Usage each = eachSecond(change, job);

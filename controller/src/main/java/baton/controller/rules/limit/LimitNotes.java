@@ -79,7 +79,7 @@ final class LimitNotes {
       case PROMISED_MINUTES -> running.minutes().of(tres);
       case SPENT_MINUTES ->
           (qos == null ? books.past().minutes(association, tres) : books.past().minutes(qos, tres))
-              + (books.isSafe() ? running.bookedMinutes(tres) : 0);
+              + running.bookedMinutes(tres);
       case SPENT_WALL ->
           qos == null ? books.past().wallMinutes(association) : books.past().wallMinutes(qos);
       default -> running.tres().of(tres);

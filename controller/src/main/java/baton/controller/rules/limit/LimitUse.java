@@ -15,6 +15,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.share.UncountedUsage;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -24,7 +25,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * What jobs that run have of what limits count: by association and those above it, by QOS, and by
@@ -39,7 +40,10 @@ public final class LimitUse {
   private final Accounting accounting;
   private final Instant now;
 
-  /** Starts are checked in {@code apply} too, so the format decides. */
+  /** Only {@code safe} reads booked minutes. */
+  private final boolean isSafe;
+
+  /** Only priority/multifactor counts usage. {@code apply} asks too, so the format decides. */
   private final boolean countsLag;
 
   private final Map<AssociationId, RunningUsage> associations = new HashMap<>();
@@ -49,8 +53,9 @@ public final class LimitUse {
     this.state = state;
     this.accounting = state.accounting();
     this.now = now;
+    this.isSafe = AccountingSettings.enforcesSafely(state.config());
     this.countsLag =
-        AccountingSettings.enforcesSafely(state.config())
+        isSafe
             && PriorityPlugin.isMultifactor(state.config())
             && state.facts().format().atLeast(Format.V5);
   }
@@ -85,18 +90,9 @@ public final class LimitUse {
             : job.endTime();
     long seconds = end == null ? 0 : Math.max(0, Duration.between(now, end).toSeconds());
     Amounts held = Amounts.of(JobTres.held(state, job));
-    add(job, job.partition(), held, seconds, uncountedSeconds(job), nodes(allocation));
-  }
-
-  /** How long a job has run since usage was counted last. Only priority/multifactor counts it. */
-  private long uncountedSeconds(Job job) {
-    if (!countsLag || job.startTime() == null) {
-      return 0;
-    }
-    Instant since = Objects.requireNonNullElse(job.resizeTime(), job.startTime());
-    Instant counted = state.facts().prioritiesAt();
-    since = counted != null && counted.isAfter(since) ? counted : since;
-    return Math.max(0, Duration.between(since, now).toSeconds());
+    long uncounted =
+        countsLag && job.startTime() != null ? UncountedUsage.seconds(state.facts(), job, now) : 0;
+    add(job, job.partition(), held, seconds, uncounted, nodes(allocation));
   }
 
   /** The nodes by their places in the cluster's order. */
@@ -127,11 +123,16 @@ public final class LimitUse {
     Amounts left = held.timesBounded((long) (secondsLeft * factor));
     Amounts booked =
         uncounted == 0 ? left : held.timesBounded((long) ((secondsLeft + uncounted) * factor));
+    Consumer<RunningUsage> count =
+        usage -> {
+          usage.add(held, left, nodes);
+          if (isSafe) {
+            usage.book(booked);
+          }
+        };
     Association association = accounting.associations().get(job.associationId()).orElse(null);
     for (Association one = association; one != null; one = accounting.above(one)) {
-      associations
-          .computeIfAbsent(one.id(), id -> new RunningUsage())
-          .add(held, left, booked, nodes);
+      count.accept(associations.computeIfAbsent(one.id(), id -> new RunningUsage()));
     }
     Uid user = job.request().userId();
     String account = association == null ? null : association.account();
@@ -141,7 +142,7 @@ public final class LimitUse {
               new Of(one.id(), null, null),
               new Of(one.id(), user, null),
               new Of(one.id(), null, account))) {
-        qos.computeIfAbsent(each, key -> new RunningUsage()).add(held, left, booked, nodes);
+        count.accept(qos.computeIfAbsent(each, key -> new RunningUsage()));
       }
     }
   }

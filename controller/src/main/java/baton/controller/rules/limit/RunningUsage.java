@@ -9,13 +9,18 @@ public final class RunningUsage {
 
   private final Amounts tres = Amounts.none();
   private final Amounts seconds = Amounts.none();
-  private final Amounts booked = Amounts.none();
   private final BitSet nodes = new BitSet();
   private long jobs;
 
+  /** Null while nothing is booked, as it always is without {@code safe}. */
+  private Amounts booked;
+
   RunningUsage copy() {
     RunningUsage copy = new RunningUsage();
-    copy.add(tres, seconds, booked, nodes);
+    copy.add(tres, seconds, nodes);
+    if (booked != null) {
+      copy.book(booked);
+    }
     copy.jobs = jobs;
     return copy;
   }
@@ -23,17 +28,23 @@ public final class RunningUsage {
   /**
    * A job more.
    *
-   * @param secondsBooked with those that it has run since usage was counted last
    * @param itsNodes by their places in the cluster's order
    */
-  void add(Amounts held, Amounts secondsLeft, Amounts secondsBooked, BitSet itsNodes) {
+  void add(Amounts held, Amounts secondsLeft, BitSet itsNodes) {
     jobs++;
     tres.add(held);
     seconds.add(secondsLeft);
     seconds.bound();
-    booked.add(secondsBooked);
-    booked.bound();
     nodes.or(itsNodes);
+  }
+
+  /** Books a job's seconds left, and those that it has run since usage was counted last. */
+  void book(Amounts itsSeconds) {
+    if (booked == null) {
+      booked = Amounts.none();
+    }
+    booked.add(itsSeconds);
+    booked.bound();
   }
 
   public long jobs() {
@@ -69,9 +80,9 @@ public final class RunningUsage {
     return seconds.dividedBy(SECONDS_A_MINUTE);
   }
 
-  /** What they may still add to past usage, which lags by up to PriorityCalcPeriod. */
+  /** Under {@code safe}, what they may still add to past usage. Otherwise 0. */
   long bookedMinutes(long id) {
-    return booked.of(id) / SECONDS_A_MINUTE;
+    return booked == null ? 0 : booked.of(id) / SECONDS_A_MINUTE;
   }
 
   /** What they have of one resource. */
