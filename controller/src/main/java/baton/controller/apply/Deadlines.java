@@ -1,5 +1,6 @@
 package baton.controller.apply;
 
+import baton.controller.apply.accrue.AccrueTurns;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
@@ -82,6 +83,7 @@ public final class Deadlines {
     if (!command.namesJobs()) {
       part(change, "dependencies", Dependents::timePassed);
     }
+    part(change, "accrue limits", same -> AccrueTurns.timePassed(change, command));
     part(change, "priorities", Priorities::timePassed);
     part(change, "nodes", Deadlines::nodes);
     // Last, so that no job yields to one that this command ends.

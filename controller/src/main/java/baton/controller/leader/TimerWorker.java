@@ -1,6 +1,7 @@
 package baton.controller.leader;
 
 import baton.controller.apply.Deadlines;
+import baton.controller.apply.accrue.AccrueTurns;
 import baton.controller.apply.node.NodePower;
 import baton.controller.apply.node.Reboots;
 import baton.controller.apply.reservation.ReservationTimes;
@@ -187,6 +188,7 @@ public final class TimerWorker implements Worker {
     }
     boolean spent = isPerhapsDue("TRES-minute limits", () -> minutes.areSpent(state, now));
     List<JobId> due = dueJobs(state, now);
+    attempt("accrue limits", () -> due.addAll(AccrueTurns.findDue(state, now)));
     boolean concernsOthers =
         isStepDue(state, now)
             || isPerhapsDue("dependencies", () -> Deadlines.isDependencyDue(state, now));

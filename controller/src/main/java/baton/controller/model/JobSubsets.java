@@ -17,6 +17,7 @@ import java.util.function.Predicate;
  *
  * @param pending those that wait
  * @param planned those of them for which backfill keeps nodes
+ * @param unaged those of them that have an eligible time and no hold, but accrue no age
  * @param timed those for which something may fall due: all but those that wait without a deadline
  * @param unfit those that wait for nodes of a kind that the cluster lacks
  * @param cron those of crontabs
@@ -29,6 +30,7 @@ import java.util.function.Predicate;
 public record JobSubsets(
     SortedTable<JobId, Job> pending,
     SortedTable<JobId, Job> planned,
+    SortedTable<JobId, Job> unaged,
     SortedTable<JobId, Job> timed,
     SortedTable<JobId, Job> unfit,
     SortedTable<JobId, Job> cron,
@@ -46,6 +48,7 @@ public record JobSubsets(
     return new JobSubsets(
         those(jobs, JobSubsets::waits),
         those(jobs, JobSubsets::isPlanned),
+        those(jobs, JobSubsets::isUnaged),
         those(jobs, JobSubsets::isTimed),
         those(jobs, JobSubsets::isUnfit),
         those(jobs, JobSubsets::isOfCron),
@@ -60,6 +63,7 @@ public record JobSubsets(
     return new JobSubsets(
         replace(pending, old, next, JobSubsets::waits),
         replace(planned, old, next, JobSubsets::isPlanned),
+        replace(unaged, old, next, JobSubsets::isUnaged),
         replace(timed, old, next, JobSubsets::isTimed),
         replace(unfit, old, next, JobSubsets::isUnfit),
         replace(cron, old, next, JobSubsets::isOfCron),
@@ -93,6 +97,13 @@ public record JobSubsets(
 
   private static boolean isPlanned(Job job) {
     return waits(job) && job.expectedNodes() != null;
+  }
+
+  public static boolean isUnaged(Job job) {
+    return waits(job)
+        && job.accrueTime() == null
+        && job.priority() != 0
+        && job.eligibleTime() != null;
   }
 
   private static boolean isTimed(Job job) {

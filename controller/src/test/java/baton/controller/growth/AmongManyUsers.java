@@ -3,7 +3,9 @@ package baton.controller.growth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.accrue.AccrueTurns;
 import baton.controller.command.AccountingChanged;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.fault.Failures;
@@ -58,6 +60,21 @@ final class AmongManyUsers {
               }
               cluster.pass(3600);
               return Events.command(cluster, TimePassed.builder().time(cluster.now()).build());
+            }),
+        Event.ofOne(
+            "one of many waiting jobs gets its turn to age",
+            size -> {
+              Fixture cluster = cluster(size, 1);
+              JobId ageing = cluster.accepted(Fixture.batch());
+              for (int i = 0; i < size; i++) {
+                cluster.apply(submission(cluster, ALICE + i));
+              }
+              TimePassed.Builder passed = TimePassed.builder().time(cluster.now()).limitsHold(true);
+              cluster.apply(passed.build());
+              cluster.update(ageing, JobChanges.builder().priority(0));
+              List<JobId> due = AccrueTurns.findDue(cluster.state(), cluster.now());
+              assertEquals(1, due.size());
+              return Events.command(cluster, passed.namesJobs(true).dueJobs(due).build());
             }),
         Event.ofOne("one part of a long list of associations is taken over", AmongManyUsers::part),
         Event.ofAll("scontrol show assoc_mgr of users who are named", AmongManyUsers::shown),

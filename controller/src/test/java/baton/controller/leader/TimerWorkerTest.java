@@ -27,6 +27,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -109,6 +111,20 @@ final class TimerWorkerTest {
                 .build());
     assertFalse(after(10).stream().anyMatch(TimePassed.class::isInstance));
     assertTrue(after(10).stream().anyMatch(TimePassed.class::isInstance));
+  }
+
+  @Test
+  void theTimerNamesTheJobWhoseTurnToAgeHasCome() {
+    Fixture cluster = new LimitedCluster().qos(one -> one.groupJobsAccrue(1)).cluster;
+    List<JobId> jobs =
+        Stream.generate(() -> cluster.accepted(Fixture.batch().minNodes(2).minCpus(8)))
+            .limit(3)
+            .toList();
+    cluster.schedule();
+    time.pass(Duration.between(time.now(), cluster.now()).abs());
+    log.show(state -> cluster.state());
+    List<Command> commands = after(60);
+    assertEquals(List.of(jobs.get(1)), ((TimePassed) commands.get(commands.size() - 1)).dueJobs());
   }
 
   @Test

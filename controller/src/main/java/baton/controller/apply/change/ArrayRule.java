@@ -13,10 +13,7 @@ public enum ArrayRule implements FormatRule {
   /** From 25.11, an array's record becomes its last task only when that task is taken. */
   LAST_TASKS_STAY_IN_ARRAYS(Format.V5),
 
-  /**
-   * Under an accrue limit, the tasks of an array that have room get records and age at once. Their
-   * number is bounded, also in the periodic pass.
-   */
+  /** Under an accrue limit, the tasks of an array that have room get records and age at once. */
   ARRAYS_ACCRUE_BY_TASK(Format.V5),
 
   /** Ten pending tasks of an array with a burst buffer have records ({@code StagedTasks}). */

@@ -230,6 +230,9 @@ public enum JobRule implements FormatRule {
    */
   ACCRUAL_FOLLOWS_LIMITS(Format.V5),
 
+  /** Free room under an accrue limit goes to the oldest job at once ({@code AccrueTurns}). */
+  FREE_ACCRUE_ROOM_IS_REUSED(Format.V5),
+
   /** PrologSlurmctld and EpilogSlurmctld are told the QOS, and the reservation that a job got. */
   SCRIPTS_KNOW_QOS_AND_RESERVATION(Format.V5),
 

@@ -1,5 +1,6 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;

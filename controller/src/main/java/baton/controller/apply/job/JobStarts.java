@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.StoredCounts;
+import baton.controller.apply.accrue.AccrueTurns;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
@@ -324,7 +325,7 @@ public final class JobStarts {
     if (eligible && (job.eligibleTime() == null || isLetGo)) {
       next.eligibleTime(change.now());
     }
-    if (eligible && job.accrueTime() == null) {
+    if (eligible && job.accrueTime() == null && !AccrueTurns.isQueued(change, job)) {
       next.accrueTime(change.now());
     }
     if ((wait.reason() == JobReason.INVALID_QOS || wait.reason() == JobReason.INVALID_ACCOUNT)

@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.UsageCount;
+import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
@@ -69,7 +70,7 @@ public final class Priorities {
 
   public static void computeAnew(Change change) {
     UsageCount.timePassed(change);
-    AgeAccrual.timePassed(change);
+    AgeAccrual.periodPassed(change);
     change.put(change.facts().toBuilder().prioritiesAt(change.now()));
     weigh(change);
   }

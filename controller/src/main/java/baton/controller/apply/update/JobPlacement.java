@@ -1,9 +1,9 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.accounting.StoredCounts;
+import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobUpdateRule;
-import baton.controller.apply.job.AgeAccrual;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.NextRun;
 import baton.controller.apply.submission.FeatureCheck;

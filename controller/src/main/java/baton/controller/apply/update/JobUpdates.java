@@ -1,11 +1,11 @@
 package baton.controller.apply.update;
 
+import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.job.AgeAccrual;
 import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.job.Priorities;
 import baton.controller.command.JobChanges;

@@ -54,6 +54,13 @@ public final class AccrueLimits {
     this.on = AccountingSettings.enforcesLimits(state.config());
   }
 
+  /** For a state that stays as it is: only {@link #add} takes room. */
+  public static AccrueLimits counted(ClusterState state) {
+    AccrueLimits limits = new AccrueLimits(() -> state);
+    limits.count(state.index().ageing());
+    return limits;
+  }
+
   /** Of one job: the tightest limit, and what it leaves. */
   private final class Room {
     private long limit = Long.MAX_VALUE;
@@ -122,10 +129,14 @@ public final class AccrueLimits {
     JobSums ageing = current.get().index().ageing();
     questions++;
     if (!isCounted && questions > ageing.own().size()) {
-      ageing.own().entries().forEach(one -> add(one.getKey(), one.getValue()));
-      isCounted = true;
+      count(ageing);
     }
     return isCounted;
+  }
+
+  private void count(JobSums ageing) {
+    ageing.own().entries().forEach(one -> add(one.getKey(), one.getValue()));
+    isCounted = true;
   }
 
   private long ageing(OfQos kind) {

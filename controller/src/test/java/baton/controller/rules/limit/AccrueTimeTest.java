@@ -4,16 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.accrue.AccrueTurns;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -85,7 +88,7 @@ class AccrueTimeTest {
     assertNull(cluster.job(deferred).accrueTime());
     cluster.schedule();
     cluster.pass(601);
-    cluster.schedule();
+    tick(cluster);
     assertEquals(cluster.now(), cluster.job(deferred).accrueTime());
   }
 
@@ -143,15 +146,84 @@ class AccrueTimeTest {
   }
 
   @Test
-  void eachPeriodGivesRecordsToFewMoreTasksOfALargeArray() {
+  void eachSecondGivesRecordsToFewMoreTasksOfALargeArray() {
     Fixture cluster = withLargeArrays(2500);
-    cluster.configure(config -> config.priorityType("priority/multifactor"));
     JobId array = cluster.accepted(Fixture.batch().arrayIndexes("1-100000"));
     for (int ageing : List.of(2000, 2500, 2500)) {
-      cluster.pass(600);
-      cluster.apply(TimePassed.builder().time(cluster.now()).build());
+      tick(cluster);
       assertEquals(ageing, ageingIn(cluster, array));
     }
+  }
+
+  @Test
+  void largeArraysShareTheBoundOnNewRecordsAndTakeTurns() {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    cluster.configure(config -> config.maxJobCount(200_000).maxArraySize(200_000));
+    limited.qos(one -> one.groupJobsAccrue(1));
+    cluster.accepted(Fixture.batch());
+    List<JobId> arrays =
+        Stream.generate(() -> cluster.accepted(Fixture.batch().arrayIndexes("1-9000")))
+            .limit(3)
+            .toList();
+    limited.qos(one -> one.groupJobsAccrue(8000));
+    for (int second = 1; second <= 3; second++) {
+      tick(cluster);
+      assertEquals(4 + 1000 * second, cluster.state().jobs().size());
+    }
+    arrays.forEach(array -> assertEquals(1000, ageingIn(cluster, array)));
+  }
+
+  @Test
+  void oneCommandGivesTurnsToFewOfManyJobs() {
+    LimitedCluster limited = new LimitedCluster().alice(one -> one.maxJobsAccrue(1));
+    Fixture cluster = limited.cluster;
+    for (int i = 0; i < 1006; i++) {
+      cluster.accepted(Fixture.batch());
+    }
+    limited.alice(one -> one.maxJobsAccrue(2000));
+    assertEquals(List.of(1000, 5, 0), Stream.generate(() -> tick(cluster)).limit(3).toList());
+  }
+
+  @Test
+  void theRoomThatAStartFreesGoesToTheOldestJob() {
+    Fixture cluster = new LimitedCluster().alice(one -> one.maxJobsAccrue(1)).cluster;
+    cluster.accepted(onAllNodes());
+    JobId oldest = cluster.accepted(onAllNodes().arrayIndexes("1-3"));
+    JobId younger = cluster.accepted(onAllNodes());
+    assertEquals(0, tick(cluster));
+    cluster.schedule();
+    assertEquals(1, tick(cluster));
+    assertEquals(1, ageingIn(cluster, oldest));
+    assertNull(cluster.job(younger).accrueTime());
+    assertEquals(0, tick(cluster));
+  }
+
+  @Test
+  void aNewReasonDoesNotLetAJobTakeTheTurnOfAnOlderOne() {
+    Fixture cluster = new LimitedCluster().alice(one -> one.maxJobsAccrue(1)).cluster;
+    cluster.accepted(onAllNodes());
+    cluster.schedule();
+    JobId ageing = cluster.accepted(onAllNodes());
+    JobId oldest = cluster.accepted(onAllNodes());
+    cluster.schedule();
+    JobId younger = cluster.accepted(onAllNodes());
+    cluster.update(ageing, JobChanges.builder().beginTime(cluster.now().plusSeconds(600)));
+    cluster.schedule();
+    assertNull(cluster.job(younger).accrueTime());
+    tick(cluster);
+    assertEquals(cluster.now(), cluster.job(oldest).accrueTime());
+  }
+
+  @Test
+  void aReleasedJobWithAnOpenDependencyGetsNoTurn() {
+    Fixture cluster = new LimitedCluster().alice(one -> one.maxJobsAccrue(9)).cluster;
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId job = cluster.accepted(Fixture.batch());
+    cluster.update(job, JobChanges.builder().priority(0));
+    cluster.update(job, JobChanges.builder().dependency("afterok:" + first));
+    cluster.update(job, JobChanges.builder().priority(NoVal.INFINITE));
+    assertEquals(0, tick(cluster));
   }
 
   @Test
@@ -185,6 +257,18 @@ class AccrueTimeTest {
     }
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(after).state());
+  }
+
+  /** A second of the leader's timer. Returns how many jobs it names. */
+  private static int tick(Fixture cluster) {
+    cluster.pass(1);
+    List<JobId> due = AccrueTurns.findDue(cluster.state(), cluster.now());
+    cluster.apply(TimePassed.builder().time(cluster.now()).namesJobs(true).dueJobs(due).build());
+    return due.size();
+  }
+
+  private static JobRequest.Builder onAllNodes() {
+    return Fixture.batch().minNodes(2).minCpus(8);
   }
 
   private static Fixture withLargeArrays(int room) {

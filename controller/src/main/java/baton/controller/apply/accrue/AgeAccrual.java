@@ -1,11 +1,14 @@
-package baton.controller.apply.job;
+package baton.controller.apply.accrue;
 
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobSubsets;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.job.JobArrays;
@@ -20,14 +23,14 @@ import java.util.stream.Stream;
 
 /** Which waiting jobs become more urgent with age, where limits let only some. */
 public final class AgeAccrual {
-  private static final String TASK = "updating the accrue time of job";
+  static final String TASK = "updating the accrue time of job";
 
   /**
    * New records that one command may get for tasks that age. Each costs time in apply and repeats
-   * the array's texts in snapshots, and the limits on a submission assume no more than this. The
-   * periodic pass allows each array as many, or one large array would keep all others from ageing.
+   * the array's texts in snapshots, and the limits on a submission assume no more than this. {@link
+   * AccrueTurns} may make as many before the follow-up.
    */
-  private static final int MOST_NEW_RECORDS = 1000;
+  static final int MOST_NEW_RECORDS = 1000;
 
   private AgeAccrual() {}
 
@@ -35,7 +38,7 @@ public final class AgeAccrual {
    * After each command: a job that would age from now on waits for its turn if there are enough.
    */
   public static void update(Change change) {
-    if (!areLimited(change)) {
+    if (!areLimited(change.state())) {
       return;
     }
     AccrueLimits limits = new AccrueLimits(change::state);
@@ -94,10 +97,7 @@ public final class AgeAccrual {
     return isKept ? job.accrueTime() : otherwise;
   }
 
-  /**
-   * The accrue time after a new begin time. A job that may still start keeps its turn, because its
-   * reason may not change, and it would then not age until the next PriorityCalcPeriod.
-   */
+  /** The accrue time after a new begin time. A job that may still start keeps its turn. */
   public static Instant afterNewBegin(Change change, Job job, Instant begin) {
     boolean goesOn =
         ages(job)
@@ -110,7 +110,9 @@ public final class AgeAccrual {
 
   /** A moved job waits for its turn again. It could otherwise gain age where no limit applies. */
   public static void resetIfMoved(Change change, Job before, Job.Builder next) {
-    if (!ages(before) || !areLimited(change) || !change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {
+    if (!ages(before)
+        || !areLimited(change.state())
+        || !change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {
       return;
     }
     Job job = next.build();
@@ -128,37 +130,42 @@ public final class AgeAccrual {
   }
 
   /** Under PriorityFlags=ACCRUE_ALWAYS these limits do not count. */
-  private static boolean areLimited(Change change) {
-    return change.follows(AccountingRule.SLURMDBD_IS_TOLD)
-        && AccountingSettings.enforcesLimits(change.config())
-        && !(PriorityPlugin.isMultifactor(change.config())
-            && Multifactor.accruesAlways(change.config()));
+  static boolean areLimited(ClusterState state) {
+    ClusterConfig config = state.config();
+    return AccountingRule.SLURMDBD_IS_TOLD.holdsIn(state)
+        && AccountingSettings.enforcesLimits(config)
+        && !(PriorityPlugin.isMultifactor(config) && Multifactor.accruesAlways(config));
   }
 
-  /** Jobs that waited for their turn, the oldest first. */
-  static void timePassed(Change change) {
-    if (!areLimited(change)) {
+  /** Before {@link AccrueTurns}, jobs got their turn every PriorityCalcPeriod, by id. */
+  public static void periodPassed(Change change) {
+    if (change.follows(JobRule.FREE_ACCRUE_ROOM_IS_REUSED) || !areLimited(change.state())) {
       return;
     }
     AccrueLimits limits = new AccrueLimits(change::state);
     change.each(
-        TASK, List.copyOf(change.jobs().values()), Job::id, job -> timePassed(change, limits, job));
+        TASK,
+        List.copyOf(change.jobs().values()),
+        Job::id,
+        job -> {
+          if (lacksAge(job, change.now())) {
+            giveRoom(change, limits, job, Integer.MAX_VALUE);
+          }
+        });
   }
 
-  private static void timePassed(Change change, AccrueLimits limits, Job job) {
-    boolean waits =
-        JobLifecycle.isPending(job)
-            && job.accrueTime() == null
-            && job.priority() != 0
-            && job.eligibleTime() != null
-            && !job.eligibleTime().isAfter(change.now());
-    long room = waits ? limits.room(job) : 0;
+  static boolean lacksAge(Job job, Instant now) {
+    return JobSubsets.isUnaged(job) && !job.eligibleTime().isAfter(now);
+  }
+
+  /** Lets a job age if it has room, or else as many tasks as have room and a spare record. */
+  static void giveRoom(Change change, AccrueLimits limits, Job job, int spareRecords) {
+    long room = limits.room(job);
     if (room >= JobArrays.jobCount(job)) {
       change.put(job.toBuilder().accrueTime(change.now()));
       limits.add(job, JobArrays.jobCount(job));
-    } else if (room > 0) {
-      boolean isBounded = change.follows(ArrayRule.ARRAYS_ACCRUE_BY_TASK);
-      splitOff(change, limits, job, isBounded ? Math.min(room, MOST_NEW_RECORDS) : room);
+    } else if (room > 0 && spareRecords > 0) {
+      splitOff(change, limits, job, Math.min(room, spareRecords));
     }
   }
 

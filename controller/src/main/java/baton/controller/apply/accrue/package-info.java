@@ -1,0 +1,2 @@
+/** Decides which pending jobs accrue age under GrpJobsAccrue and MaxJobsAccrue. */
+package baton.controller.apply.accrue;
