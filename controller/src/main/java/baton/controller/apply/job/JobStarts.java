@@ -318,7 +318,9 @@ public final class JobStarts {
       next.priority(Priorities.now(change, next.build()));
     }
     if (wait.reason() == JobReason.BAD_CONSTRAINTS && BadConstraintsHold.is(change, job)) {
-      next.priority(0);
+      // The held job goes on showing the CPUs with which it failed.
+      Partition only = change.partition(job.partition());
+      next.priority(0).request(PartitionMemory.in(change.state(), only, job.request()));
     }
     StoredCounts.waits(change, next);
     boolean isLetGo = wasThrottled(change, job) && wait.reason() != JobReason.ARRAY_TASK_LIMIT;

@@ -85,7 +85,7 @@ final class TrialSelection implements FirstAttempt.Selection {
       return Verdict.refused(result.error(), trial.text);
     }
     if (trial.hasFoundNodes && !trial.hasSkippedLimit(job, result.partition())) {
-      StoredCounts.tried(change, job);
+      countNodes(change, job, result.isBarred());
       if (job.request().nodeSwitches() > 0) {
         job.switchWaitStart(change.now());
       }
@@ -96,6 +96,17 @@ final class TrialSelection implements FirstAttempt.Selection {
     return result.error() == SlurmError.SLURM_SUCCESS && job.request().batch()
         ? queued.sorting()
         : queued;
+  }
+
+  /** Counts for the request that was tried, and leaves the stored one as it is. */
+  private static void countNodes(Change change, Job.Builder job, boolean isBarred) {
+    JobRequest stored = job.request();
+    if (isBarred) {
+      job.request(
+          PartitionMemory.whileBarred(change.state(), change.partition(job.partition()), stored));
+    }
+    StoredCounts.tried(change, job);
+    job.request(stored);
   }
 
   /** For most batch jobs, limits matter only if they avert a refusal. Checking them is costly. */

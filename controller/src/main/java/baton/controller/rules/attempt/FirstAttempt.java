@@ -8,6 +8,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
@@ -197,7 +198,7 @@ public final class FirstAttempt {
   }
 
   private SlurmError answer(Turn turn, JobReason bar, boolean mayStart) {
-    Job job = turn.job();
+    Job job = bar == null ? turn.job() : whileBarred(turn.job(), turn.partition());
     if (selection.isAtLimit(job, turn.partition())) {
       return SlurmError.ESLURM_ACCOUNTING_POLICY;
     }
@@ -210,5 +211,11 @@ public final class FirstAttempt {
     }
     SlurmError error = selection.select(job, turn.partition(), mayStart && bar == null);
     return error == FITS && bar == JobReason.PARTITION_DOWN ? DOWN : error;
+  }
+
+  private Job whileBarred(Job job, Partition partition) {
+    return job.toBuilder()
+        .request(PartitionMemory.whileBarred(state, partition, job.request()))
+        .build();
   }
 }

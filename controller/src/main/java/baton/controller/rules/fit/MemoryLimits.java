@@ -61,10 +61,9 @@ public final class MemoryLimits {
       JobRequest stored, Partition partition, ClusterState state) {
     ClusterConfig config = state.config();
     boolean current = state.facts().format().atLeast(Format.V5);
-    // A partition's MaxMemPerCPU=0 lifts the cluster's limit; its MaxMemPerNode=0 says nothing.
-    boolean own = partition.maxMemoryMiB() != 0 || (current && partition.maxMemoryPerCpu());
-    long limitMiB = own ? partition.maxMemoryMiB() : config.maxMemoryMiB();
-    boolean perCpu = own ? partition.maxMemoryPerCpu() : config.maxMemoryPerCpu();
+    long limitMiB = limitMiB(state, partition);
+    boolean perCpu =
+        hasOwnLimit(state, partition) ? partition.maxMemoryPerCpu() : config.maxMemoryPerCpu();
     if (perCpu && stored.originalSize() != null && stored.originalSize().limitMiB() == limitMiB) {
       return Optional.of(stored);
     }
@@ -102,6 +101,22 @@ public final class MemoryLimits {
     }
     long wanted = limits.ofNode() * (request.memoryPerCpu() ? limits.cpusOfNode() : 1);
     return wanted <= limitMiB ? Optional.of(request) : Optional.empty();
+  }
+
+  /** The original request, marked so that {@link #within} adds no CPUs in this partition. */
+  static JobRequest exempt(JobRequest stored, Partition partition, ClusterState state) {
+    JobRequest original = OriginalRequest.of(stored);
+    return OriginalRequest.keptIn(original, original, limitMiB(state, partition));
+  }
+
+  private static long limitMiB(ClusterState state, Partition partition) {
+    return hasOwnLimit(state, partition) ? partition.maxMemoryMiB() : state.config().maxMemoryMiB();
+  }
+
+  /** A partition's MaxMemPerCPU=0 lifts the cluster's limit; its MaxMemPerNode=0 says nothing. */
+  private static boolean hasOwnLimit(ClusterState state, Partition partition) {
+    return partition.maxMemoryMiB() != 0
+        || (partition.maxMemoryPerCpu() && state.facts().format().atLeast(Format.V5));
   }
 
   /** UNLIMITED has all bits set; on the wire the top one is taken for "per CPU". */

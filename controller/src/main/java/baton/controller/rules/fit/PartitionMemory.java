@@ -26,6 +26,17 @@ public final class PartitionMemory {
     return MemoryLimits.within(asked, partition, state).orElse(asked);
   }
 
+  /**
+   * For the trial of a job that the partition's limits or state keep waiting. MaxMemPerCPU adds no
+   * CPUs to such a job, so {@link #in} leaves the result as it is. It must not be stored.
+   */
+  public static JobRequest whileBarred(
+      ClusterState state, Partition partition, JobRequest request) {
+    return isSettled(state, request)
+        ? request
+        : MemoryLimits.exempt(withDefault(state, partition, request), partition, state);
+  }
+
   /** With the default memory there if it names none. */
   public static JobRequest withDefault(
       ClusterState state, Partition partition, JobRequest request) {
