@@ -9,6 +9,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
@@ -19,12 +20,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A job has CPUs for its tasks, also where its GPUs bring fewer. */
 class GresQuotaTest {
   private final Fixture cluster = Fixture.withNodes(2);
+  private int threads = 1;
 
-  private static NodeDefinition defined(NodeName name) {
+  private NodeDefinition defined(NodeName name) {
     return NodeDefinition.builder()
         .name(name)
         .cpus(8)
-        .coresPerSocket(8)
+        .coresPerSocket(8 / threads)
+        .threadsPerCore(threads)
         .realMemoryMiB(4000)
         .gres("gpu:4")
         .build();
@@ -37,7 +40,7 @@ class GresQuotaTest {
 
   private List<Integer> cpus(String release, String cpusPerGpu, JobRequest.Builder request) {
     List<NodeName> names = List.of(NodeName.of("n1"), NodeName.of("n2"));
-    List<NodeDefinition> nodes = names.stream().map(GresQuotaTest::defined).toList();
+    List<NodeDefinition> nodes = names.stream().map(this::defined).toList();
     List<Parameter> parameters =
         List.of(
             Parameter.builder().name("GresTypes").value("gpu").build(),
@@ -46,7 +49,14 @@ class GresQuotaTest {
     List<GresLine> gpus =
         List.of(GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build());
     for (NodeName name : names) {
-      cluster.register(name, told -> told.cpus(8).coresPerSocket(8).realMemoryMiB(4000).gres(gpus));
+      cluster.register(
+          name,
+          told ->
+              told.cpus(8)
+                  .coresPerSocket(8 / threads)
+                  .threadsPerCore(threads)
+                  .realMemoryMiB(4000)
+                  .gres(gpus));
     }
     JobId id = cluster.accepted(request);
     cluster.schedule();
@@ -99,6 +109,16 @@ class GresQuotaTest {
     JobRequest.Builder request =
         Fixture.batch().tresPerNode("gres:gpu:2").taskCount(4).overcommit(true);
     assertEquals(List.of(cpus), cpus(release, request));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 2", "24.11, 1", "26.05, 1"})
+  void minCpusBringsOvercommittedTasksNoSecondThreadBesideATotal(String release, int cpus) {
+    threads = 2;
+    cluster.configure(config -> config.selectTypeParameters(SelectTypeParameter.CR_CPU.bit()));
+    JobRequest.Builder request =
+        Fixture.batch().tresPerJob("gres:gpu:1").taskCount(2).minCpusPerNode(4).overcommit(true);
+    assertEquals(List.of(cpus), cpus(release, "0", request));
   }
 
   @ParameterizedTest

@@ -158,6 +158,13 @@ public final class GresOffer {
         && parts.stream().anyMatch(part -> part.need.cpusEach() > 0);
   }
 
+  /** True if a node's tasks are settled as it is taken, and the devices bring no CPUs. */
+  public boolean settlesTasks() {
+    return Behaviour.GRES_TOTALS_SETTLE_TASKS.in(rules.release())
+        && parts.stream().anyMatch(part -> part.need.perJob() > 0)
+        && parts.stream().noneMatch(part -> part.need.cpusEach() > 0);
+  }
+
   /** True if CR_ONE_TASK_PER_CORE limits the job's tasks, but not the CPUs of its devices. */
   public boolean usesAllThreads(JobRequest request) {
     return GpuDefaults.usesAllThreads(request, rules.selectParameters());

@@ -201,7 +201,7 @@ public final class Tally implements Demand<NodeOffer> {
               * NodeCapacity.usedOfCore(request, offer.node().definition());
       long left = mostCpus - reserved;
       if (cpus > left) {
-        cpus = (int) Math.max(left, Math.max(1, request.minCpusPerNode()));
+        cpus = (int) Math.max(left, runsOneTask(offer) ? 1 : Math.max(1, request.minCpusPerNode()));
         cpus = Math.max(cpus, (int) Math.min(offered, gres.cpusOfNode()));
         cpus = Math.max(cpus, Math.min(offered, hasSecondThread(offer) ? 2 : 1));
         if (offer.bringsCpus()
@@ -224,6 +224,15 @@ public final class Tally implements Demand<NodeOffer> {
     missingNodes--;
     minMissingNodes--;
     nodesLeft--;
+  }
+
+  /** Beside a total of devices, --mincpus brings overcommitted tasks no second thread. */
+  private boolean runsOneTask(NodeOffer offer) {
+    return request.overcommit()
+        && request.tresPerTask() == null
+        && NodeCapacity.cpusPerTask(request) == 1
+        && offer.gres() != null
+        && offer.gres().settlesTasks();
   }
 
   /**
