@@ -59,14 +59,23 @@ final class FreshNodes {
   }
 
   /**
-   * Replaces whole nodes where it can; the plan goes on with these nodes.
+   * Replaces nodes or cores where it can; the plan goes on with the new ones.
    *
+   * @param coreSearch selects cores as for a new reservation; null leaves reserved cores alone
    * @return null if there is nothing to replace, or nothing to replace it with
    */
-  NodeReplacement replace(Reservation one) {
-    if (!Reservations.hasWholeNodes(one) || !isReplaced(one)) {
+  NodeReplacement replace(
+      Reservation one, BiFunction<ClusterState, Reservation, List<ReservedCores>> coreSearch) {
+    if (!isReplaced(one)) {
       return null;
     }
+    if (Reservations.hasWholeNodes(one)) {
+      return replaceNodes(one);
+    }
+    return coreSearch == null ? null : moveCores(one, coreSearch);
+  }
+
+  private NodeReplacement replaceNodes(Reservation one) {
     Instant start = Reservations.span(one, nodes.now()).start();
     // before that it does not matter who uses them
     boolean idle = Reservations.has(one, ReservationFlag.REPLACE) && !start.isAfter(nodes.now());
@@ -95,15 +104,10 @@ final class FreshNodes {
         .build();
   }
 
-  /**
-   * Moves a reservation of cores away from a lost node; the plan goes on with the new cores.
-   *
-   * @param search selects cores as for a new reservation
-   * @return null if it stays
-   */
-  NodeReplacement moveCores(
+  /** Moves a reservation of cores away from a lost node. */
+  private NodeReplacement moveCores(
       Reservation one, BiFunction<ClusterState, Reservation, List<ReservedCores>> search) {
-    if (!hasCoresOfOneNode(one) || !isReplaced(one)) {
+    if (!hasCoresOfOneNode(one)) {
       return null;
     }
     ReservedCores lost = one.cores().get(0);

@@ -580,22 +580,18 @@ public final class NodePool {
     List<NodeReplacement> found = new ArrayList<>();
     FreshNodes fresh = new FreshNodes(nodes);
     for (Reservation one : nodes.snapshot().reservations().values()) {
-      Optional.ofNullable(
-              Reservations.hasWholeNodes(one)
-                  ? fresh.replace(one)
-                  : fresh.moveCores(one, coreSearch))
-          .ifPresent(found::add);
+      Optional.ofNullable(fresh.replace(one, coreSearch)).ifPresent(found::add);
     }
     return found;
   }
 
-  /** The same for the reservation of a job that was just given its place. */
+  /** The same for the reservation of a job that was just given its place. That moves no cores. */
   public List<NodeReplacement> replaceNodes(JobRequest request) {
     List<NodeReplacement> found = new ArrayList<>();
     for (String name : Reservations.namesOf(request)) {
       Reservations.find(nodes.snapshot().reservations(), name)
           .filter(one -> Reservations.has(one, ReservationFlag.REPLACE))
-          .map(one -> new FreshNodes(nodes).replace(one))
+          .map(one -> new FreshNodes(nodes).replace(one, null))
           .ifPresent(found::add);
     }
     return found;
