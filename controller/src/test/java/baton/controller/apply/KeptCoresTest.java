@@ -2,11 +2,17 @@ package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.command.JobChanges;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Parameter;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.command.UpdateJob;
 import baton.controller.model.Format;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +43,28 @@ final class KeptCoresTest {
     assertEquals(
         cpus, ConfiguredTres.ofPartition(cluster.state(), PartitionName.of("main")).cpus());
     assertEquals(cpus, ConfiguredTres.ofNode(cluster.state(), node).cpus());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"select/cons_tres, false", "select/linear, true"})
+  void anUpdateOfCoreSpecEndsSharingExceptUnderSelectLinear(String selectType, boolean shares) {
+    Fixture cluster = Fixture.withNodes(1);
+    Parameter allowed = Parameter.builder().name("AllowSpecResourcesUsage").value("YES").build();
+    cluster.configure(config -> config.selectType(selectType).parameters(List.of(allowed)));
+    JobId sharing = cluster.accepted(Fixture.batch().shareMode(ShareMode.SHARED));
+    JobId plain = cluster.accepted(Fixture.batch());
+    updateAsRoot(cluster, sharing, JobChanges.builder().coreSpecialization(1));
+    updateAsRoot(cluster, plain, JobChanges.builder().coreSpecialization(1).shareMode(ShareMode.SHARED));
+    for (JobId id : List.of(sharing, plain)) {
+      JobRequest request = cluster.job(id).request();
+      assertEquals(shares ? NoVal.NO_VAL16 : 1, request.coreSpecialization());
+      assertEquals(shares ? ShareMode.SHARED : ShareMode.ALONE, request.shareMode());
+    }
+  }
+
+  private static void updateAsRoot(Fixture cluster, JobId id, JobChanges.Builder changes) {
+    cluster.apply(
+        UpdateJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).changes(changes.build()).build());
   }
 
   /** As with slurmctld, the job is then shown with the whole socket. */

@@ -157,7 +157,6 @@ final class JobPlacement {
         : systemCores(change, caller, job, wanted, request);
   }
 
-  /** Cores are set aside for the system on nodes that are the job's alone. */
   private static SlurmError systemCores(
       Change change, Access caller, Job job, JobChanges wanted, JobRequest.Builder request) {
     boolean may =
@@ -165,14 +164,15 @@ final class JobPlacement {
             && SystemCores.mayBeAsked(change.config())
             && change.follows(JobUpdateRule.CORES_ARE_KEPT_FOR_THE_SYSTEM);
     SlurmError refusal = allowed(job, may);
-    if (refusal == null) {
-      boolean none = wanted.coreSpecialization() == NoVal.INFINITE16;
-      request.coreSpecialization(none ? NoVal.NO_VAL16 : wanted.coreSpecialization());
-      if (!none) {
-        request.shareMode(ShareMode.ALONE);
-      }
+    if (refusal != null) {
+      return refusal;
     }
-    return refusal;
+    if (wanted.coreSpecialization() == NoVal.INFINITE16) {
+      request.coreSpecialization(NoVal.NO_VAL16);
+    } else {
+      SystemCores.ask(change.config(), request, wanted.coreSpecialization());
+    }
+    return null;
   }
 
   private static SlurmError features(

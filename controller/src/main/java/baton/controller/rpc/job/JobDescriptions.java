@@ -12,7 +12,6 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.Nice;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.node.HostListFunctions;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.setting.ConfTime;
@@ -155,7 +154,7 @@ final class JobDescriptions {
         .contiguous(asked.contiguous() != NoVal.NO_VAL16 && asked.contiguous() != 0)
         .overcommit(asked.overcommit() != NoVal.NO_VAL8 && asked.overcommit() != 0)
         .openMode(asked.openMode())
-        .shareMode(needsItsNodesAlone(asked, config) ? ShareMode.ALONE : asked.shared())
+        .shareMode(reboots(asked) ? ShareMode.ALONE : asked.shared())
         .bitFlags(asked.bitFlags())
         .profile(asked.profile())
         .waitAllNodes(asked.waitAllNodes())
@@ -168,6 +167,9 @@ final class JobDescriptions {
         .nice(asked.nice() == NoVal.NO_VAL ? Nice.OFFSET : asked.nice())
         .siteFactor(
             Nice.OFFSET); // the site's to set, by a plugin or an update, and never the submitter's
+    if (asked.coreSpec() != NoVal.NO_VAL16 && SystemCores.mayBeAsked(config)) {
+      SystemCores.ask(config, request, asked.coreSpec());
+    }
   }
 
   /** How many nodes are named; 1 if none are, or no proper ones. */
@@ -205,11 +207,7 @@ final class JobDescriptions {
             asked.minCpusPerNode() == NoVal.NO_VAL16 ? 1 : Math.max(1, asked.minCpusPerNode()))
         .memoryMiB(given ? memory & ~MemoryFlag.PER_CPU : NoVal.NO_VAL64)
         .memoryPerCpu(given && (memory & MemoryFlag.PER_CPU) != 0)
-        .minTmpDiskMiB(orDefault(asked.minTemporaryDisk(), 0))
-        .coreSpecialization(
-            hasReservedCores(asked, config) && !SelectPlugin.isLinear(config)
-                ? asked.coreSpec()
-                : NoVal.NO_VAL16);
+        .minTmpDiskMiB(orDefault(asked.minTemporaryDisk(), 0));
   }
 
   /** sbatch multiplies tasks by their CPUs itself. slurmrestd leaves that to the controller. */
@@ -229,20 +227,6 @@ final class JobDescriptions {
         asked.ntasksPerCore() == NoVal.NO_VAL16
             && SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(config.selectTypeParameters());
     return one ? 1 : orUnlimited16(asked.ntasksPerCore());
-  }
-
-  /** select/linear sets no cores aside, so asking for them leaves {@code --oversubscribe} valid. */
-  private static boolean needsItsNodesAlone(JobDescription asked, ClusterConfig config) {
-    boolean sharesAnyway = asked.shared() == ShareMode.SHARED && SelectPlugin.isLinear(config);
-    return reboots(asked) || (hasReservedCores(asked, config) && !sharesAnyway);
-  }
-
-  /**
-   * Cores are set aside for the system on nodes that are the job's alone. Without
-   * AllowSpecResourcesUsage they cannot be asked for.
-   */
-  private static boolean hasReservedCores(JobDescription asked, ClusterConfig config) {
-    return asked.coreSpec() != NoVal.NO_VAL16 && SystemCores.mayBeAsked(config);
   }
 
   private static void binding(

@@ -4,6 +4,8 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeResources;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.setting.Settings;
 import baton.protocol.type.BitString;
@@ -36,6 +38,18 @@ public record SystemCores(boolean askedByJobs, boolean fromFirst) {
   /** True for a job with {@code --core-spec} or {@code --thread-spec}. */
   public static boolean areAskedBy(JobRequest request) {
     return request.coreSpecialization() != NoVal.NO_VAL16;
+  }
+
+  /**
+   * Makes a new or updated job ask for such cores, on nodes that are its alone. select/linear sets
+   * no cores aside, so it drops the count and leaves {@code --oversubscribe} valid.
+   */
+  public static void ask(ClusterConfig config, JobRequest.Builder request, int count) {
+    boolean linear = SelectPlugin.isLinear(config);
+    request.coreSpecialization(linear ? NoVal.NO_VAL16 : count);
+    if (!linear || request.shareMode() != ShareMode.SHARED) {
+      request.shareMode(ShareMode.ALONE);
+    }
   }
 
   /** The cores of a node that are not for a job; none of most. */
