@@ -15,6 +15,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.Behaviour;
 
@@ -72,10 +73,8 @@ public final class StoredCounts {
     if (job.trialNodes() != 0 && (partition == null || !NodeTrial.isAffordable(partition))) {
       return; // Baton would count among the same nodes again.
     }
-    if (job.trialNodes() != 0
-        && job.request().requiredNodes() != null
-        && new NodeTrial(change.state(), job, partition, change.now()).missesNamedNode()) {
-      return; // slurmctld gives up before it selects nodes.
+    if (partition != null && endsAtNamedNode(change, job, partition)) {
+      return;
     }
     JobRequest allowed =
         partition == null ? job.request() : NodeRanges.within(change.state(), job, partition);
@@ -95,6 +94,17 @@ public final class StoredCounts {
             () ->
                 new NodeTrial(change.state(), job, partition, change.now())
                     .selectableNodes(hasFailedToStart)));
+  }
+
+  /**
+   * slurmctld gives up before it selects nodes if a required one is unavailable. It has settled the
+   * job's sharing by then. Only a stored size records that, so a job that would show it gets one.
+   */
+  private static boolean endsAtNamedNode(Change change, Job job, Partition partition) {
+    return job.request().requiredNodes() != null
+        && NodeTrial.isAffordable(partition)
+        && (job.trialNodes() != 0 || !ShownSharing.revealsTrial(change.config(), partition))
+        && new NodeTrial(change.state(), job, partition, change.now()).missesNamedNode();
   }
 
   public static void started(Change change, Job.Builder running) {

@@ -136,6 +136,23 @@ final class TrialSizeTest {
   }
 
   @Test
+  void aNewJobHasNoTrialUntilItsRequiredNodeIsAvailable() {
+    List<NodeDefinition> nodes = List.of(node("n1", 2), node("n2", 8), node("n3", 2));
+    cluster.configure(config -> config.nodes(nodes));
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    cluster.accepted(tasks(8).requiredNodes("n2"));
+    JobId id = cluster.accepted(tasks(6).requiredNodes("n1"));
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+    assertEquals(0, cluster.job(id).trialNodes());
+    cluster.setNode(NodeName.of("n1"), NodeFlag.UNDRAIN.bit());
+    cluster.register(NodeName.of("n1"));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(id).reason());
+    assertEquals(2, cluster.job(id).trialNodes());
+  }
+
+  @Test
   void aComponentThatFitsNoNodesHasNoTrial() {
     List<NodeDefinition> nodes = List.of(node("n1", 4), node("n2", 8), node("n3", 4));
     cluster.configure(config -> config.nodes(nodes).release("26.05"));
