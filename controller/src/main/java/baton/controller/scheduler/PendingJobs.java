@@ -142,18 +142,22 @@ final class PendingJobs {
     if (!tellsReasons) {
       return null;
     }
-    boolean several = PendingJob.hasSeveralPartitions(entry.job());
-    // a lack of nodes replaces whatever the job's earlier partitions have said
     PendingReasons.Shown otherwise =
-        several && stage == Stage.TOO_FEW_NODES
-            ? reasons.of(entry, stage, null)
+        stage == Stage.BEHIND_OTHERS && hasMetLimit(entry.job())
+            ? null
             : reasons.insteadOf(entry, stage, limit);
-    if (otherwise != null || several) {
+    if (otherwise != null || PendingJob.hasSeveralPartitions(entry.job())) {
       unconfirmed
           .computeIfAbsent(entry.job().id(), id -> new ArrayList<>(1))
           .add(new Limited(entry, limit, otherwise));
     }
     return otherwise;
+  }
+
+  /** True if the job's previous turn has left its limit, which {@code Priority} never replaces. */
+  private boolean hasMetLimit(Job job) {
+    List<Limited> turns = unconfirmed.get(job.id());
+    return turns != null && turns.get(turns.size() - 1).otherwise() == null;
   }
 
   /** Writes the reason and expected start of each job to the report, after all turns. */

@@ -231,8 +231,9 @@ final class PendingReasons {
    * slurmctld checks these only when it selects nodes. Null if the limit shows in any case.
    */
   Shown insteadOf(JobQueue.Entry entry, Stage stage, JobReason limit) {
-    if (entry.job().request().partitions().size() > 1) {
-      return null;
+    if (PendingJob.hasSeveralPartitions(entry.job()) && stage != Stage.BEHIND_OTHERS) {
+      // a lack of nodes replaces whatever the job's earlier partitions have said
+      return stage == Stage.TOO_FEW_NODES ? beforeSelection(entry, stage) : null;
     }
     Shown early = beforeSelection(entry, stage);
     Job job = entry.job();

@@ -309,6 +309,30 @@ final class LimitsAndPlacesTest {
     assertEquals(JobReason.QOS_MAX_JOB_PER_USER, sbatch(job().partitions(BOTH)).reason());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "builtin, main debug, PRIORITY",
+    "builtin, main, ASSOC_MAX_CPU_PER_JOB",
+    "builtin, debug, ASSOC_MAX_CPU_PER_JOB",
+    "backfill, main debug, ASSOC_MAX_CPU_PER_JOB"
+  })
+  void jobsInFrontOfAllPartitionsHideALimitUnlessBackfillHasAPlace(
+      String scheduler, String crowded, JobReason expected) {
+    Partition main = cluster.state().config().partitions().get(0);
+    List<Partition> apart =
+        List.of(
+            main.toBuilder().members(List.of(NodeName.of("n1"))).build(),
+            Partition.builder().name(DEBUG).members(List.of(N2)).build());
+    limited.configure(config -> config.schedulerType("sched/" + scheduler).partitions(apart));
+    limited.alice(alice -> alice.maxTresPerJob(TresAmounts.of("1=3")));
+    for (String name : crowded.split(" ", -1)) {
+      JobRequest.Builder large = job().minCpus(3).partitions(List.of(PartitionName.of(name)));
+      sbatch(large);
+      assertEquals(JobReason.RESOURCES, sbatch(large).reason());
+    }
+    assertEquals(expected, sbatch(job().minCpus(4).partitions(BOTH)).reason());
+  }
+
   @Test
   void immediateReportsALimitBeforeTooFewNodes() {
     limited.qos(qos -> qos.maxTresPerUser(TresAmounts.of("1=2")));
