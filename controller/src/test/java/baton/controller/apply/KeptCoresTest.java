@@ -3,13 +3,13 @@ package baton.controller.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.command.JobChanges;
-import baton.controller.model.JobRequest;
-import baton.controller.model.Parameter;
-import baton.controller.model.flag.ShareMode;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.Format;
+import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -54,7 +54,8 @@ final class KeptCoresTest {
     JobId sharing = cluster.accepted(Fixture.batch().shareMode(ShareMode.SHARED));
     JobId plain = cluster.accepted(Fixture.batch());
     updateAsRoot(cluster, sharing, JobChanges.builder().coreSpecialization(1));
-    updateAsRoot(cluster, plain, JobChanges.builder().coreSpecialization(1).shareMode(ShareMode.SHARED));
+    updateAsRoot(
+        cluster, plain, JobChanges.builder().coreSpecialization(1).shareMode(ShareMode.SHARED));
     for (JobId id : List.of(sharing, plain)) {
       JobRequest request = cluster.job(id).request();
       assertEquals(shares ? NoVal.NO_VAL16 : 1, request.coreSpecialization());
@@ -64,7 +65,12 @@ final class KeptCoresTest {
 
   private static void updateAsRoot(Fixture cluster, JobId id, JobChanges.Builder changes) {
     cluster.apply(
-        UpdateJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).changes(changes.build()).build());
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .changes(changes.build())
+            .build());
   }
 
   /** As with slurmctld, the job is then shown with the whole socket. */

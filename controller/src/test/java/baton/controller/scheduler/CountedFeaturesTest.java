@@ -144,6 +144,18 @@ final class CountedFeaturesTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"n1,", "n3,", "n2,", "n1, n2", "n1, n3", "n2, n1"})
+  void anUnplaceableJobBlocksNobodyBesideBusyOrDrainedNodes(String busy, String drained) {
+    makeIslands();
+    scheduled(Fixture.batch().requiredNodes(busy).minCpus(4));
+    if (drained != null) {
+      cluster.setNode(NodeName.of(drained), NodeFlag.DRAIN.bit());
+    }
+    assertEquals(JobState.PENDING, scheduled(twoNodes("[b*1&c*1]")).state());
+    assertEquals(JobState.RUNNING, scheduled(Fixture.batch()).state());
+  }
+
+  @ParameterizedTest
   @CsvSource({"1", "50"})
   void anUnplaceableJobIsNotAheadOfAnImmediateOne(int kinds) {
     makeIslands();
