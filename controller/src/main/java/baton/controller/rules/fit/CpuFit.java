@@ -55,14 +55,18 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
           WholeCores.offered(capacity.forSockets(request), unlimited, partition, selectParameters);
     }
     int cpus = system.left(request, capacity.defined(), offered);
+    // every release drops the CPUs beyond whole tasks when it counts memory for them
+    boolean offersSpare = !wholeTasks && !(capacity.memoryCounts() && request.memoryPerCpu());
     if (!wholeNode) {
-      cpus = WholeCores.usable(capacity, request, selectParameters, cpus);
+      cpus =
+          WholeCores.usable(
+              capacity, request, selectParameters, cpus, offersSpare && gres.isNone());
     }
     // where devices are wanted, they choose the cores
-    if (cpus > 0 && wholeTasks && gres.isNone()) {
-      cpus = (int) Math.min(cpus, capacity.cpusOfTasks(request, wholeNode));
+    if (cpus > 0 && !offersSpare && gres.isNone()) {
+      cpus = wholeTasks ? (int) Math.min(cpus, capacity.cpusOfTasks(request, wholeNode)) : cpus;
       int filled = cpus - cpus % NodeCapacity.cpusPerTask(request);
-      if (cpus < request.minCpusPerNode()) {
+      if (wholeTasks && cpus < request.minCpusPerNode()) {
         return 0;
       }
       cpus = filled < request.minCpusPerNode() ? cpus : filled;

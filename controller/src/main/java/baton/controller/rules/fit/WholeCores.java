@@ -55,8 +55,14 @@ final class WholeCores {
    * The CPUs that a job can use of a node, of those that its tasks could.
    *
    * @param selectParameters of the job's partition
+   * @param withSpare whether cores count that are too few for another task
    */
-  static int usable(NodeCapacity capacity, JobRequest request, int selectParameters, int cpus) {
+  static int usable(
+      NodeCapacity capacity,
+      JobRequest request,
+      int selectParameters,
+      int cpus,
+      boolean withSpare) {
     if (cpus == 0 || !SelectTypeParameter.allocatesCores(selectParameters)) {
       return cpus;
     }
@@ -65,7 +71,8 @@ final class WholeCores {
     if (request.tasksPerCore() == 1) {
       long cores = Math.min(capacity.free().cores().cardinality(), inMemory(capacity, request));
       int used = NodeCapacity.usedOfCore(request, capacity.defined());
-      long ofTasks = cores / divideUp(perTask, used) * perTask;
+      int ofTask = divideUp(perTask, used);
+      long ofTasks = cores / ofTask * perTask + (withSpare ? cores % ofTask * used : 0);
       usable = (int) Math.min(cpus, perTask == 1 ? cores : ofTasks);
     }
     if (perTask == 1 && GpuDefaults.usesAllThreads(request, selectParameters)) {

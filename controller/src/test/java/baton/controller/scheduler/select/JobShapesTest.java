@@ -420,6 +420,25 @@ class JobShapesTest {
   }
 
   @Test
+  void aTaskWithCoresOfItsOwnAlsoGetsTheSpareOnesInTheOldestRelease() {
+    JobRequest.Builder job = nodes(1, 0).tasksPerCore(1).cpusPerTask(17).minCpusPerNode(17);
+    job.taskCount(4).minCpus(68).memoryPerCpu(false).memoryMiB(100);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.build()));
+    cluster.configure(config -> config.release("22.05"));
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.memoryPerCpu(true).build()));
+    assertEquals("32/0 18/0 18/0", given(job.memoryPerCpu(false)));
+  }
+
+  @Test
+  void wholeNodesWithMemoryPerCpuHoldOnlyWholeTasksInTheOldestRelease() {
+    cluster.configure(config -> config.release("22.05"));
+    JobRequest.Builder job = nodes(1, 0).shareMode(0).memoryPerCpu(true).memoryMiB(100);
+    job.cpusPerTask(17).minCpusPerNode(17);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.taskCount(4).minCpus(68).build()));
+    assertEquals("32/4 32/4 32/4", given(job.taskCount(3).minCpus(51)));
+  }
+
+  @Test
   void theNodeThatIsSelectedFirstGetsMostGpus() {
     assertEquals("2/1 2/4", given(nodes(2, 2).requiredNodes("n3").tresPerJob("gres/gpu:5")));
   }
