@@ -6,10 +6,8 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
-import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
-import baton.controller.model.NodeResources;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.MemoryFlag;
 import baton.controller.rules.EmulatedRelease;
@@ -162,8 +160,8 @@ final class JobShape {
   /** The fewest nodes that the tasks fit on, as far as the partition's largest node tells. */
   private long askedNodes() {
     long tasks = tasksGiven() ? request.taskCount() : 0;
-    NodeDefinition largest = largestNodes.of(job.partition());
-    long cpus = Math.max(1, largest.cpus());
+    LargestNodes.Most largest = largestNodes.of(job.partition());
+    long cpus = largest.cpus();
     int perCore = request.tasksPerCore();
     long least;
     if (request.tasksPerNode() > 0) {
@@ -175,8 +173,7 @@ final class JobShape {
               && !Behaviour.UNTRIED_JOBS_ROUND_NODES_DOWN.in(EmulatedRelease.of(state.config()));
       least = Math.max(tasks / perNode, request.minNodes()) + (roundsUp ? 1 : 0);
     } else if (perCore > 0 && perCore != NoVal.INFINITE16 && perCore != NoVal.NO_VAL16) {
-      long cores = NodeResources.coreCount(largest);
-      least = ceiling(ceiling(tasks, perCore), cores);
+      least = ceiling(ceiling(tasks, perCore), largest.cores());
     } else {
       least = ceiling(tasks, cpus);
     }
