@@ -82,6 +82,9 @@ public enum JobUpdateRule implements FormatRule {
   /** A job stores its requested TRES, those of its last run, and the size of its last trial. */
   JOBS_STORE_THEIR_COUNTS(Format.V5),
 
+  /** An update that only gives a job its first maximum of nodes lifts no limit on nodes. */
+  FIRST_MAX_NODES_LIFT_NO_LIMIT(Format.V5),
+
   /** An update to the QOS that a job has leaves its request alone; it stored the new text. */
   REPEATED_QOS_KEEPS_ITS_SPELLING(Format.V5),
 

@@ -6,9 +6,12 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.LiftedLimit;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.ImplicitNodes;
+import baton.protocol.type.Behaviour;
 
 /**
  * What an operator changes of a job holds whatever limits say; what its owner changes is held to
@@ -27,7 +30,7 @@ final class LiftedLimits {
             || wanted.endTime() != null
             || wanted.deadline() != null;
     boolean cpus = asked.minCpus() != was.minCpus() || asked.maxCpus() != was.maxCpus();
-    boolean nodes = asked.minNodes() != was.minNodes() || asked.maxNodes() != was.maxNodes();
+    boolean nodes = asked.minNodes() != was.minNodes() || changesMaxNodes(change, was, asked);
     // A list may begin with the QOS that the job has, and still bring others. An operator may name
     // the job's own, which its association has lost.
     boolean named =
@@ -44,5 +47,18 @@ final class LiftedLimits {
     int kept = before.liftedLimits() & ~touched;
     next.liftedLimits(caller.may(Permission.FAVOUR_JOBS) ? kept | touched : kept)
         .timeLimitFollows(before.timeLimitFollows() && !time);
+  }
+
+  /** slurmctld counts only a change of a maximum that the job had, which its tasks may imply. */
+  private static boolean changesMaxNodes(Change change, JobRequest was, JobRequest asked) {
+    if (asked.maxNodes() == was.maxNodes()) {
+      return false;
+    }
+    if (was.maxNodes() != 0 || !change.follows(JobUpdateRule.FIRST_MAX_NODES_LIFT_NO_LIMIT)) {
+      return true;
+    }
+    return ImplicitNodes.areMeant(was)
+        && Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(change.config()))
+        && asked.maxNodes() != ImplicitNodes.most(was);
   }
 }

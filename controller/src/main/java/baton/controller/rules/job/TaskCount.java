@@ -5,6 +5,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -40,12 +41,16 @@ public final class TaskCount {
     return derived ? 0 : of(state, job);
   }
 
-  /** No node goes without a task: the most nodes that a job's tasks allow, and at least these. */
+  /**
+   * No node goes without a task: the most nodes that a job's tasks allow, and at least these.
+   * select/linear fills a range without counting tasks.
+   */
   public static long mostNodes(ClusterState state, JobRequest request, long least) {
     boolean byNode =
         request.tasksPerNode() > 0
             && Behaviour.TASKS_PER_NODE_LIMIT_NO_NODES.in(EmulatedRelease.of(state.config()));
-    return byNode ? Long.MAX_VALUE : mostNodesInOrder(request, least);
+    boolean byRange = request.maxNodes() != 0 && SelectPlugin.isLinear(state.config());
+    return byNode || byRange ? Long.MAX_VALUE : mostNodesInOrder(request, least);
   }
 
   /** The same where nodes are taken in an order, as under LLN: even a derived count limits them. */

@@ -9,6 +9,7 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobRequest;
@@ -198,6 +199,20 @@ final class ShownCountsTest {
     assertEquals(1, JobRecords.start(cluster.state(), cluster.job(job)).allocatedNodes());
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.11, 0, 0, 2", "24.11, 1, 0, 1", "24.11, 0, 3, 2", "26.05, 0, 3, 1"})
+  void anOperatorsRangeGivesTheMostNodesIfTheJobHadNoMaximum(
+      String release, int maxNodes, int tasks, int given) {
+    emulate(release);
+    JobRequest.Builder request = small().maxNodes(maxNodes);
+    JobId job = cluster.accepted(tasks == 0 ? request : request.taskCount(tasks).minCpus(tasks));
+    JobChanges range = JobChanges.builder().minNodes(1).maxNodes(2).build();
+    UpdateJob.Builder update = UpdateJob.builder().time(cluster.now()).caller(Fixture.ROOT);
+    cluster.apply(update.jobId(job).changes(range).build());
+    cluster.schedule();
+    assertEquals(given, cluster.job(job).allocation().get(0).nodes().size());
+  }
+
   @Test
   void largerTasksAreCountedWithTheNextNodeCount() {
     JobId job = cluster.accepted(small().taskCount(2).minCpus(2));
@@ -217,6 +232,15 @@ final class ShownCountsTest {
     nodes.set(0, nodes.get(0).toBuilder().cpus(2).coresPerSocket(2).build());
     cluster.configure(config -> config.nodes(nodes));
     assertEquals(1, shown(cluster.accepted(small().taskCount(4).minCpus(4))).numNodes());
+  }
+
+  @Test
+  void anUntriedJobCountsTheCoresOfTheNodeWithTheMostCores() {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.set(0, nodes.get(0).toBuilder().cpus(8).coresPerSocket(4).threadsPerCore(2).build());
+    nodes.set(1, nodes.get(1).toBuilder().cpus(8).coresPerSocket(8).build());
+    cluster.configure(config -> config.nodes(nodes));
+    assertEquals(2, nodesOf(small().taskCount(9).minCpus(9).tasksPerCore(1).priorityAsked(0)));
   }
 
   @Test

@@ -197,6 +197,11 @@ final class LinearTest extends SelectionScene {
   }
 
   @Test
+  void givenTasksDoNotLimitARange() {
+    assertEquals("n1,n2", nodesOf(in("main").maxNodes(2).taskCount(1)));
+  }
+
+  @Test
   void impliedTasksDoNotLimitARange() {
     assertEquals("n1,n2", nodesOf(in("main").maxNodes(2).tasksPerNode(1).taskCount(1)));
   }
