@@ -93,6 +93,18 @@ class ReservationPartsTest {
     assertTrue(make(wish("r").nodes("n2").coreCount(1), null).startsWith("n2"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, n1, 1, 1", "2, , 2, 1", "1, n[1-2], 2, 2", "1, , 9, 2"})
+  void aPartitionsNodeLimitsDoNotApply(int limit, String named, int cores, int nodes) {
+    configure("24.11");
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition limited = main.toBuilder().minNodes(limit).maxNodes(limit).build();
+    cluster.configure(config -> config.partitions(List.of(limited)));
+    String made = make(wish("r").nodes(named).coreCount(cores), null);
+    assertTrue(made.startsWith("n1:0"), made);
+    assertEquals(nodes, cluster.state().reservations().values().iterator().next().nodes().size());
+  }
+
   @Test
   void anExclusivePartitionAddsCoresButNoGpus() {
     configure("26.05");

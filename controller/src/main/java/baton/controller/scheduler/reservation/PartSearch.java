@@ -138,6 +138,8 @@ public final class PartSearch {
     if (named == null) {
       return Found.NOTHING;
     }
+    // MinNodes and MaxNodes limit only jobs.
+    partition = partition.toBuilder().minNodes(0).maxNodes(NoVal.INFINITE).build();
     if (!named.isEmpty()) {
       // nodes that are named need not be in the partition
       partition = partition.toBuilder().members(named).build();
