@@ -51,7 +51,7 @@ public final class TrialCpus {
         .orElse(job.trialCpus());
   }
 
-  /** Only backfill finds a place on busy or reserved nodes. */
+  /** Both sched/backfill and sched/builtin find a place on busy nodes, to estimate the start. */
   private static boolean isSelectedFor(ClusterState state, Job job) {
     // select/linear counts CPUs in every trial, even in that at submission
     boolean followsTrials = job.restartCount() == 0 && SelectPlugin.isLinear(state.config());
@@ -66,8 +66,7 @@ public final class TrialCpus {
                 && isTriedBehindReservations(state, job));
     return JobLifecycle.isPending(job)
         && (awaitsNodes
-            ? !state.config().schedulerType().endsWith("builtin")
-                && !(followsTrials && NodeTrial.staysUntried(state, job))
+            ? !(followsTrials && NodeTrial.staysUntried(state, job))
             : StartLimits.followsSelection(job.reason()));
   }
 
@@ -87,9 +86,11 @@ public final class TrialCpus {
         && denial.reason() != JobReason.QOS_NOT_ALLOWED;
   }
 
+  /** sched/builtin has no bf_window, and also tries nodes outside the job's partition. */
   private static boolean isTriedBehindReservations(ClusterState state, Job job) {
     return !state.reservations().isEmpty()
         && (job.expectedNodes() != null
+            || state.config().schedulerType().endsWith("builtin")
             || !Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS.in(
                 EmulatedRelease.of(state.config())));
   }

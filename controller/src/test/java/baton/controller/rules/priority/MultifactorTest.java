@@ -143,7 +143,7 @@ class MultifactorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"sched/backfill, 1, 800", "sched/backfill, 5, 1200", "sched/builtin, 1, 500"})
+  @CsvSource({"sched/backfill, 1, 800", "sched/backfill, 5, 1200", "sched/builtin, 1, 800"})
   void aJobThatWaitsForAWholeNodeCountsAllItsCpus(String scheduler, int cpus, long expected) {
     Fixture cluster = weighingSize();
     cluster.configure(config -> config.schedulerType(scheduler));
@@ -169,10 +169,16 @@ class MultifactorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"22.05, 100000, 4", "26.05, 60, 4", "26.05, 100000, 0"})
-  void aJobThatWaitsForReservedNodesCountsThem(String release, long minutes, long cpus) {
+  @CsvSource({
+    "22.05, sched/backfill, 100000, 4",
+    "26.05, sched/backfill, 60, 4",
+    "26.05, sched/backfill, 100000, 0",
+    "26.05, sched/builtin, 100000, 4"
+  })
+  void aJobThatWaitsForReservedNodesCountsThem(
+      String release, String scheduler, long minutes, long cpus) {
     Fixture cluster = weighingSize();
-    cluster.configure(config -> config.release(release));
+    cluster.configure(config -> config.release(release).schedulerType(scheduler));
     ReservationChanges all =
         ReservationChanges.builder()
             .name("all")
