@@ -223,6 +223,29 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aComponentInFrontExcusesOnlyTheRightExclusion() throws IOException {
+    String steps =
+        "root scontrol update PartitionName=main AllowGroups=bob;"
+            + "b = alice sbatch -n1 : -n1 x;a = alice sbatch x";
+    String queue = "JOBID|STATE|NODELIST|REASON;{b}+1|PENDING||Resources";
+    String none = STATES + "PENDING||None";
+    String excluded = STATES + "PENDING||uid %d not in group permitted. groups allowed: bob";
+    assertTrue(new Results("24.11", none, excluded.formatted(2001)).passAfter(steps, queue));
+    assertFalse(new Results("24.11", none, excluded.formatted(2001)).passAfter(steps));
+    assertFalse(new Results("24.11", none, excluded.formatted(2002)).passAfter(steps, queue));
+  }
+
+  @Test
+  void anAcceptedCommentOfAReservationMustShow() throws IOException {
+    String shown = "ReservationName=one Nodes=n1";
+    Results lost = new Results("24.11", shown + ";   Comment=Two", shown);
+    String steps = "root scontrol create ReservationName=one Nodes=n1";
+    assertTrue(lost.passAfter(steps));
+    assertFalse(lost.passAfter(steps + " Comment=Two"));
+    assertFalse(lost.passAfter(steps + ";root scontrol update ReservationName=one Comment=Two"));
+  }
+
+  @Test
   void aRunningComponentMustBeCancelled() throws IOException {
     String steps = "a = bob sbatch -n1 : -n1 x;bob scancel --ctld {a}+1";
     String state = "JOBID|STATE;{a}+1|";
