@@ -2,12 +2,17 @@ package baton.controller.scheduler;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.node.ChangeableFeatures;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
@@ -17,6 +22,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Jobs that pass the check of {@link Feasibility}, although the selection finds them nothing on the
@@ -31,6 +37,7 @@ public final class UnplaceableJobs {
   private final IdleClusterFit idle;
   private final PartitionFilter partitionFilter;
   private final Map<PartitionName, Boolean> unheard = new HashMap<>();
+  private final Map<PartitionName, Boolean> unableToReboot = new HashMap<>();
 
   UnplaceableJobs(
       ClusterState snapshot,
@@ -93,14 +100,25 @@ public final class UnplaceableJobs {
 
   /** Nodes return to service, become able to reboot, and report their devices. */
   private boolean mayGainNodes(Job job, Partition partition) {
+    JobRequest request = job.request();
+    boolean getsDevices =
+        NodeCapacity.areWholeNodes(snapshot.config(), request, partition)
+            || !GresRequest.of(request).isNone();
     return partitionFilter.needsUnavailableNodes(job, partition)
-        || FeatureRequest.of(snapshot.config(), job.request()).mayReboot()
-        || unheard.computeIfAbsent(partition.name(), name -> awaitsDevices(partition));
+        || (FeatureRequest.of(snapshot.config(), request).mayReboot()
+            && hasNodeWithout(ChangeableFeatures::canReboot, partition, unableToReboot))
+        || (getsDevices && hasNodeWithout(GresInventory::isTold, partition, unheard));
   }
 
-  private boolean awaitsDevices(Partition partition) {
-    return partition.members().stream()
-        .flatMap(name -> snapshot.nodes().get(name).stream())
-        .anyMatch(node -> NodeLifecycle.isAvailable(snapshot, node) && !GresInventory.isTold(node));
+  /** True if an available node lacks the property. {@code known} keeps the answers. */
+  private boolean hasNodeWithout(
+      Predicate<Node> property, Partition partition, Map<PartitionName, Boolean> known) {
+    return known.computeIfAbsent(
+        partition.name(),
+        any ->
+            partition.members().stream()
+                .flatMap(name -> snapshot.nodes().get(name).stream())
+                .anyMatch(
+                    node -> NodeLifecycle.isAvailable(snapshot, node) && !property.test(node)));
   }
 }

@@ -10,6 +10,7 @@ import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.explain.Explainer;
 import baton.controller.explain.Outlook;
@@ -153,6 +154,28 @@ final class CountedFeaturesTest {
     }
     assertEquals(JobState.PENDING, scheduled(twoNodes("[b*1&c*1]")).state());
     assertEquals(JobState.RUNNING, scheduled(Fixture.batch()).state());
+  }
+
+  @Test
+  void anUnplaceableJobBlocksNobodyIfItWantsAReboot() {
+    makeIslands();
+    JobRequest request = twoNodes("[b*1&c*1]").reboot(true).shareMode(0).build();
+    SubmitJob submit =
+        SubmitJob.builder().time(cluster.now()).caller(Fixture.ROOT).request(request).build();
+    JobId id = ((Reply.JobAccepted) cluster.apply(submit).reply()).jobId();
+    assertEquals(JobState.RUNNING, scheduled(Fixture.batch()).state());
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(id).reason());
+  }
+
+  /** n2 has not reported its GPUs, which only a job that would get some has to await. */
+  @ParameterizedTest
+  @CsvSource({"false, RUNNING", "true, PENDING"})
+  void unreportedDevicesKeepTheTurnOfAnUnplaceableJobOnlyIfItGetsThem(
+      boolean exclusive, JobState next) {
+    cluster.configure(config -> config.topologies(List.of(TestTopologies.islands(4, 2))));
+    JobRequest.Builder request = twoNodes("[b*1&c*1]");
+    scheduled(exclusive ? request.shareMode(0) : request);
+    assertEquals(next, scheduled(Fixture.batch()).state());
   }
 
   @ParameterizedTest
