@@ -40,27 +40,25 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
       Partition partition,
       int selectParameters,
       boolean wholeNode) {
+    boolean countsCores = !wholeTasks && gres.isNone();
+    NodeCapacity open = countsCores ? capacity.forSockets(request) : capacity;
     int offered = WholeCores.offered(capacity, request, partition, selectParameters);
-    if (offered > 0
-        && !wholeTasks
-        && gres.isNone()
-        && NodeCapacity.isLimit(request.tasksPerSocket())) {
+    if (offered > 0 && countsCores && NodeCapacity.isLimit(request.tasksPerSocket())) {
       // the limit takes cores away, but no threads of the remaining ones
       JobRequest unlimited =
           request.toBuilder()
               .tasksPerSocket(NoVal.INFINITE16)
               .coresPerSocket(NoVal.NO_VAL16)
               .build();
-      offered =
-          WholeCores.offered(capacity.forSockets(request), unlimited, partition, selectParameters);
+      offered = WholeCores.offered(open, unlimited, partition, selectParameters);
     }
     int cpus = system.left(request, capacity.defined(), offered);
     // every release drops the CPUs beyond whole tasks when it counts memory for them
     boolean offersSpare = !wholeTasks && !(capacity.memoryCounts() && request.memoryPerCpu());
     if (!wholeNode) {
-      cpus =
-          WholeCores.usable(
-              capacity, request, selectParameters, cpus, offersSpare && gres.isNone());
+      cpus = WholeCores.usable(open, request, selectParameters, cpus, offersSpare && countsCores);
+    } else if (countsCores) {
+      cpus = WholeCores.usableOfWholeNode(open, request, selectParameters, cpus);
     }
     // where devices are wanted, they choose the cores
     if (cpus > 0 && !offersSpare && gres.isNone()) {

@@ -70,10 +70,7 @@ final class WholeCores {
     int usable = cpus;
     if (request.tasksPerCore() == 1) {
       long cores = Math.min(capacity.free().cores().cardinality(), inMemory(capacity, request));
-      int used = NodeCapacity.usedOfCore(request, capacity.defined());
-      int ofTask = divideUp(perTask, used);
-      long ofTasks = cores / ofTask * perTask + (withSpare ? cores % ofTask * used : 0);
-      usable = (int) Math.min(cpus, perTask == 1 ? cores : ofTasks);
+      usable = (int) Math.min(cpus, ofSeparateTasks(capacity, request, cores, withSpare));
     }
     if (perTask == 1 && GpuDefaults.usesAllThreads(request, selectParameters)) {
       // slurmctld still counts the memory of a whole core for each CPU
@@ -89,6 +86,25 @@ final class WholeCores {
     }
     long least = NodeCapacity.tasksHere(request) * perTask;
     return usable < cpus && usable < least ? 0 : besideDevices(capacity, request, usable);
+  }
+
+  /** The same for a job that gets all of the node. Its tasks share no core there either. */
+  static int usableOfWholeNode(
+      NodeCapacity capacity, JobRequest request, int selectParameters, int cpus) {
+    if (request.tasksPerCore() != 1 || !SelectTypeParameter.allocatesCores(selectParameters)) {
+      return cpus;
+    }
+    long ofTasks = ofSeparateTasks(capacity, request, capacity.free().cores().cardinality(), true);
+    return (int) Math.min(cpus, Math.max(ofTasks, request.minCpusPerNode()));
+  }
+
+  /** The CPUs that count of so many cores if each task has cores of its own. */
+  private static long ofSeparateTasks(
+      NodeCapacity capacity, JobRequest request, long cores, boolean withSpare) {
+    int perTask = NodeCapacity.cpusPerTask(request);
+    int used = NodeCapacity.usedOfCore(request, capacity.defined());
+    int ofTask = divideUp(perTask, used);
+    return cores / ofTask * perTask + (withSpare ? cores % ofTask * used : 0);
   }
 
   /** Tasks go round the sockets and get all of each, so those without memory must be left out. */

@@ -430,6 +430,23 @@ class JobShapesTest {
   }
 
   @Test
+  void coresBeyondTheTasksOfASocketAreNotSpareInTheOldestRelease() {
+    cluster.configure(config -> config.release("22.05"));
+    JobRequest.Builder job = nodes(1, 0).tasksPerCore(1).tasksPerSocket(1).memoryPerCpu(false);
+    job.cpusPerTask(5).minCpusPerNode(5).taskCount(4).minCpus(20);
+    assertEquals("12/0 12/0", given(job));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void wholeNodesHaveSeparateCoresForEachTaskInTheOldestRelease(boolean memoryPerCpu) {
+    cluster.configure(config -> config.release("22.05"));
+    JobRequest.Builder job = nodes(1, 0).shareMode(0).tasksPerCore(1).memoryPerCpu(memoryPerCpu);
+    job.cpusPerTask(5).minCpusPerNode(5).taskCount(6).minCpus(30);
+    assertEquals("32/4 32/4", given(job));
+  }
+
+  @Test
   void wholeNodesWithMemoryPerCpuHoldOnlyWholeTasksInTheOldestRelease() {
     cluster.configure(config -> config.release("22.05"));
     JobRequest.Builder job = nodes(1, 0).shareMode(0).memoryPerCpu(true).memoryMiB(100);
