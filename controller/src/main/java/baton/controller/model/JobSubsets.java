@@ -6,8 +6,11 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.TaskDependents;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -30,7 +33,7 @@ import java.util.function.Predicate;
 public record JobSubsets(
     SortedTable<JobId, Job> pending,
     SortedTable<JobId, Job> planned,
-    SortedTable<JobId, Job> unaged,
+    SortedTable<Turn, Job> unaged,
     SortedTable<JobId, Job> timed,
     SortedTable<JobId, Job> unfit,
     SortedTable<JobId, Job> cron,
@@ -40,6 +43,20 @@ public record JobSubsets(
     TaskDependents afterTasks) {
   static final JobSubsets NONE = of(List.of());
 
+  /** Jobs of one kind have the same accrue limits. They take turns by their places. */
+  public record Turn(CountedFor kind, long place, JobId id) implements Comparable<Turn> {
+    private static Turn of(Job job) {
+      return new Turn(CountedFor.of(job), JobSubsets.place(job).value(), job.id());
+    }
+
+    @Override
+    public int compareTo(Turn other) {
+      int order = kind.compareTo(other.kind);
+      order = order == 0 ? Long.compare(place, other.place) : order;
+      return order == 0 ? id.compareTo(other.id) : order;
+    }
+  }
+
   static JobSubsets of(Iterable<Job> jobs) {
     TaskDependents afterTasks = TaskDependents.NONE;
     for (Job job : jobs) {
@@ -48,7 +65,7 @@ public record JobSubsets(
     return new JobSubsets(
         those(jobs, JobSubsets::waits),
         those(jobs, JobSubsets::isPlanned),
-        those(jobs, JobSubsets::isUnaged),
+        unaged(jobs),
         those(jobs, JobSubsets::isTimed),
         those(jobs, JobSubsets::isUnfit),
         those(jobs, JobSubsets::isOfCron),
@@ -63,7 +80,7 @@ public record JobSubsets(
     return new JobSubsets(
         replace(pending, old, next, JobSubsets::waits),
         replace(planned, old, next, JobSubsets::isPlanned),
-        replace(unaged, old, next, JobSubsets::isUnaged),
+        unagedWith(old, next),
         replace(timed, old, next, JobSubsets::isTimed),
         replace(unfit, old, next, JobSubsets::isUnfit),
         replace(cron, old, next, JobSubsets::isOfCron),
@@ -71,6 +88,38 @@ public record JobSubsets(
         replace(gangSuspended, old, next, GangRole::isWaiting),
         replace(exclusiveTopo, old, next, JobSubsets::holdsExclusiveTopo),
         afterTasks.with(dependent(old), dependent(next)));
+  }
+
+  /** The unaged jobs of each kind, in the order of their turns. Reads none of the jobs. */
+  public List<Collection<Job>> unagedByKind() {
+    List<Collection<Job>> kinds = new ArrayList<>();
+    Optional<Turn> first = unaged.firstKey();
+    while (first.isPresent()) {
+      Turn end = new Turn(first.get().kind(), Long.MAX_VALUE, first.get().id());
+      kinds.add(unaged.range(first.get(), end).values());
+      first = unaged.higherEntry(end).map(Map.Entry::getKey);
+    }
+    return kinds;
+  }
+
+  /** The id that tells where a job stands in a list of all jobs. */
+  public static JobId place(Job job) {
+    return job.listedAs() == null || job.listedAs().value() == 0 ? job.id() : job.listedAs();
+  }
+
+  private static SortedTable<Turn, Job> unaged(Iterable<Job> jobs) {
+    Map<Turn, Job> found = new TreeMap<>();
+    for (Job job : jobs) {
+      if (isUnaged(job)) {
+        found.put(Turn.of(job), job);
+      }
+    }
+    return SortedTable.copyOf(found);
+  }
+
+  private SortedTable<Turn, Job> unagedWith(Job old, Job next) {
+    SortedTable<Turn, Job> others = isUnaged(old) ? unaged.without(Turn.of(old)) : unaged;
+    return isUnaged(next) ? others.with(Turn.of(next), next) : others;
   }
 
   private static SortedTable<JobId, Job> those(Iterable<Job> jobs, Predicate<Job> belongs) {

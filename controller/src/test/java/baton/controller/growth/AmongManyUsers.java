@@ -76,6 +76,16 @@ final class AmongManyUsers {
               assertEquals(1, due.size());
               return Events.command(cluster, passed.namesJobs(true).dueJobs(due).build());
             }),
+        Event.ofOne(
+            "the timer finds no room for many jobs that wait for their turn to age",
+            size -> {
+              Fixture cluster = cluster(1, 1);
+              for (int i = 0; i < size; i++) {
+                cluster.apply(submission(cluster, ALICE));
+              }
+              return () ->
+                  assertEquals(List.of(), AccrueTurns.findDue(cluster.state(), cluster.now()));
+            }),
         Event.ofOne("one part of a long list of associations is taken over", AmongManyUsers::part),
         Event.ofAll("scontrol show assoc_mgr of users who are named", AmongManyUsers::shown),
         Event.ofOne(

@@ -4,7 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
-import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
@@ -13,10 +12,13 @@ import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.stream.Stream;
 
 /**
@@ -30,29 +32,45 @@ public final class AccrueTurns {
   /** Of one command. The others follow a second later. */
   private static final int MOST_JOBS = 1000;
 
-  private static final Comparator<Job> ORDER = Comparator.comparing(JobArrays::place);
+  private static final Comparator<Job> ORDER =
+      Comparator.comparing(JobArrays::place).thenComparing(Job::id);
 
   private AccrueTurns() {}
 
-  /** The first jobs that wait for their turn and have room. */
+  /** The jobs of one kind, from the first that waits for its turn. */
+  private record Line(Job first, Iterator<Job> rest) {
+    static Optional<Line> of(ClusterState state, Iterator<Job> jobs, Instant now) {
+      while (jobs.hasNext()) {
+        Job job = jobs.next();
+        if (waits(state, job, now)) {
+          return Optional.of(new Line(job, jobs));
+        }
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** The first jobs that wait for their turn and have room. It skips the kinds without room. */
   public static List<JobId> findDue(ClusterState state, Instant now) {
     if (!isOn(state) || state.index().subsets().unaged().isEmpty()) {
       return List.of();
     }
     AccrueLimits limits = AccrueLimits.counted(state);
-    Set<CountedFor> full = new HashSet<>();
-    List<JobId> due = new ArrayList<>();
-    for (Job job : inOrder(state, state.index().subsets().unaged().values().stream(), now)) {
-      CountedFor kind = CountedFor.of(job);
-      long room = full.contains(kind) ? 0 : limits.room(job);
-      if (room <= 0) {
-        full.add(kind);
-        continue;
+    Queue<Line> lines = new PriorityQueue<>(Comparator.comparing(Line::first, ORDER));
+    for (Collection<Job> kind : state.index().subsets().unagedByKind()) {
+      if (limits.room(kind.iterator().next()) > 0) {
+        Line.of(state, kind.iterator(), now).ifPresent(lines::add);
       }
-      limits.add(job, Math.min(room, JobArrays.jobCount(job)));
-      due.add(job.id());
-      if (due.size() == MOST_JOBS) {
-        break;
+    }
+    List<JobId> due = new ArrayList<>();
+    while (!lines.isEmpty() && due.size() < MOST_JOBS) {
+      Line line = lines.remove();
+      Job job = line.first();
+      long room = limits.room(job);
+      if (room > 0) {
+        limits.add(job, Math.min(room, JobArrays.jobCount(job)));
+        due.add(job.id());
+        Line.of(state, line.rest(), now).ifPresent(lines::add);
       }
     }
     return due;
@@ -70,7 +88,7 @@ public final class AccrueTurns {
     int mostRecords = change.jobs().size() + AgeAccrual.MOST_NEW_RECORDS;
     change.each(
         AgeAccrual.TASK,
-        inOrder(state, jobs, change.now()),
+        jobs.filter(job -> waits(state, job, change.now())).sorted(ORDER).toList(),
         Job::id,
         job -> AgeAccrual.giveRoom(change, limits, job, mostRecords - change.jobs().size()));
   }
@@ -85,10 +103,6 @@ public final class AccrueTurns {
 
   private static boolean isOn(ClusterState state) {
     return JobRule.FREE_ACCRUE_ROOM_IS_REUSED.holdsIn(state) && AgeAccrual.areLimited(state);
-  }
-
-  private static List<Job> inOrder(ClusterState state, Stream<Job> jobs, Instant now) {
-    return jobs.filter(job -> waits(state, job, now)).sorted(ORDER).toList();
   }
 
   /** A job that was held or updated may keep an eligible time while it cannot start. */

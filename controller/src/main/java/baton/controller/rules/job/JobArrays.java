@@ -3,6 +3,7 @@ package baton.controller.rules.job;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.JobSubsets;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -49,7 +50,7 @@ public final class JobArrays {
 
   /** The id that tells where a job stands in a list of all jobs. */
   public static JobId place(Job job) {
-    return job.listedAs() == null || job.listedAs().value() == 0 ? job.id() : job.listedAs();
+    return JobSubsets.place(job);
   }
 
   /** The wait status by which an array remembers how a task ended. */
