@@ -2,6 +2,7 @@ package baton.controller.apply;
 
 import baton.controller.apply.accounting.DerivedTimeLimits;
 import baton.controller.apply.accounting.UsageRounding;
+import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
@@ -110,6 +111,7 @@ final class Configuration {
     ReservationTimes.reconfigured(change);
     NodePowerUp.reconfigured(change);
     SuspendExclusionUpdates.reconfigured(change, before, keepsManualChanges(command));
+    AgeAccrual.reconfigured(change);
     Priorities.configured(change, before, command.start());
     if (command.byAgent() && !config.nodes().equals(before.nodes())) {
       // Jobs that needed a removed machine may fit on its replacement.

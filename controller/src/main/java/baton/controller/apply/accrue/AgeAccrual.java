@@ -76,7 +76,9 @@ public final class AgeAccrual {
             && JobArrays.isUnsplit(job)
             && (room < 0 || count <= spareRecords)
             && change.follows(ArrayRule.ARRAYS_ACCRUE_BY_TASK);
+    long ageing = count;
     if (room < 0 || isDeferred || agesByTask) {
+      ageing = 0;
       change.put(job.toBuilder().accrueTime(null));
       limits.add(job, -count);
     }
@@ -84,6 +86,24 @@ public final class AgeAccrual {
     long tasks = Math.min(count + Math.min(0, room), spareRecords);
     if (agesByTask && tasks > 0) {
       splitOff(change, limits, change.job(job.id()), tasks);
+      ageing = tasks;
+    }
+    if (change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {
+      // The jobs that follow are older. This one may have passed another limit than theirs.
+      limits.ignore(job, ageing);
+    }
+  }
+
+  /** When limits are no longer enforced, the jobs that waited age from their eligible times. */
+  public static void reconfigured(Change change) {
+    if (change.follows(JobRule.FREE_ACCRUE_ROOM_IS_REUSED)
+        && AccountingSettings.enforcesLimits(change.before().config())
+        && !AccountingSettings.enforcesLimits(change.config())) {
+      change.each(
+          TASK,
+          change.state().index().subsets().unaged().values(),
+          Job::id,
+          job -> change.put(job.toBuilder().accrueTime(job.eligibleTime())));
     }
   }
 

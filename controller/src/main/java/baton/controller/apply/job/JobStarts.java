@@ -327,7 +327,7 @@ public final class JobStarts {
     if (eligible && (job.eligibleTime() == null || isLetGo)) {
       next.eligibleTime(change.now());
     }
-    if (eligible && job.accrueTime() == null && !AccrueTurns.isQueued(change, job)) {
+    if (eligible && job.accrueTime() == null && !AccrueTurns.isQueued(change, next.build())) {
       next.accrueTime(change.now());
     }
     if ((wait.reason() == JobReason.INVALID_QOS || wait.reason() == JobReason.INVALID_ACCOUNT)

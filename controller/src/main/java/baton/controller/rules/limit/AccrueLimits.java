@@ -39,8 +39,8 @@ public final class AccrueLimits {
   private final Supplier<ClusterState> current;
   private final Accounting accounting;
   private final boolean on;
-  private final Map<OfQos, Long> ofQos = new HashMap<>();
-  private final Map<AssociationId, Long> below = new HashMap<>();
+  private final Tally counted = new Tally();
+  private final Tally ignored = new Tally();
   private int questions;
   private boolean isCounted;
 
@@ -69,7 +69,7 @@ public final class AccrueLimits {
     private void add(long next, OfQos kind) {
       if (QosOrder.isSet(next) && next < limit) {
         limit = next;
-        left = next - (mayCount() ? ofQos.getOrDefault(kind, 0L) : ageing(kind));
+        left = next + ignored.of(kind) - (mayCount() ? counted.of(kind) : ageing(kind));
       }
     }
 
@@ -78,9 +78,8 @@ public final class AccrueLimits {
         limit = next;
         left =
             next
-                - (mayCount()
-                    ? below.getOrDefault(level, 0L)
-                    : current.get().index().ageing().below(level));
+                + ignored.of(level)
+                - (mayCount() ? counted.of(level) : current.get().index().ageing().below(level));
       }
     }
   }
@@ -120,8 +119,13 @@ public final class AccrueLimits {
    */
   public void add(Job job, long count) {
     if (isCounted) {
-      add(CountedFor.of(job), count);
+      counted.add(CountedFor.of(job), count);
     }
+  }
+
+  /** So many jobs like this one age, but take no room from the jobs that are asked about next. */
+  public void ignore(Job job, long count) {
+    ignored.add(CountedFor.of(job), count);
   }
 
   /** True once there were more questions than there are numbers to add up. */
@@ -135,7 +139,7 @@ public final class AccrueLimits {
   }
 
   private void count(JobSums ageing) {
-    ageing.own().entries().forEach(one -> add(one.getKey(), one.getValue()));
+    ageing.own().entries().forEach(one -> counted.add(one.getKey(), one.getValue()));
     isCounted = true;
   }
 
@@ -149,16 +153,30 @@ public final class AccrueLimits {
     return whose instanceof String account ? ageing.of(account, theirs) : ageing.all(theirs);
   }
 
-  private void add(CountedFor jobs, long count) {
-    ofQos.merge(new OfQos(jobs.qos(), Optional.empty()), count, Long::sum);
-    Association own = accounting.associations().get(jobs.association()).orElse(null);
-    if (own == null) {
-      return;
+  /** Numbers of jobs, for each limit that they count against. */
+  private final class Tally {
+    private final Map<OfQos, Long> ofQos = new HashMap<>();
+    private final Map<AssociationId, Long> below = new HashMap<>();
+
+    private long of(OfQos kind) {
+      return ofQos.getOrDefault(kind, 0L);
     }
-    ofQos.merge(new OfQos(jobs.qos(), Optional.of(own.account())), count, Long::sum);
-    ofQos.merge(new OfQos(jobs.qos(), Optional.of(own.userId())), count, Long::sum);
-    for (Association one = own; one != null; one = accounting.above(one)) {
-      below.merge(one.id(), count, Long::sum);
+
+    private long of(AssociationId level) {
+      return below.getOrDefault(level, 0L);
+    }
+
+    private void add(CountedFor jobs, long count) {
+      ofQos.merge(new OfQos(jobs.qos(), Optional.empty()), count, Long::sum);
+      Association own = accounting.associations().get(jobs.association()).orElse(null);
+      if (own == null) {
+        return;
+      }
+      ofQos.merge(new OfQos(jobs.qos(), Optional.of(own.account())), count, Long::sum);
+      ofQos.merge(new OfQos(jobs.qos(), Optional.of(own.userId())), count, Long::sum);
+      for (Association one = own; one != null; one = accounting.above(one)) {
+        below.merge(one.id(), count, Long::sum);
+      }
     }
   }
 }

@@ -6,17 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.accrue.AccrueTurns;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.JobChanges;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
+import baton.controller.model.Association;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.AssociationId;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -27,6 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Since when a job accrues age. The differential tests mask this time. */
 class AccrueTimeTest {
+  private static final Uid BOB = Uid.of(2002);
+
   @Test
   void aJobAccruesWhileItsPartitionStopsIt() {
     Fixture cluster = new LimitedCluster().partition(main -> main.maxTimeMinutes(10)).cluster;
@@ -216,6 +223,57 @@ class AccrueTimeTest {
   }
 
   @Test
+  void aReleasedJobDoesNotTakeTheTurnOfAnOlderOne() {
+    Fixture cluster = new LimitedCluster().alice(one -> one.maxJobsAccrue(1)).cluster;
+    cluster.accepted(onAllNodes());
+    JobId oldest = cluster.accepted(onAllNodes());
+    JobId released = cluster.accepted(onAllNodes().priorityAsked(0));
+    cluster.update(released, JobChanges.builder().priority(NoVal.INFINITE));
+    cluster.schedule();
+    tick(cluster);
+    assertEquals(List.of(1, 0), List.of(ageingIn(cluster, oldest), ageingIn(cluster, released)));
+  }
+
+  /** Bob has no limit of his own, and Alice's hides that of their account. */
+  @Test
+  void aYoungerJobUnderAnotherLimitDoesNotUndoATurn() {
+    Fixture cluster = withBobUnderOneAccountLimit();
+    JobId first = cluster.accepted(onAllNodes());
+    JobId ofBob = acceptedOfBob(cluster, onAllNodes());
+    JobId ofAlice = cluster.accepted(onAllNodes());
+    cluster.update(first, JobChanges.builder().priority(0));
+    assertEquals(2, tick(cluster));
+    assertEquals(List.of(1, 1), List.of(ageingIn(cluster, ofBob), ageingIn(cluster, ofAlice)));
+  }
+
+  @Test
+  void ofJobsFreedTogetherAYoungerOneUnderAnotherLimitTakesNoRoomFromAnOlder() {
+    Fixture cluster = withBobUnderOneAccountLimit();
+    JobId first = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    JobId ofBob = acceptedOfBob(cluster, onAllNodes().dependency("afterany:" + first));
+    JobId ofAlice = cluster.accepted(onAllNodes().dependency("afterany:" + first));
+    cluster.end(first, 0);
+    assertEquals(List.of(1, 1), List.of(ageingIn(cluster, ofBob), ageingIn(cluster, ofAlice)));
+  }
+
+  @Test
+  void whenLimitsAreNoLongerEnforcedJobsAgeFromTheirEligibleTime() {
+    Fixture cluster = new LimitedCluster().alice(one -> one.maxJobsAccrue(1)).cluster;
+    cluster.accepted(onAllNodes());
+    cluster.schedule();
+    cluster.accepted(onAllNodes());
+    JobId job = cluster.accepted(onAllNodes());
+    Instant submitted = cluster.now();
+    cluster.schedule();
+    cluster.pass(600);
+    cluster.configure(config -> config.accountingStorageEnforce(0));
+    cluster.schedule();
+    tick(cluster);
+    assertEquals(submitted, cluster.job(job).accrueTime());
+  }
+
+  @Test
   void aReleasedJobWithAnOpenDependencyGetsNoTurn() {
     Fixture cluster = new LimitedCluster().alice(one -> one.maxJobsAccrue(9)).cluster;
     JobId first = cluster.accepted(Fixture.batch());
@@ -265,6 +323,33 @@ class AccrueTimeTest {
     List<JobId> due = AccrueTurns.findDue(cluster.state(), cluster.now());
     cluster.apply(TimePassed.builder().time(cluster.now()).namesJobs(true).dueJobs(due).build());
     return due.size();
+  }
+
+  private static Fixture withBobUnderOneAccountLimit() {
+    Fixture cluster =
+        new LimitedCluster()
+            .account(one -> one.groupJobsAccrue(1))
+            .alice(one -> one.maxJobsAccrue(1))
+            .cluster;
+    Association alice = cluster.state().accounting().associations().require(LimitedCluster.ALICE);
+    Association bob =
+        alice.toBuilder()
+            .id(AssociationId.of(4))
+            .user("bob")
+            .userId(BOB)
+            .maxJobsAccrue(NoVal.INFINITE)
+            .build();
+    cluster.apply(
+        AccountingChanged.builder().time(cluster.now()).associations(List.of(bob)).build());
+    return cluster;
+  }
+
+  private static JobId acceptedOfBob(Fixture cluster, JobRequest.Builder request) {
+    SubmitJob.Builder submission = SubmitJob.builder().time(cluster.now()).caller(Fixture.ROOT);
+    cluster.apply(submission.request(request.userId(BOB).build()).build());
+    Job job = cluster.job(cluster.state().jobs().lastKey().orElseThrow());
+    assertEquals(BOB, job.request().userId());
+    return job.id();
   }
 
   private static JobRequest.Builder onAllNodes() {
