@@ -103,6 +103,19 @@ public record Feasibility(ClusterState state) {
     ClusterConfig config = state.config();
     JobRequest there = PartitionMemory.in(state, partition, RequiredNodes.covered(state, asked));
     JobRequest request = atLeast(GpuDefaults.in(config, partition, there));
+    Infeasible verdict = checkAsIs(request, partition, among);
+    // JobRule.ONLY_WHOLE_TASKS_FIT
+    if (verdict != null || !EnlargedTasks.exceedMinimum(config, request)) {
+      return verdict;
+    }
+    verdict = checkAsIs(EnlargedTasks.asIfAsked(request), partition, among);
+    return verdict == null || request.cpusPerTres() == null
+        ? verdict
+        : checkAsIs(EnlargedTasks.tasksAlone(request), partition, among);
+  }
+
+  private Infeasible checkAsIs(JobRequest request, Partition partition, List<NodeName> among) {
+    ClusterConfig config = state.config();
     Set<String> excluded = excluded(request);
     RequiredNodes named = RequiredNodes.of(request);
     HostList required = named.all();
@@ -118,7 +131,7 @@ public record Feasibility(ClusterState state) {
     long withTasks =
         sinceV5 ? Math.min(counted, TaskCount.mostNodes(state, request, least)) : counted;
     GresFit gres = new GresFit(config, request, state.facts().format(), withTasks);
-    long minCpus = request.overcommit() ? 0 : request.minCpus();
+    long minCpus = leastCpus(request);
     boolean hasRoom = !sinceV5 || allowsNodesForTasks(request);
     TopologyFit near = new TopologyFit(state, request, partition, among, least, counted);
     Map<NodeName, Integer> listed = listedTasks(request);
@@ -168,6 +181,13 @@ public record Feasibility(ClusterState state) {
     // JobRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
     boolean nowhere = sinceV5 ? !hasLargeNode : fit.isEmpty();
     return new Infeasible(near.error(), nowhere ? text : null, nowhere);
+  }
+
+  /** MaxMemPerCPU raises the minimum even of overcommitted tasks, and a selection must meet it. */
+  private static long leastCpus(JobRequest request) {
+    boolean isRaised =
+        request.originalSize() != null && request.minCpus() > request.originalSize().minCpus();
+    return request.overcommit() && !isRaised ? 0 : request.minCpus();
   }
 
   /** NodeRule.COUNTED_NODES_FIT_ALONE. */

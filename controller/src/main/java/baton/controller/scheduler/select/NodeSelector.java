@@ -22,6 +22,7 @@ import baton.controller.model.resource.Resources;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.EnlargedTasks;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.LinearFit;
@@ -434,6 +435,29 @@ public final class NodeSelector {
   }
 
   private Allocation allocateAnywhere() {
+    Allocation first = allocateAsIs();
+    if (!EnlargedTasks.mayNotFit(pool.nodes().snapshot().config(), request)
+        || EnlargedTasks.fitIn(first, request)) {
+      return first;
+    }
+    // only with devices for each task do too few CPUs leave no first choice at all
+    if (first == null && gresAsked.needs().stream().noneMatch(need -> need.perTask() > 0)) {
+      return null;
+    }
+    Allocation next = allocateAs(EnlargedTasks.asIfAsked(request));
+    // a job that only finds its nodes busy waits for the CPUs of its devices
+    boolean hasNodes = first != null || next != null;
+    if (hasNodes && request.cpusPerTres() != null && !EnlargedTasks.fitIn(next, request)) {
+      next = allocateAs(EnlargedTasks.tasksAlone(request));
+    }
+    return EnlargedTasks.fitIn(next, request) ? next : null;
+  }
+
+  private Allocation allocateAs(JobRequest other) {
+    return new NodeSelector(pool, other, partition, reserved).allocateAsIs();
+  }
+
+  private Allocation allocateAsIs() {
     NodeCounts listed = NodeCounts.of(request).orElse(null);
     if (listed != null) {
       return allocate(listed);

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.PartitionStateFlag;
@@ -57,6 +59,39 @@ final class BarredJobMemoryTest {
     assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(id).reason());
     assertEquals(tooManyCpus, cluster.job(id).request().minCpusPerNode());
     assertFalse(cluster.submit(withMemoryOf(tooManyCpus).build()) instanceof Reply.JobAccepted);
+  }
+
+  private JobId held(String release) {
+    configure(release, partition -> partition.maxTimeMinutes(60));
+    JobId id = cluster.accepted(withMemoryOf(tooManyCpus));
+    cluster.update(id, JobChanges.builder().timeLimitMinutes(30));
+    cluster.schedule();
+    assertEquals(0, cluster.job(id).priority());
+    assertEquals(tooManyCpus, cluster.job(id).request().minCpusPerNode());
+    return id;
+  }
+
+  private void assertStartsWithOneCpu(JobId id) {
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    assertEquals(1, cluster.job(id).request().minCpusPerNode());
+    assertEquals(1, cluster.job(id).request().minCpus());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "26.05"})
+  void aHeldJobLosesTheAddedCpusWithItsMemory(String release) {
+    JobId id = held(release);
+    cluster.update(id, JobChanges.builder().memoryMiB(LIMIT_MIB));
+    assertStartsWithOneCpu(id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "26.05"})
+  void aHeldJobLosesTheAddedCpusWithTheLimit(String release) {
+    JobId id = held(release);
+    cluster.configure(config -> config.maxMemoryMiB(0).maxMemoryPerCpu(false));
+    assertStartsWithOneCpu(id);
   }
 
   @ParameterizedTest
