@@ -13,6 +13,7 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ final class PendingJobs {
 
   /** The turns of jobs that may show their limit only if backfill has a place for them. */
   private final Map<JobId, List<Limited>> unconfirmed = new LinkedHashMap<>();
+
+  /** The limit of a job's previous partition, if it needed no confirmation. */
+  private final Map<JobId, JobReason> certain = new HashMap<>();
 
   /** Excluded jobs whose reason depends on the room that the slots of others leave them. */
   private final Queue<Excluded> excludedBehindOthers = new ArrayDeque<>();
@@ -118,6 +122,7 @@ final class PendingJobs {
   void showLimit(JobQueue.Entry entry, JobReason limit) {
     if (tellLimit(entry, limit)) {
       unconfirmed.remove(entry.job().id());
+      certain.put(entry.job().id(), limit);
     }
   }
 
@@ -138,6 +143,12 @@ final class PendingJobs {
    * Shows a limit, and returns what shows instead unless backfill confirms it; null for nothing.
    */
   PendingReasons.Shown showUnconfirmed(JobQueue.Entry entry, Stage stage, JobReason limit) {
+    JobReason earlier = certain.remove(entry.job().id());
+    if (earlier != null && stage == Stage.BEHIND_OTHERS) {
+      // this turn ends before slurmctld checks its limit, and Priority replaces no limit
+      showLimit(entry, earlier);
+      return new PendingReasons.Shown(earlier, null);
+    }
     tellLimit(entry, limit);
     if (!tellsReasons) {
       return null;

@@ -334,6 +334,18 @@ final class LimitsAndPlacesTest {
   }
 
   @Test
+  void theLimitOfOnePartitionStaysWhileOthersAreInFrontInTheNext() {
+    debugWith(qos -> qos.maxJobsPerUser(1));
+    limited.configure(config -> config.schedulerType("sched/builtin"));
+    limited.partition(one -> one.priorityTier(one.build().name().equals(DEBUG) ? 2 : 1));
+    limited.alice(alice -> alice.maxTresPerJob(TresAmounts.of("1=3")));
+    sbatch(job().partitions(List.of(DEBUG)));
+    assertEquals(JobReason.RESOURCES, sbatch(job()).reason());
+    assertEquals(
+        JobReason.QOS_MAX_JOB_PER_USER, sbatch(job().minCpus(4).partitions(BOTH)).reason());
+  }
+
+  @Test
   void immediateReportsALimitBeforeTooFewNodes() {
     limited.qos(qos -> qos.maxTresPerUser(TresAmounts.of("1=2")));
     SubmitJob asked = placed(job().minCpus(5).maxNodes(1)).toBuilder().immediate(true).build();
