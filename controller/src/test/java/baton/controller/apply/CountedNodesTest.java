@@ -7,6 +7,7 @@ import baton.controller.command.UpdateReservation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.tres.TresOption;
 import java.util.ArrayList;
@@ -91,6 +92,32 @@ final class CountedNodesTest {
         TresOption.into(wish().build(), "node=1", cluster.state().config()).changes().toBuilder(),
         true);
     assertEquals(expected, nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 1, n1", "24.11, 1, n6", "26.05, 1, n6", "26.05, 2, n1 n2"})
+  void packSerialAtEndGivesASingleNodeFromTheEnd(String release, int count, String expected) {
+    cluster.configure(config -> config.release(release).schedulerParameters("pack_serial_at_end"));
+    assertEquals(expected, reserved(count));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n2", "24.11, n5", "26.05, n5"})
+  void packSerialAtEndAlsoGivesAReplacementFromTheEnd(String release, String expected) {
+    cluster.configure(config -> config.release(release).schedulerParameters("pack_serial_at_end"));
+    cluster.setNode(NodeName.of(reserved(1)), NodeFlag.DRAIN.bit());
+    cluster.schedule();
+    assertEquals(expected, nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11", "26.05"})
+  void llnIgnoresTheShortestRun(String release) {
+    int parameters =
+        cluster.state().config().selectTypeParameters() | SelectTypeParameter.CR_LLN.bit();
+    cluster.configure(config -> config.release(release).selectTypeParameters(parameters));
+    cluster.setNode(NodeName.of("n4"), NodeFlag.DRAIN.bit());
+    assertEquals("n1 n2", reserved(2));
   }
 
   /** It has as many CPUs as the others. */

@@ -2,16 +2,21 @@ package baton.controller.rules.reservation;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
+import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.placement.PlacementPolicy;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -30,6 +35,11 @@ public final class TrialNodes {
     this.state = state;
     this.wanted = wanted;
     this.asksForCores = asksForCores && !SelectPlugin.isLinear(state.config());
+  }
+
+  /** What the trial job for so many nodes asks for, as far as it decides the placement. */
+  public static JobRequest request(int count) {
+    return JobRequest.builder().minNodes(count).maxNodes(count).minCpus(count).build();
   }
 
   /** Takes {@code count} of the nodes, without regard to a topology; none if there are too few. */
@@ -62,6 +72,13 @@ public final class TrialNodes {
     if (!ReservedNodes.goByWeight(state.config(), wanted)) {
       return open.subList(0, count);
     }
+    ToDoubleFunction<NodeName> rank = rank(count, moment);
+    if (rank != null) {
+      return open.stream()
+          .sorted(Comparator.comparingLong(this::weight).thenComparingDouble(rank))
+          .limit(count)
+          .toList();
+    }
     long weight = open.stream().mapToLong(this::weight).sorted().toArray()[count - 1];
     List<NodeName> equals = open.stream().filter(name -> weight(name) == weight).toList();
     if (count == 1 && Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(EmulatedRelease.of(state.config()))) {
@@ -74,6 +91,21 @@ public final class TrialNodes {
     return chosen;
   }
 
+  /** How LLN or pack_serial_at_end orders nodes of equal weight; null if neither applies. */
+  private ToDoubleFunction<NodeName> rank(int count, Instant moment) {
+    Partition partition = state.partitions().require(wanted.partition());
+    return switch (new PlacementPolicy(state).method(request(count), partition, false)) {
+      case LEAST_LOADED -> name -> -freeShare(name, moment);
+      case SERIAL_AT_END -> name -> -state.order().indexOf(name);
+      default -> null;
+    };
+  }
+
+  private double freeShare(NodeName name, Instant moment) {
+    NodeDefinition node = state.nodes().require(name).definition();
+    return freeCores(name, moment) / (double) NodeResources.coreCount(node);
+  }
+
   private long weight(NodeName name) {
     return state.nodes().require(name).weight();
   }
@@ -84,10 +116,13 @@ public final class TrialNodes {
 
   /** What the trial job could use. Specialized cores do not count, because no job gets them. */
   private long size(NodeName name, Instant moment) {
+    return asksForCores
+        ? freeCores(name, moment)
+        : NodeResources.effectiveCpus(state.nodes().require(name).definition());
+  }
+
+  private long freeCores(NodeName name, Instant moment) {
     NodeDefinition node = state.nodes().require(name).definition();
-    if (!asksForCores) {
-      return NodeResources.effectiveCpus(node);
-    }
     long used =
         holdings(name, moment).stream()
             .flatMapToInt(holding -> holding.taken().cores().indices())

@@ -16,6 +16,7 @@ import baton.controller.rules.placement.Placement;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.placement.Supply;
 import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.reservation.TrialNodes;
 import baton.controller.rules.topology.Topologies;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
@@ -50,8 +51,7 @@ final class NearNodes {
           ? names(change, belowLowestSwitch(tree, places, count))
           : null;
     }
-    JobRequest request =
-        JobRequest.builder().minNodes(count).maxNodes(count).minCpus(count).build();
+    JobRequest request = TrialNodes.request(count);
     Placement placement = new PlacementPolicy(change.state()).binding(request, partition, idle);
     if (placement == null || !ReservedNodes.goByWeight(change.config(), wanted)) {
       return null;
