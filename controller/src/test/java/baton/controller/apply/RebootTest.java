@@ -15,6 +15,7 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.node.TemporaryDrain;
@@ -255,6 +256,19 @@ class RebootTest {
             .build());
     assertEquals(NodeState.IDLE, node(cluster).baseState());
     assertEquals(0, rebootsOwed(cluster));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, 61, DOWN", "26.05, 61, IDLE", "26.05, 601, DOWN"})
+  void aPartitionsResumeTimeoutAppliesFrom2605(String release, int seconds, NodeState expected) {
+    Fixture cluster = cluster(release);
+    Partition slow =
+        cluster.state().config().partitions().get(0).toBuilder().resumeTimeoutSeconds(600).build();
+    cluster.configure(config -> config.partitions(List.of(slow)));
+    reboot(cluster, false, NoVal.NO_VAL);
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(expected, afterReboot(cluster));
   }
 
   private static long rebootsOwed(Fixture cluster) {

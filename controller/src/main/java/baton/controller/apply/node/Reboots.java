@@ -26,9 +26,12 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * {@code scontrol reboot}: nodes are told to reboot as soon as nobody uses them, and are down until
@@ -141,8 +144,8 @@ public final class Reboots {
 
   /** True if a node can be told to reboot, or has not come back. */
   public static boolean isDue(ClusterState state, Instant now, Instant listeningSince) {
-    return state.timedNodes().stream()
-        .anyMatch(node -> isIdle(state, node) || isLate(state, node, now, listeningSince));
+    Predicate<Node> isLate = isLate(state, now, listeningSince);
+    return state.timedNodes().stream().anyMatch(node -> isIdle(state, node) || isLate.test(node));
   }
 
   private static boolean isIdle(ClusterState state, Node node) {
@@ -154,13 +157,13 @@ public final class Reboots {
   }
 
   /** With power saving, {@link NodePower} times a reboot for a job, by the node's partitions. */
-  private static boolean isLate(
-      ClusterState state, Node node, Instant now, Instant listeningSince) {
-    return NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
-        && node.powerTime() != null
-        && NodePowerUp.isOverdue(
-            state, node, PowerSaving.bootTime(state.config()), now, listeningSince)
-        && !(ChangeableFeatures.isRebooting(state, node) && PowerSaving.of(state).isPresent());
+  private static Predicate<Node> isLate(ClusterState state, Instant now, Instant listeningSince) {
+    Function<NodeName, Duration> bootTimes = PowerSaving.bootTimes(state);
+    return node ->
+        NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
+            && node.powerTime() != null
+            && NodePowerUp.isOverdue(state, node, bootTimes.apply(node.name()), now, listeningSince)
+            && !(ChangeableFeatures.isRebooting(state, node) && PowerSaving.of(state).isPresent());
   }
 
   public static void timePassed(Change change, Instant listeningSince) {
@@ -168,7 +171,7 @@ public final class Reboots {
         change.state().timedNodes().stream().filter(node -> isIdle(change.state(), node)).toList();
     List<Node> late =
         change.state().timedNodes().stream()
-            .filter(node -> isLate(change.state(), node, change.now(), listeningSince))
+            .filter(isLate(change.state(), change.now(), listeningSince))
             .toList();
     change.each("rebooting node", asked, Node::name, node -> reboot(change, node));
     change.each("timing out the reboot of node", late, Node::name, node -> giveUp(change, node));

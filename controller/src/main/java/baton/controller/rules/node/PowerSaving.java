@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
@@ -82,9 +83,13 @@ public final class PowerSaving {
     return PowerSettings.SUSPEND_TIME_SECONDS.in(config);
   }
 
-  /** ResumeTimeout of the cluster: how long a reboot may take, also where no power is saved. */
-  public static Duration bootTime(ClusterConfig config) {
-    return Duration.ofSeconds(PowerSettings.RESUME_TIMEOUT_SECONDS.in(config));
+  /** ResumeTimeout: how long each node's reboot may take, also where no power is saved. */
+  public static Function<NodeName, Duration> bootTimes(ClusterState state) {
+    if (state.facts().format().atLeast(Format.V5)
+        && Behaviour.PARTITIONS_TIME_REBOOTS.in(EmulatedRelease.of(state.config()))) {
+      return new PowerSaving(state)::resumeTimeout;
+    }
+    return node -> Duration.ofSeconds(PowerSettings.RESUME_TIMEOUT_SECONDS.in(state.config()));
   }
 
   /** SuspendTime: how long nobody may have used a node; empty for one that stays up. */
@@ -119,8 +124,11 @@ public final class PowerSaving {
 
   /** How long a node may take to come up: ResumeTimeout, after the wait for ResumeProgram. */
   public Duration upTime(NodeName node) {
-    return longest(node, Partition::resumeTimeoutSeconds, PowerSettings.RESUME_TIMEOUT_SECONDS)
-        .plus(minInterval());
+    return resumeTimeout(node).plus(minInterval());
+  }
+
+  private Duration resumeTimeout(NodeName node) {
+    return longest(node, Partition::resumeTimeoutSeconds, PowerSettings.RESUME_TIMEOUT_SECONDS);
   }
 
   /** SuspendTimeout: how long a node takes to go down. */
