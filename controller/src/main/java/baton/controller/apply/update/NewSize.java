@@ -9,6 +9,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.error.SlurmError;
@@ -123,7 +124,7 @@ final class NewSize {
     if (most == 0
         && RequestFlag.TASKS_GIVEN.isIn(before.bitFlags())
         && Behaviour.TASKS_LIMIT_NODES.in(release)) {
-      most = before.taskCount();
+      most = ImplicitNodes.most(before);
     }
     if (most != 0 && most != nodes) {
       return NoVal.NO_VAL;

@@ -304,6 +304,24 @@ final class JobUpdateTest {
     assertEquals(tasks, cluster.job(job).request().taskCount());
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, 4, 1, 1, 1", "4, 2, 2, 3, 6"})
+  void tasksPerNodeThatFixTheNodesDecideTheTasks(
+      long tasks, int each, long nodes, int newEach, long expected) {
+    cluster.configure(config -> config.release("26.05"));
+    JobId job =
+        cluster.accepted(
+            Fixture.batch().taskCount(tasks).minCpus(tasks).tasksPerNode(each).minNodes(nodes));
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(job)
+            .changes(JobChanges.builder().tasksPerNode(newEach).build())
+            .build());
+    assertEquals(expected, cluster.job(job).request().taskCount());
+  }
+
   @Test
   void from2505OtherCpusLeaveTheTasks() {
     cluster.configure(config -> config.release("25.05"));
