@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job has CPUs for its tasks, also where its GPUs bring fewer. */
 class GresQuotaTest {
-  private final Fixture cluster = Fixture.withNodes(2);
+  private Fixture cluster = Fixture.withNodes(2);
   private int threads = 1;
 
   private NodeDefinition defined(NodeName name) {
@@ -39,7 +39,8 @@ class GresQuotaTest {
   }
 
   private List<Integer> cpus(String release, String cpusPerGpu, JobRequest.Builder request) {
-    List<NodeName> names = List.of(NodeName.of("n1"), NodeName.of("n2"));
+    List<NodeName> names =
+        cluster.state().config().nodes().stream().map(NodeDefinition::name).toList();
     List<NodeDefinition> nodes = names.stream().map(this::defined).toList();
     List<Parameter> parameters =
         List.of(
@@ -92,6 +93,14 @@ class GresQuotaTest {
         Fixture.batch().tresPerJob("gres:gpu:2").minNodes(2).maxNodes(2).memoryPerCpu(true);
     request.taskCount(tasks).minCpus(tasks).memoryMiB(memoryMiB);
     assertEquals(List.of(8, 8), cpus(release, "1", request));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 4, 4", "22.05, 5, 6", "23.11, 5, 6"})
+  void laterNodesGetTheCpusOfOneGpu(String release, int tasks, int first) {
+    cluster = Fixture.withNodes(3);
+    JobRequest.Builder request = Fixture.batch().tresPerTask("gres:gpu:1").minNodes(3).maxNodes(3);
+    assertEquals(List.of(first, 2, 2), cpus(release, request.taskCount(tasks).minCpus(tasks)));
   }
 
   @ParameterizedTest

@@ -44,8 +44,13 @@ final class GresQuota {
             GresCpus.ofNode(request, job) * nodes, GresCpus.ofJob(request, job, job.minNodes()));
   }
 
+  /** A node with fewer CPUs than one device brings would add nothing to the job's total. */
   long cpusOfNode() {
-    return request.isNone() ? 0 : GresCpus.ofNode(request, job);
+    long most = request.isNone() ? 0 : GresCpus.ofNode(request, job);
+    for (GresNeed need : needs) {
+      most = Math.max(most, need.cpusEach());
+    }
+    return most;
   }
 
   void begin() {
