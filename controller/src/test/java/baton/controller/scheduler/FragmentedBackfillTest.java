@@ -8,6 +8,7 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.type.JobId;
@@ -67,6 +68,17 @@ final class FragmentedBackfillTest {
     fragment();
     JobRequest.Builder request = Fixture.batch().taskCount(41).cpusPerTask(2).minCpus(82);
     assertPlanned(cluster.accepted(request.minCpusPerNode(ofNode).timeLimitMinutes(60)), minutes);
+  }
+
+  /** Three tasks of two CPUs need a whole node, although three CPUs meet the job's minimum. */
+  @Test
+  void tasksThatMaxMemPerCpuHasEnlargedArePlannedWhenAllHaveRoom() {
+    cluster.configure(config -> config.release("24.11"));
+    fragment();
+    cluster.configure(config -> config.maxMemoryMiB(100).maxMemoryPerCpu(true));
+    JobRequest.Builder request = Fixture.batch().minNodes(2).maxNodes(2).taskCount(3).minCpus(3);
+    request.memoryMiB(300).memoryPerCpu(false).bitFlags(RequestFlag.MEMORY_GIVEN.bit());
+    assertPlannedLast(cluster.accepted(request.timeLimitMinutes(60)));
   }
 
   private void fragment() {

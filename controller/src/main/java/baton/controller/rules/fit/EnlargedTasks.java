@@ -8,6 +8,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -24,7 +25,7 @@ public final class EnlargedTasks {
   private EnlargedTasks() {}
 
   /** True if the limit has left the request with fewer CPUs than its tasks need. */
-  static boolean exceedMinimum(ClusterConfig config, JobRequest request) {
+  public static boolean exceedMinimum(ClusterConfig config, JobRequest request) {
     return mayNotFit(config, request) && request.minCpus() < NodeCapacity.cpusAsked(request);
   }
 
@@ -36,6 +37,11 @@ public final class EnlargedTasks {
         && (request.minCpus() < NodeCapacity.cpusAsked(request) || request.cpusPerTres() != null)
         && Behaviour.GIVEN_TASKS_ARE_LAID_OUT.in(EmulatedRelease.of(config))
         && !SelectPlugin.isLinear(config);
+  }
+
+  /** Only with devices for each task do too few CPUs leave no first choice at all. */
+  public static boolean needFirstChoice(GresRequest gres) {
+    return gres.needs().stream().noneMatch(need -> need.perTask() > 0);
   }
 
   /** False for null. */

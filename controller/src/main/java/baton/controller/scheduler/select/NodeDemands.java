@@ -5,6 +5,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.EnlargedTasks;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.TaskCount;
@@ -32,8 +33,16 @@ final class NodeDemands {
   static NodeDemand forStart(
       PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
     long others = NodeSelector.mostNodes(request, partition) - 1L;
-    long cpus = needsAllCpus(request) ? request.minCpus() - others * nodes.mostCpus() : 0;
-    return of(nodes, request, gres, partition, cpus);
+    JobRequest last = lastChoice(nodes, request);
+    long cpus = needsAllCpus(request) ? last.minCpus() - others * nodes.mostCpus() : 0;
+    return of(nodes, EnlargedTasks.needFirstChoice(gres) ? request : last, gres, partition, cpus);
+  }
+
+  /** The second choice for enlarged tasks needs more CPUs in all, but may take smaller nodes. */
+  private static JobRequest lastChoice(PlannedNodes nodes, JobRequest request) {
+    return EnlargedTasks.mayNotFit(nodes.snapshot().config(), request)
+        ? EnlargedTasks.asIfAsked(request)
+        : request;
   }
 
   /**
@@ -73,7 +82,7 @@ final class NodeDemands {
    */
   static TotalDemand together(
       PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
-    NodeDemand each = forStart(nodes, request, gres, partition);
+    NodeDemand each = forStart(nodes, lastChoice(nodes, request), gres, partition);
     List<Total> totals = new ArrayList<>();
     totals.add(new Total(each.nodes(), (cores, memoryMiB, left) -> 1));
     if (needsAllCpus(request) && request.minCpus() > 0) {
@@ -92,6 +101,9 @@ final class NodeDemands {
     long ofCore = nodes.cpusOfCore();
     boolean isPlain = gres.isNone() && !nodes.rules.wholeNodes();
     long ofTask = NodeCapacity.cpusPerTask(request);
+    if (EnlargedTasks.exceedMinimum(nodes.snapshot().config(), request)) {
+      return new Total(request.taskCount(), (cores, memoryMiB, left) -> cores * ofCore / ofTask);
+    }
     boolean inTasks = isPlain && nodes.rules.cpus().offersWholeTasks(request, gres);
     long unit = inTasks && request.taskCount() * ofTask == request.minCpus() ? ofTask : 1;
     long perCpu =

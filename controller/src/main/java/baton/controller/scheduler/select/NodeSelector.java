@@ -440,8 +440,7 @@ public final class NodeSelector {
         || EnlargedTasks.fitIn(first, request)) {
       return first;
     }
-    // only with devices for each task do too few CPUs leave no first choice at all
-    if (first == null && gresAsked.needs().stream().noneMatch(need -> need.perTask() > 0)) {
+    if (first == null && EnlargedTasks.needFirstChoice(gresAsked)) {
       return null;
     }
     Allocation next = allocateAs(EnlargedTasks.asIfAsked(request));

@@ -109,6 +109,22 @@ class EnlargedTasksTest {
     assertEquals(List.of(12, 6), cpus(onBothNodes(3, 4000).tresPerTask("gres/gpu:1")));
   }
 
+  /** The job's minimum is nine CPUs of each node, but n2's one task needs only six. */
+  @Test
+  void backfillCountsANodeThatHoldsOneTask() {
+    configure("26.05", "0");
+    cluster.accepted(on("n1", 16).timeLimitMinutes(10));
+    cluster.accepted(on("n2", 10).timeLimitMinutes(60));
+    cluster.schedule();
+    JobId id = cluster.accepted(onBothNodes(3, 4000).tresPerTask("gres/gpu:1").timeLimitMinutes(5));
+    cluster.schedule();
+    assertEquals(cluster.now().plusSeconds(600), cluster.job(id).expectedStart());
+  }
+
+  private static JobRequest.Builder on(String node, int cpus) {
+    return Fixture.batch().requiredNodes(node).maxNodes(1).taskCount(cpus).minCpus(cpus);
+  }
+
   @Test
   void tasksThatNoNodesHoldAreRefused() {
     configure("26.05", "0");
