@@ -39,9 +39,12 @@ public final class EnlargedTasks {
         && !SelectPlugin.isLinear(config);
   }
 
-  /** Only with devices for each task do too few CPUs leave no first choice at all. */
+  /**
+   * False with a total of devices. Too few CPUs may then leave no first choice at all, or one that
+   * needs other nodes than the second. Preemption clears only those of the second.
+   */
   public static boolean needFirstChoice(GresRequest gres) {
-    return gres.needs().stream().noneMatch(need -> need.perTask() > 0);
+    return gres.needs().stream().noneMatch(need -> need.perTask() > 0 || need.perJob() > 0);
   }
 
   /** False for null. */

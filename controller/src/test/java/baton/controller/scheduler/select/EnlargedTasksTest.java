@@ -121,6 +121,15 @@ class EnlargedTasksTest {
     assertEquals(cluster.now().plusSeconds(600), cluster.job(id).expectedStart());
   }
 
+  /** Preemption clears only the chosen nodes, so these alone must start the job. */
+  @Test
+  void aTotalOfGpusNeedsOnlyTheNodesOfTheSecondChoice() {
+    configure("26.05", "0");
+    cluster.accepted(on("n2", 10));
+    cluster.schedule();
+    assertEquals(List.of(12, 6), cpus(onBothNodes(3, 4000).tresPerJob("gres/gpu:4")));
+  }
+
   private static JobRequest.Builder on(String node, int cpus) {
     return Fixture.batch().requiredNodes(node).maxNodes(1).taskCount(cpus).minCpus(cpus);
   }
