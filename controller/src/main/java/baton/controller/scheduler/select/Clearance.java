@@ -105,14 +105,19 @@ public final class Clearance {
 
   /** What the job gets after the first {@code count} removals; null for nothing. */
   public Allocation allocationAfter(int count) {
-    BitSet useless = usefulNodes();
-    useless.flip(0, pool.nodes().count());
     Predicate<JobId> gone = leaving.or(id -> turnOfJob.getOrDefault(id, count) < count);
-    NodePool cleared = pool.withoutJobs(gone).without(useless);
-    Allocation found = NodeSelector.find(cleared, job, partition);
+    NodePool cleared = pool.withoutJobs(gone);
+    Allocation found = findOn(cleared, usefulNodes());
     // A run of nodes may bridge one that it does not use, and no claim would keep that one free.
     return found != null && job.request().contiguous()
-        ? NodeSelector.find(cleared.within(found), job, partition)
+        ? findOn(cleared, pool.nodes().placesOf(found))
         : found;
+  }
+
+  private Allocation findOn(NodePool cleared, BitSet places) {
+    BitSet others = new BitSet();
+    others.set(0, pool.nodes().count());
+    others.andNot(places);
+    return NodeSelector.find(cleared.without(others), job, partition);
   }
 }
