@@ -8,10 +8,11 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
-import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A job whose tasks MaxMemPerCPU has enlarged for its memory per node. Its minimum of CPUs is then
@@ -39,12 +40,17 @@ public final class EnlargedTasks {
         && !SelectPlugin.isLinear(config);
   }
 
-  /**
-   * False with a total of devices. Too few CPUs may then leave no first choice at all, or one that
-   * needs other nodes than the second. Preemption clears only those of the second.
-   */
-  public static boolean needFirstChoice(GresRequest gres) {
-    return gres.needs().stream().noneMatch(need -> need.perTask() > 0 || need.perJob() > 0);
+  /** The request, and then its {@link #laterChoices}. */
+  public static List<JobRequest> choices(JobRequest request) {
+    return Stream.concat(Stream.of(request), laterChoices(request).stream()).toList();
+  }
+
+  /** The last drops the CPUs per device, which limit the tasks of each node. */
+  static List<JobRequest> laterChoices(JobRequest request) {
+    JobRequest asked = asIfAsked(request);
+    return request.cpusPerTres() == null
+        ? List.of(asked)
+        : List.of(asked, asked.toBuilder().cpusPerTres(null).build());
   }
 
   /** False for null. */
@@ -78,10 +84,5 @@ public final class EnlargedTasks {
         .maxCpus(
             request.maxCpus() == NoVal.NO_VAL ? NoVal.NO_VAL : Math.max(cpus, request.maxCpus()))
         .build();
-  }
-
-  /** The same without CPUs per device, which limit the tasks of each node. */
-  public static JobRequest tasksAlone(JobRequest request) {
-    return asIfAsked(request).toBuilder().cpusPerTres(null).build();
   }
 }

@@ -108,10 +108,13 @@ public record Feasibility(ClusterState state) {
     if (verdict != null || !EnlargedTasks.exceedMinimum(config, request)) {
       return verdict;
     }
-    verdict = checkAsIs(EnlargedTasks.asIfAsked(request), partition, among);
-    return verdict == null || request.cpusPerTres() == null
-        ? verdict
-        : checkAsIs(EnlargedTasks.tasksAlone(request), partition, among);
+    for (JobRequest choice : EnlargedTasks.laterChoices(request)) {
+      verdict = checkAsIs(choice, partition, among);
+      if (verdict == null) {
+        break;
+      }
+    }
+    return verdict;
   }
 
   private Infeasible checkAsIs(JobRequest request, Partition partition, List<NodeName> among) {

@@ -35,7 +35,7 @@ final class NodeDemands {
     long others = NodeSelector.mostNodes(request, partition) - 1L;
     JobRequest last = lastChoice(nodes, request);
     long cpus = needsAllCpus(request) ? last.minCpus() - others * nodes.mostCpus() : 0;
-    return of(nodes, EnlargedTasks.needFirstChoice(gres) ? request : last, gres, partition, cpus);
+    return of(nodes, last, gres, partition, cpus);
   }
 
   /** The second choice for enlarged tasks needs more CPUs in all, but may take smaller nodes. */
@@ -82,7 +82,7 @@ final class NodeDemands {
    */
   static TotalDemand together(
       PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
-    NodeDemand each = forStart(nodes, lastChoice(nodes, request), gres, partition);
+    NodeDemand each = forStart(nodes, request, gres, partition);
     List<Total> totals = new ArrayList<>();
     totals.add(new Total(each.nodes(), (cores, memoryMiB, left) -> 1));
     if (needsAllCpus(request) && request.minCpus() > 0) {

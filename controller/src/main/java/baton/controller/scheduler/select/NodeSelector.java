@@ -435,25 +435,24 @@ public final class NodeSelector {
   }
 
   private Allocation allocateAnywhere() {
-    Allocation first = allocateAsIs();
-    if (!EnlargedTasks.mayNotFit(pool.nodes().snapshot().config(), request)
-        || EnlargedTasks.fitIn(first, request)) {
-      return first;
+    if (!EnlargedTasks.mayNotFit(pool.nodes().snapshot().config(), request)) {
+      return allocateAsIs();
     }
-    if (first == null && EnlargedTasks.needFirstChoice(gresAsked)) {
-      return null;
+    for (JobRequest choice : EnlargedTasks.choices(request)) {
+      Allocation found = allocateAs(choice, pool);
+      if (EnlargedTasks.fitIn(found, request)) {
+        return found;
+      }
+      // a job that only finds its nodes busy waits for them, as in slurmctld
+      if (found == null && EnlargedTasks.fitIn(allocateAs(choice, pool.idle()), request)) {
+        return null;
+      }
     }
-    Allocation next = allocateAs(EnlargedTasks.asIfAsked(request));
-    // a job that only finds its nodes busy waits for the CPUs of its devices
-    boolean hasNodes = first != null || next != null;
-    if (hasNodes && request.cpusPerTres() != null && !EnlargedTasks.fitIn(next, request)) {
-      next = allocateAs(EnlargedTasks.tasksAlone(request));
-    }
-    return EnlargedTasks.fitIn(next, request) ? next : null;
+    return null;
   }
 
-  private Allocation allocateAs(JobRequest other) {
-    return new NodeSelector(pool, other, partition, reserved).allocateAsIs();
+  private Allocation allocateAs(JobRequest choice, NodePool among) {
+    return new NodeSelector(among, choice, partition, reserved).allocateAsIs();
   }
 
   private Allocation allocateAsIs() {

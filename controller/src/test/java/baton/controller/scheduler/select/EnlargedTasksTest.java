@@ -2,28 +2,41 @@ package baton.controller.scheduler.select;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.model.GresLine;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.gres.GresFlag;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job has CPUs for the tasks that MaxMemPerCPU has enlarged, or is refused. */
 class EnlargedTasksTest {
-  private static final List<NodeName> NAMES = List.of(NodeName.of("n1"), NodeName.of("n2"));
+  private static final int SEEDS = 300;
+  private static final PartitionName LOW = PartitionName.of("low");
+  private static final PartitionName HIGH = PartitionName.of("high");
 
-  private final Fixture cluster = Fixture.withNodes(2);
+  private Fixture cluster = Fixture.withNodes(2);
 
   private static NodeDefinition defined(NodeName name) {
     return NodeDefinition.builder()
@@ -46,6 +59,7 @@ class EnlargedTasksTest {
   }
 
   private void configure(String release, String cpusPerGpu) {
+    List<NodeName> names = cluster.state().order().names();
     List<Parameter> parameters =
         List.of(
             Parameter.builder().name("GresTypes").value("gpu").build(),
@@ -54,12 +68,12 @@ class EnlargedTasksTest {
         config ->
             config
                 .release(release)
-                .nodes(NAMES.stream().map(EnlargedTasksTest::defined).toList())
+                .nodes(names.stream().map(EnlargedTasksTest::defined).toList())
                 .parameters(parameters)
                 .maxMemoryMiB(500)
                 .maxMemoryPerCpu(true));
     List<GresLine> gpus = List.of(gpus("0-7"), gpus("8-15"));
-    for (NodeName name : NAMES) {
+    for (NodeName name : names) {
       cluster.register(
           name, told -> told.cpus(16).sockets(2).coresPerSocket(8).realMemoryMiB(16000).gres(gpus));
     }
@@ -128,6 +142,109 @@ class EnlargedTasksTest {
     cluster.accepted(on("n2", 10));
     cluster.schedule();
     assertEquals(List.of(12, 6), cpus(onBothNodes(3, 4000).tresPerJob("gres/gpu:4")));
+  }
+
+  /** The CPUs of its GPUs would need two nodes, but its tasks fit on one. */
+  @Test
+  void aJobPreemptsOnlyTheNodeOfItsLastChoice() {
+    configure("26.05", "2");
+    addTiers();
+    cluster.accepted(on("n1", 16));
+    cluster.accepted(on("n2", 16));
+    cluster.schedule();
+    JobRequest.Builder request = onBothNodes(3, 2000).minNodes(1).maxNodes(0).memoryPerCpu(true);
+    JobId id = cluster.accepted(request.tresPerNode("gres/gpu:3").partitions(List.of(HIGH)));
+    assertEquals(1, preempt());
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  /** As in slurmctld, though its tasks alone would fit on the free node. */
+  @Test
+  void aJobThatFitsIdleNodesWaitsForTheCpusOfItsGpus() {
+    configure("26.05", "2");
+    cluster.accepted(on("n2", 16));
+    cluster.schedule();
+    JobRequest.Builder request = onBothNodes(4, 1000).minNodes(1).maxNodes(0).memoryPerCpu(true);
+    assertEquals(List.of(), cpus(request.tresPerNode("gres/gpu:2")));
+  }
+
+  @Test
+  void everyAcceptedJobStartsByPreemption() {
+    int started = 0;
+    for (long seed = 0; seed < SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      cluster = Fixture.withNodes(4);
+      configure(random.nextBoolean() ? "24.11" : "26.05", String.valueOf(random.nextInt(4)));
+      addTiers();
+      for (NodeName node : cluster.state().order().names()) {
+        int first = 1 + random.nextInt(14);
+        cluster.accepted(on(node.value(), first));
+        cluster.accepted(on(node.value(), 16 - first - random.nextInt(2)));
+      }
+      cluster.schedule();
+      cluster.submit(anyRequest(random).partitions(List.of(HIGH)).build());
+      preempt();
+      for (Job job : cluster.state().jobs().values()) {
+        assertNotEquals(JobState.PENDING, job.state(), "seed " + seed);
+        started += job.partition().equals(HIGH) && job.state() == JobState.RUNNING ? 1 : 0;
+      }
+    }
+    assertTrue(started > SEEDS / 2, "too many jobs were refused");
+  }
+
+  private static JobRequest.Builder anyRequest(RandomGenerator random) {
+    int nodes = 1 + random.nextInt(3);
+    boolean perCpu = random.nextBoolean();
+    JobRequest.Builder request =
+        onBothNodes(nodes + random.nextInt(3), 1000L * (1 + random.nextInt(perCpu ? 3 : 6)))
+            .memoryPerCpu(perCpu)
+            .contiguous(random.nextInt(4) == 0)
+            .minNodes(nodes)
+            .maxNodes(nodes == 1 ? 0 : nodes);
+    return switch (random.nextInt(4)) {
+      case 0 -> request.tresPerNode("gres/gpu:" + (1 + random.nextInt(4)));
+      case 1 -> request.tresPerJob("gres/gpu:" + (nodes + random.nextInt(4)));
+      case 2 -> request.tresPerTask("gres/gpu:1");
+      default -> request;
+    };
+  }
+
+  /** Jobs of {@link #HIGH} cancel those of {@link #LOW}, the default. */
+  private void addTiers() {
+    List<Parameter> parameters = new ArrayList<>(cluster.state().config().parameters());
+    parameters.add(Parameter.builder().name("PreemptType").value("preempt/partition_prio").build());
+    Partition.Builder low = cluster.state().config().partitions().get(0).toBuilder();
+    List<Partition> partitions =
+        List.of(
+            low.name(LOW).priorityTier(1).build(),
+            Partition.builder()
+                .members(cluster.state().order().names())
+                .name(HIGH)
+                .priorityTier(2)
+                .build());
+    cluster.configure(
+        config ->
+            config
+                .preemptMode(PreemptMode.CANCEL.bit())
+                .parameters(parameters)
+                .partitions(partitions));
+  }
+
+  /** Plans, lets the victims clean up, and plans again. Returns the number of victims. */
+  private int preempt() {
+    cluster.schedule();
+    List<Job> victims =
+        cluster.state().jobs().values().stream()
+            .filter(job -> job.state() == JobState.PREEMPTED)
+            .toList();
+    for (Job job : victims) {
+      for (NodeName node : job.completingNodes()) {
+        cluster.apply(
+            EpilogCompleted.builder().time(cluster.now()).jobId(job.id()).node(node).build());
+      }
+    }
+    cluster.schedule();
+    return victims.size();
   }
 
   private static JobRequest.Builder on(String node, int cpus) {
