@@ -1051,6 +1051,31 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyATaskWithSeveralPartitionsInheritsATimeLimit() throws IOException {
+    String table = "JOBID|TIME_LIMIT;%s|%s";
+    Results task =
+        new Results(
+            "24.11", table.formatted("{a}_3", "30:00"), table.formatted("{a}_3", "UNLIMITED"));
+    Results job =
+        new Results("24.11", table.formatted("{b}", "30:00"), table.formatted("{b}", "UNLIMITED"));
+    String steps = "conf PartitionName=long MaxTime=30;a = bob sbatch --array=1-3 %s x";
+    assertTrue(task.passAfter(steps.formatted("--partition=long,main")));
+    assertFalse(task.passAfter(steps.formatted("--partition=long")));
+    assertFalse(task.passAfter(steps.formatted("--partition=long,main --time=30")));
+    assertFalse(job.passAfter(steps.formatted("--partition=long,main")));
+  }
+
+  @Test
+  void aNiceValueExcusesAnotherOrderOnlyAfterARestart() throws IOException {
+    Results order =
+        new Results(
+            "24.11", "JOBID|PARTITION;{a}|main;{b}|main", "JOBID|PARTITION;{b}|main;{a}|main");
+    String steps = "a = bob sbatch --nice=100 x;%s;b = bob sbatch x;root squeue -a -S -p,i -o x";
+    assertTrue(order.passAfter(steps.formatted("event restart controller")));
+    assertFalse(order.passAfter(steps.formatted("event wait 2")));
+  }
+
+  @Test
   void aLimitOnCpusExcusesOnlyTheStartOfThePartitionsFirstJob() throws IOException {
     Results start = earlyStart("24.11", "Resources");
     String steps =
