@@ -15,6 +15,7 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
@@ -267,6 +268,18 @@ class RebootTest {
     cluster.configure(config -> config.partitions(List.of(slow)));
     reboot(cluster, false, NoVal.NO_VAL);
     cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(expected, afterReboot(cluster));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.11, DOWN", "26.05, IDLE"})
+  void anInfiniteResumeTimeoutEndsNoRebootFrom2605(String release, NodeState expected) {
+    Fixture cluster = cluster(release);
+    Parameter infinite = Parameter.builder().name("ResumeTimeout").value("65535").build();
+    cluster.configure(config -> config.parameters(List.of(infinite)));
+    reboot(cluster, false, NoVal.NO_VAL);
+    cluster.pass(NoVal.INFINITE16 + 1);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(expected, afterReboot(cluster));
   }

@@ -77,10 +77,19 @@ public final class NodePowerUp {
    * so the timeout then restarts, and lasts at least until slurmd tries again. Asking the node
    * would not suffice: a cloud node may have no address until it registers.
    *
+   * @param limit empty if the node may take any time
    * @param listeningSince the end of the last outage; null if unknown
    */
   public static boolean isOverdue(
-      ClusterState state, Node node, Duration timeout, Instant now, Instant listeningSince) {
+      ClusterState state,
+      Node node,
+      Optional<Duration> limit,
+      Instant now,
+      Instant listeningSince) {
+    if (limit.isEmpty()) {
+      return false;
+    }
+    Duration timeout = limit.get();
     Instant ordered = node.powerTime();
     if (listeningSince != null
         && (ordered == null || ordered.isBefore(listeningSince))

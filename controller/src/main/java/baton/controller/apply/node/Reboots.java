@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -158,7 +159,7 @@ public final class Reboots {
 
   /** With power saving, {@link NodePower} times a reboot for a job, by the node's partitions. */
   private static Predicate<Node> isLate(ClusterState state, Instant now, Instant listeningSince) {
-    Function<NodeName, Duration> bootTimes = PowerSaving.bootTimes(state);
+    Function<NodeName, Optional<Duration>> bootTimes = PowerSaving.bootTimes(state);
     return node ->
         NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
             && node.powerTime() != null

@@ -83,13 +83,17 @@ public final class PowerSaving {
     return PowerSettings.SUSPEND_TIME_SECONDS.in(config);
   }
 
-  /** ResumeTimeout: how long each node's reboot may take, also where no power is saved. */
-  public static Function<NodeName, Duration> bootTimes(ClusterState state) {
+  /**
+   * ResumeTimeout: how long each node's reboot may take, also where no power is saved; empty for no
+   * limit. Releases that ignore the partitions here take INFINITE for 65,535 s.
+   */
+  public static Function<NodeName, Optional<Duration>> bootTimes(ClusterState state) {
     if (state.facts().format().atLeast(Format.V5)
         && Behaviour.PARTITIONS_TIME_REBOOTS.in(EmulatedRelease.of(state.config()))) {
       return new PowerSaving(state)::resumeTimeout;
     }
-    return node -> Duration.ofSeconds(PowerSettings.RESUME_TIMEOUT_SECONDS.in(state.config()));
+    return node ->
+        Optional.of(Duration.ofSeconds(PowerSettings.RESUME_TIMEOUT_SECONDS.in(state.config())));
   }
 
   /** SuspendTime: how long nobody may have used a node; empty for one that stays up. */
@@ -122,16 +126,25 @@ public final class PowerSaving {
         : Duration.ZERO;
   }
 
-  /** How long a node may take to come up: ResumeTimeout, after the wait for ResumeProgram. */
-  public Duration upTime(NodeName node) {
-    return resumeTimeout(node).plus(minInterval());
+  /**
+   * How long a node may take to come up: ResumeTimeout, after the wait for ResumeProgram; empty for
+   * no limit.
+   */
+  public Optional<Duration> upTime(NodeName node) {
+    return resumeTimeout(node).map(timeout -> timeout.plus(minInterval()));
   }
 
-  private Duration resumeTimeout(NodeName node) {
-    return longest(node, Partition::resumeTimeoutSeconds, PowerSettings.RESUME_TIMEOUT_SECONDS);
+  private Optional<Duration> resumeTimeout(NodeName node) {
+    Duration timeout =
+        longest(node, Partition::resumeTimeoutSeconds, PowerSettings.RESUME_TIMEOUT_SECONDS);
+    boolean isEndless =
+        timeout.toSeconds() == NoVal.INFINITE16
+            && state.facts().format().atLeast(Format.V5)
+            && Behaviour.POWER_UPS_MAY_BE_ENDLESS.in(EmulatedRelease.of(config));
+    return isEndless ? Optional.empty() : Optional.of(timeout);
   }
 
-  /** SuspendTimeout: how long a node takes to go down. */
+  /** SuspendTimeout: how long a node takes to go down. INFINITE is 65,535 s in every release. */
   public Duration downTime(NodeName node) {
     return longest(node, Partition::suspendTimeoutSeconds, PowerSettings.SUSPEND_TIMEOUT_SECONDS);
   }

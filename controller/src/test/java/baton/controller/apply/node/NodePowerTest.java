@@ -22,11 +22,13 @@ import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeSet;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -246,6 +248,40 @@ class NodePowerTest {
     assertEquals(fixture.now(), runs.startTime(), "its time begins now");
     assertEquals(fixture.now().plusSeconds(600), runs.endTime());
     assertEquals(0, node("n1").flags());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "24.11, false, PENDING",
+    "24.11, true, PENDING",
+    "25.05, false, RUNNING",
+    "25.05, true, RUNNING"
+  })
+  void anInfiniteResumeTimeoutNeverEndsFrom2505(
+      String release, boolean ofPartition, JobState expected) {
+    Partition endless =
+        fixture.state().config().partitions().get(0).toBuilder()
+            .resumeTimeoutSeconds(NoVal.INFINITE16)
+            .build();
+    List<Parameter> parameters =
+        fixture.state().config().parameters().stream()
+            .map(
+                one ->
+                    one.name().equals("ResumeTimeout")
+                        ? one.toBuilder().value("65535").build()
+                        : one)
+            .toList();
+    fixture.configure(
+        config ->
+            ofPartition ? config.partitions(List.of(endless)) : config.parameters(parameters));
+    fixture.configure(config -> config.release(release));
+    powerDown();
+    JobId id = fixture.accepted(batch().requiredNodes("n1").timeLimitMinutes(10));
+    fixture.schedule();
+    pass(NoVal.INFINITE16);
+    assertEquals(JobState.RUNNING, fixture.job(id).state());
+    pass(1);
+    assertEquals(expected, fixture.job(id).state());
   }
 
   @Test

@@ -521,6 +521,8 @@ public enum Behaviour {
   JOB_REBOOTS_ARE_ISSUED(V26_05),
   /** A partition's ResumeTimeout applies to every reboot of its nodes (slurmctld/power_save.c). */
   PARTITIONS_TIME_REBOOTS(V26_05),
+  /** Under ResumeTimeout=INFINITE, power saving waits for a node without end (power_save.c). */
+  POWER_UPS_MAY_BE_ENDLESS(V25_05),
   /** A slurmd -Z that starts down or drained sets its node's reason (slurmctld/node_mgr.c). */
   DYNAMIC_NODES_SET_REASONS(V23_02),
   /** scontrol create node fails for a duplicate or a full table (slurmctld/node_mgr.c). */
