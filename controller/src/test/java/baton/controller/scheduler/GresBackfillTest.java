@@ -13,6 +13,7 @@ import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,6 +48,43 @@ final class GresBackfillTest {
     JobId id =
         cluster.accepted(
             ofNodes(nodes).tresPerNode(perNode).tresPerJob(perJob).tresPerTask(perTask));
+    Plan plan = cluster.schedule();
+    assertEquals(LONG_MINUTES, minutesUntilStart(id));
+    assertTrue(plan.tried() <= MOST_SELECTIONS, plan.tried() + " selections");
+  }
+
+  /** Two nodes have six CPUs left, but hold only two of the three tasks. */
+  @ParameterizedTest
+  @CsvSource({"22.05, , gres/gpu:1", "26.05, , gres/gpu:1", "26.05, gres/gpu:1, "})
+  void aJobWithGpusIsPlannedWhenWholeTasksFit(String release, String perNode, String perTask) {
+    equip("gpu:4", GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build());
+    cluster.configure(config -> config.release(release));
+    for (int node = 1; node <= NODES; node++) {
+      cluster.accepted(on(node).timeLimitMinutes(LONG_MINUTES));
+      cluster.accepted(on(node).timeLimitMinutes(10L * node));
+    }
+    cluster.schedule();
+
+    JobRequest.Builder request = ofNodes(2).taskCount(3).cpusPerTask(2).minCpus(6);
+    JobId id = cluster.accepted(request.tresPerNode(perNode).tresPerTask(perTask));
+    Plan plan = cluster.schedule();
+    assertEquals(LONG_MINUTES, minutesUntilStart(id));
+    assertTrue(plan.tried() <= MOST_SELECTIONS, plan.tried() + " selections");
+  }
+
+  /** Odd nodes lack the CPUs for a second task, and even ones its GPU. */
+  @Test
+  void theSameNodeNeedsTheCpusAndTheGpuOfATask() {
+    equip("gpu:4", GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build());
+    for (int node = 1; node <= NODES; node++) {
+      JobRequest.Builder lasting =
+          node % 2 == 0 ? on(node).tresPerNode("gres/gpu:3") : on(node).minCpus(3);
+      cluster.accepted(lasting.timeLimitMinutes(LONG_MINUTES));
+      cluster.accepted(on(node).timeLimitMinutes(10L * node));
+    }
+    cluster.schedule();
+
+    JobId id = cluster.accepted(ofNodes(2).taskCount(3).minCpus(3).tresPerTask("gres/gpu:1"));
     Plan plan = cluster.schedule();
     assertEquals(LONG_MINUTES, minutesUntilStart(id));
     assertTrue(plan.tried() <= MOST_SELECTIONS, plan.tried() + " selections");

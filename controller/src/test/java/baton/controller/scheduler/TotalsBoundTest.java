@@ -6,6 +6,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
@@ -28,10 +29,21 @@ final class TotalsBoundTest {
 
   @Property(tries = 300, seed = "1")
   void noPlaceIsSkipped(@ForAll long seed, @ForAll RandomSite site) {
-    RandomCluster cluster = new RandomCluster(seed, site::configure);
     Random random = new Random(seed);
+    assertNoPlaceIsSkipped(seed, site, request -> withMoreOptions(request, random));
+  }
+
+  @Property(tries = 600, seed = "1")
+  void noPlaceIsSkippedForTasksWithGpus(@ForAll long seed) {
+    Random random = new Random(seed);
+    assertNoPlaceIsSkipped(seed, RandomSite.DEFAULT, request -> withGpuTasks(request, random));
+  }
+
+  private static void assertNoPlaceIsSkipped(
+      long seed, RandomSite site, UnaryOperator<JobRequest.Builder> options) {
+    RandomCluster cluster = new RandomCluster(seed, site::configure);
     cluster.letOwnersSubmit();
-    cluster.addOptions(request -> withMoreOptions(request, random));
+    cluster.addOptions(options);
     for (int round = 0; round < ROUNDS; round++) {
       cluster.liveOn();
       cluster.fixture().schedule();
@@ -75,6 +87,24 @@ final class TotalsBoundTest {
       case 4, 5 -> hasGpus ? request.cpusPerTres("gres/gpu:" + (1 + random.nextInt(2))) : request;
       case 6 -> request.shareMode(ShareMode.FOR_USER);
       default -> withLargerTasks(request);
+    };
+  }
+
+  private static JobRequest.Builder withGpuTasks(JobRequest.Builder request, Random random) {
+    if (request.tasksPerNode() > 0 || random.nextInt(3) == 0) {
+      return request;
+    }
+    long tasks = request.minNodes() + random.nextInt(3);
+    int each = 1 + random.nextInt(3);
+    request.taskCount(tasks).cpusPerTask(each).minCpus(tasks * each);
+    if (request.tresPerJob() == null && request.tresPerNode() == null) {
+      request.tresPerTask("gres/gpu:1");
+    }
+    return switch (random.nextInt(8)) {
+      case 0 -> request.threadsPerCore(1);
+      case 1 -> request.minCpusPerNode(2 + random.nextInt(3));
+      case 2 -> request.bitFlags(request.bitFlags() | RequestFlag.GRES_ENFORCE_BINDING.bit());
+      default -> request;
     };
   }
 

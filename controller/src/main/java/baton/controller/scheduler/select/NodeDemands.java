@@ -3,6 +3,7 @@ package baton.controller.scheduler.select;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.EnlargedTasks;
@@ -95,25 +96,52 @@ final class NodeDemands {
     return new TotalDemand(each, mostNodes(nodes, request, partition), totals);
   }
 
-  /** A node contributes only the CPUs for which it has memory, and mostly only whole tasks. */
+  /**
+   * A node contributes only the CPUs for which it has memory, and mostly only whole tasks for which
+   * it has devices.
+   */
   private static Total cpus(
       PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
     long ofCore = nodes.cpusOfCore();
-    boolean isPlain = gres.isNone() && !nodes.rules.wholeNodes();
     long ofTask = NodeCapacity.cpusPerTask(request);
     if (EnlargedTasks.exceedMinimum(nodes.snapshot().config(), request)) {
       return new Total(request.taskCount(), (cores, memoryMiB, left) -> cores * ofCore / ofTask);
     }
-    boolean inTasks = isPlain && nodes.rules.cpus().offersWholeTasks(request, gres);
-    long unit = inTasks && request.taskCount() * ofTask == request.minCpus() ? ofTask : 1;
+    boolean isPlain = !nodes.rules.wholeNodes() && (gres.isNone() || tasksDecideCpus(request));
+    boolean isWhole =
+        gres.isNone()
+            ? nodes.rules.cpus().offersWholeTasks(request, gres)
+            : request.minCpusPerNode() % ofTask == 0;
+    boolean inTasks = isPlain && isWhole && request.taskCount() * ofTask == request.minCpus();
+    long unit = inTasks ? ofTask : 1;
     long perCpu =
         isPlain && request.memoryPerCpu() && nodes.allocatesMemory(partition)
             ? request.memoryMiB()
             : 0;
+    // where a node's minimum is several tasks, it may count with more than its devices serve
+    boolean isServed = inTasks && !gres.isNone() && request.minCpusPerNode() <= ofTask;
+    long perTask = isServed ? counted(nodes, gres).perTask() : 0;
     return new Total(
         request.minCpus() / unit,
         (cores, memoryMiB, left) ->
-            Math.min(cores * ofCore, perCpu == 0 ? Long.MAX_VALUE : memoryMiB / perCpu) / unit);
+            Math.min(
+                Math.min(cores * ofCore, timesIn(memoryMiB, perCpu)) / unit,
+                timesIn(left, perTask)));
+  }
+
+  /**
+   * True if a job's devices bring no CPUs, cores or memory. In every release, a node then offers
+   * only the CPUs of whole tasks beside them ({@code CoreBinding}).
+   */
+  private static boolean tasksDecideCpus(JobRequest request) {
+    return request.cpusPerTres() == null
+        && request.memoryPerTres() == null
+        && !RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags());
+  }
+
+  /** Unlimited if nothing is needed. */
+  private static long timesIn(long available, long needed) {
+    return needed == 0 ? Long.MAX_VALUE : available / needed;
   }
 
   /** A total such as {@code --gpus} of the resource that is counted; 0 for none. */
