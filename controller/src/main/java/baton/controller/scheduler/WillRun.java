@@ -21,6 +21,7 @@ import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
@@ -67,6 +68,7 @@ public final class WillRun {
   private final Partition partition;
   private final Instant now;
   private final Job job;
+  private final List<Job> attempts;
   private final BitSet unsuitable;
 
   /** A predicted start, and the preemptable jobs on its nodes. */
@@ -86,6 +88,7 @@ public final class WillRun {
     this.partition = partition;
     this.now = now;
     this.job = wanted.toBuilder().request(simplified(wanted.request())).build();
+    this.attempts = attempts(wanted.request());
     this.unsuitable = unsuitable(wanted.request());
   }
 
@@ -154,6 +157,19 @@ public final class WillRun {
                 : request.maxNodes())
         .minCpus(Math.max(request.minCpus(), nodes))
         .build();
+  }
+
+  /**
+   * With --ntasks-per-node, the scheduler goes beyond the nodes that the tasks imply if those lack
+   * the job's GPUs or CPUs. The estimate must then do so too.
+   */
+  private List<Job> attempts(JobRequest asked) {
+    JobRequest ranged = job.request();
+    boolean mayExceed =
+        ranged.maxNodes() != asked.maxNodes()
+            && TaskCount.mostNodes(state, asked, ranged.minNodes()) > ranged.maxNodes();
+    JobRequest open = ranged.toBuilder().maxNodes(0).build();
+    return mayExceed ? List.of(job, job.toBuilder().request(open).build()) : List.of(job);
   }
 
   /** Memory counts here even where it is not allocated. */
@@ -281,12 +297,12 @@ public final class WillRun {
             ? places(node -> !then.holdingsOn(node.name()).stream().allMatch(Holding::suspended))
             : new BitSet();
     closed.or(unsuitable);
-    return Optional.ofNullable(
-        NodeSelector.find(
-            NodePool.forEstimate(then, now).without(closed),
-            job,
-            exclusive ? partition.toBuilder().maxShare(1).build() : partition,
-            opening.reserved()));
+    NodePool pool = NodePool.forEstimate(then, now).without(closed);
+    Partition shared = exclusive ? partition.toBuilder().maxShare(1).build() : partition;
+    return attempts.stream()
+        .map(attempt -> NodeSelector.find(pool, attempt, shared, opening.reserved()))
+        .filter(Objects::nonNull)
+        .findFirst();
   }
 
   /** Once no job holds a license, waiting longer does not help. */
