@@ -117,6 +117,32 @@ class ReservationTest {
     assertEquals(reason, scheduled(wide).reason());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "true, n2, n2, RESOURCES",
+    "true, n2, n3, RESOURCES",
+    "true, n2, n1, NODE_NOT_AVAILABLE",
+    "true, , n2, NODE_NOT_AVAILABLE",
+    "false, n2, n2, RESOURCES",
+    "false, n2, n3, RESOURCES",
+    "false, n2, n1, NODE_NOT_AVAILABLE",
+    "false, , n2, NODE_NOT_AVAILABLE"
+  })
+  void aJobThatLacksAReservedOrDrainedNodeBlamesABusyOneUnlessItNamesTheMissingOne(
+      boolean isReserved, String busy, String named, JobReason reason) {
+    if (isReserved) {
+      made(wish("hers", "n1"));
+    } else {
+      fixture.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    }
+    if (busy != null) {
+      JobId alone = fixture.accepted(batch().requiredNodes(busy).shareMode(0));
+      assertEquals(JobState.RUNNING, scheduled(alone).state());
+    }
+    JobId wide = fixture.accepted(batch().requiredNodes(named).minCpus(10).memoryMiB(1));
+    assertEquals(reason, scheduled(wide).reason());
+  }
+
   @Test
   void itsNodesAreForThoseWhoNameIt() {
     made(wish("hers", "n[1-2]"));

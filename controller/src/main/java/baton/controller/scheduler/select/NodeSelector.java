@@ -183,9 +183,16 @@ public final class NodeSelector {
     }
     // nodes that a job names were checked above
     boolean allAvailable =
-        !selector.required.isEmpty() || pool.nodes().areAvailable(pool.nodes().members(partition));
+        pool.nodes().areAvailable(pool.nodes().members(partition)) || selector.namesEnoughNodes();
     boolean idle = allAvailable || of(pool.idle(), job, partition).allocate() != null;
     return idle ? selector.lacksResources() : selector.notAvailable(false);
+  }
+
+  /** True if the job needs no node beside those that it names. */
+  private boolean namesEnoughNodes() {
+    List<NodeName> nodes = required.hosts().stream().map(NodeName::of).toList();
+    return !nodes.isEmpty()
+        && new Feasibility(pool.nodes().snapshot()).check(request, partition, nodes) == null;
   }
 
   private Selected lacksResources() {
@@ -255,16 +262,20 @@ public final class NodeSelector {
   /**
    * True if another job has one of the open nodes, and either of the two does not share nodes.
    * slurmctld then says {@code Resources}, even if the open nodes can never be enough. It does not
-   * look at nodes that are too small for the job.
+   * look at nodes that are too small for the job, nor at any if a named one is not open.
    */
   private boolean findsBusyNodes(ReservedNodes kept) {
-    return required.isEmpty()
+    return (required.isEmpty() || candidates().allMatch(place -> isOpen(place, kept)))
         && pool.nodes().region(request, partition).nodes().stream()
-            .filter(place -> pool.isOpen(place) && kept.isOpen(pool.nodes().at(place).name()))
-            .filter(place -> !losesWholeNode(kept, pool.nodes().at(place).name()))
+            .filter(place -> isOpen(place, kept))
             .filter(
                 place -> Feasibility.isLargeEnough(request, pool.nodes().at(place).definition()))
             .anyMatch(place -> pool.isTakenNow(place, exclusive, request, partition));
+  }
+
+  private boolean isOpen(int place, ReservedNodes kept) {
+    NodeName node = pool.nodes().at(place).name();
+    return pool.isOpen(place) && kept.isOpen(node) && !losesWholeNode(kept, node);
   }
 
   /** A reservation of a few cores closes their node to a job that counts as exclusive. */
