@@ -3,6 +3,7 @@ package baton.controller.query;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobSubsets;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.message.JobState;
@@ -106,7 +107,7 @@ public final class JobAnswers {
         others.add(state.jobs().require(task));
       }
     }
-    others.sort(Comparator.comparing(JobArrays::place).reversed());
+    others.sort(Comparator.comparing(JobSubsets::place).reversed());
     found.addAll(others);
     return found;
   }
@@ -118,21 +119,21 @@ public final class JobAnswers {
   static Iterable<Job> listed(Collection<Job> byId) {
     List<Job> moved = new ArrayList<>();
     for (Job job : byId) {
-      if (!JobArrays.place(job).equals(job.id())) {
+      if (!JobSubsets.place(job).equals(job.id())) {
         moved.add(job);
       }
     }
     if (moved.isEmpty()) {
       return byId;
     }
-    moved.sort(Comparator.comparing(JobArrays::place));
+    moved.sort(Comparator.comparing(JobSubsets::place));
     List<Job> all = new ArrayList<>(byId.size());
     int next = 0;
     for (Job job : byId) {
-      if (!JobArrays.place(job).equals(job.id())) {
+      if (!JobSubsets.place(job).equals(job.id())) {
         continue;
       }
-      while (next < moved.size() && JobArrays.place(moved.get(next)).compareTo(job.id()) < 0) {
+      while (next < moved.size() && JobSubsets.place(moved.get(next)).compareTo(job.id()) < 0) {
         all.add(moved.get(next));
         next++;
       }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.JobSubsets;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
@@ -19,7 +20,6 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
-import baton.controller.rules.job.JobArrays;
 import baton.protocol.message.GresJobState;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
@@ -129,7 +129,7 @@ class StateImportTest {
     assertEquals(
         fixture.jobs().records().stream().map(SavedJob::jobId).toList(),
         fixture.state().jobs().values().stream()
-            .sorted(Comparator.comparing(JobArrays::place))
+            .sorted(Comparator.comparing(JobSubsets::place))
             .map(Job::id)
             .toList());
   }

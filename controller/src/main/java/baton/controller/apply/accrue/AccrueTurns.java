@@ -5,6 +5,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobSubsets;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.limit.AccrueLimits;
@@ -33,7 +34,7 @@ public final class AccrueTurns {
   private static final int MOST_JOBS = 1000;
 
   private static final Comparator<Job> ORDER =
-      Comparator.comparing(JobArrays::place).thenComparing(Job::id);
+      Comparator.comparing(JobSubsets::place).thenComparing(Job::id);
 
   private AccrueTurns() {}
 

@@ -48,7 +48,7 @@ public final class AgeAccrual {
             .map(change::job);
     if (change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {
       // All of them are counted at first, so the youngest must be the first to give way.
-      beginners = beginners.sorted(Comparator.comparing(JobArrays::place).reversed());
+      beginners = beginners.sorted(Comparator.comparing(JobSubsets::place).reversed());
     }
     int mostRecords = change.jobs().size() + MOST_NEW_RECORDS;
     change.each(

@@ -2,6 +2,7 @@ package baton.controller.apply.array;
 
 import baton.controller.apply.change.Change;
 import baton.controller.model.Job;
+import baton.controller.model.JobSubsets;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ public final class ArrayRecords {
         others.add(change.job(id));
       }
     }
-    others.sort(Comparator.comparing(JobArrays::place).reversed());
+    others.sort(Comparator.comparing(JobSubsets::place).reversed());
     List<JobId> all = new ArrayList<>();
     if (change.job(array) != null) {
       all.add(array);

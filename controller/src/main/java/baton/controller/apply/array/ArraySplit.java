@@ -6,8 +6,8 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
+import baton.controller.model.JobSubsets;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -84,7 +84,7 @@ public final class ArraySplit {
             .arrayForgottenTasks(0)
             .arrayLowestExit(0)
             .arrayHighestExit(0)
-            .listedAs(JobArrays.place(head))
+            .listedAs(JobSubsets.place(head))
             .build();
     head = head.toBuilder().listedAs(id).build();
     return split;

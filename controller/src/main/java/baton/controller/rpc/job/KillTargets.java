@@ -2,6 +2,7 @@ package baton.controller.rpc.job;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobSubsets;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.SelectedStep;
@@ -79,7 +80,7 @@ final class KillTargets {
           others.add(state.jobs().require(id));
         }
       }
-      others.sort(Comparator.comparing(JobArrays::place).reversed());
+      others.sort(Comparator.comparing(JobSubsets::place).reversed());
       others.forEach(job -> targets.add(of(job)));
     }
     if (targets.isEmpty()) {

@@ -3,9 +3,7 @@ package baton.controller.rules.job;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
-import baton.controller.model.JobSubsets;
 import baton.protocol.type.Behaviour;
-import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.BitSet;
@@ -46,11 +44,6 @@ public final class JobArrays {
   /** How many jobs a record stands for. */
   public static int jobCount(Job job) {
     return isUnsplit(job) ? Math.max(1, job.arrayPendingTasks().cardinality()) : 1;
-  }
-
-  /** The id that tells where a job stands in a list of all jobs. */
-  public static JobId place(Job job) {
-    return JobSubsets.place(job);
   }
 
   /** The wait status by which an array remembers how a task ended. */

@@ -16,6 +16,7 @@ import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.JobSubsets;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -40,8 +41,8 @@ final class ArrayCommandsTest {
         List.of(id(array, 1), id(array, 2), array), cluster.state().arrays().tasksOf(array));
     assertEquals(3, cluster.state().arrays().running(array));
     assertEquals(3, cluster.state().jobCount());
-    assertEquals(id(array, 2), JobArrays.place(cluster.job(array)));
-    assertEquals(array, JobArrays.place(cluster.job(id(array, 1))));
+    assertEquals(id(array, 2), JobSubsets.place(cluster.job(array)));
+    assertEquals(array, JobSubsets.place(cluster.job(id(array, 1))));
   }
 
   @Test
