@@ -68,6 +68,9 @@ public final class Mask {
           rule("MPI Plugins Configuration:\\n(.+\\n)*\\n?", ""),
           // Behind jobs without a time limit, slurmctld predicts a start centuries away.
           rule("(?<= to start at )\\d{4}-\\S+", "TIME"),
+          // slurmdbd closes the connection after a refusal. sacctmgr may send DBD_FINI before it
+          // notices that.
+          rule("(?<=Access/permission denied\\n)sacctmgr: error: Getting .*: DBD_FINI\\n", ""),
           // slurmctld uses up an id for a job that is only tried out.
           rule("(?<=sbatch: Job )\\d+(?= to start at)", "TRIED"),
           rule("(?<=NEXT_JOB_ID)( +=) \\d+", "$1 ID"));

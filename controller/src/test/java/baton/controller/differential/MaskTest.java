@@ -53,6 +53,14 @@ class MaskTest {
   }
 
   @Test
+  void dropsAnUnansweredFiniOnlyAfterARefusal() {
+    String refusal = " Error with request: Access/permission denied\n";
+    String lost = "sacctmgr: error: Getting response to message type: DBD_FINI\n";
+    assertEquals(refusal, mask.apply(refusal + lost));
+    assertEquals(lost, mask.apply(lost));
+  }
+
+  @Test
   void masksSessionIdsOfEveryLength() {
     assertEquals("R SID.N/A R SID.N/A R SID.N/A", mask.apply("R 1234N/A R 17  N/A R 0   N/A"));
   }
