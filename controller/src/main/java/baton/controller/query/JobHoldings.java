@@ -15,7 +15,6 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.model.flag.ShareMode.NodeRequirement;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.SelectPlugin;
-import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLists;
@@ -224,10 +223,9 @@ public final class JobHoldings {
     if (maxShare == 0) {
       return NodeRequirement.RESERVED;
     }
-    // with one row or gang scheduling, the allocation does not show that FORCE applied
+    // with one row, the allocation does not show that FORCE applied
     boolean forced =
-        OverSubscribeFlag.FORCE.isIn(maxShare)
-            && (OverSubscribeFlag.jobCount(maxShare) == 1 || Gang.isOn(state));
+        OverSubscribeFlag.FORCE.isIn(maxShare) && OverSubscribeFlag.jobCount(maxShare) == 1;
     return allocation.oversubscribed() || forced
         ? NodeRequirement.AVAILABLE
         : NodeRequirement.ONE_ROW;

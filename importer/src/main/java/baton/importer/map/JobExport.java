@@ -144,7 +144,7 @@ final class JobExport {
                     release,
                     SelectPlugin.isLinear(state.config())
                         ? SharingFacts.savedUnderLinear(now, saved.details())
-                        : SharingFacts.savedWithCores(state, now, saved.details()))));
+                        : SharingFacts.savedWithCores(now, saved.details()))));
     parts.put(
         "some of its additional options",
         (now, was, saved, own) ->

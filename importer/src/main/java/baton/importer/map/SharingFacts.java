@@ -1,13 +1,9 @@
 package baton.importer.map;
 
 import baton.controller.model.Allocation;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.fit.LinearFit;
-import baton.controller.rules.gang.Gang;
-import baton.controller.rules.partition.SharingAtStart;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -94,17 +90,12 @@ final class SharingFacts {
    * The same for select/cons_tres. slurmctld decides at a job's start whether FORCE overrides its
    * wish to be alone, and afterwards reads only this mark.
    */
-  static SavedJobDetails savedWithCores(ClusterState state, Job job, SavedJobDetails saved) {
+  static SavedJobDetails savedWithCores(Job job, SavedJobDetails saved) {
     if (job.allocation().isEmpty()) {
       return saved;
     }
     Allocation held = job.allocation().get(0);
-    int maxShare = SharingAtStart.maxShare(state, job);
-    boolean takesTurns =
-        Gang.isOn(state)
-            && OverSubscribeFlag.FORCE.isIn(maxShare)
-            && OverSubscribeFlag.jobCount(maxShare) > 1;
-    if (held.oversubscribed() || takesTurns) {
+    if (held.oversubscribed()) {
       return saved.shareResources() == 0
           ? saved.toBuilder().shareResources(ShareMode.SHARED).build()
           : saved;

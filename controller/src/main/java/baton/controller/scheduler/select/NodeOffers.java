@@ -1,7 +1,6 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.ClusterConfig;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.JobRequest;
@@ -175,7 +174,10 @@ final class NodeOffers {
     return enough ? new NodeOffer(node, place, capacity, cpus, gres, null, allCores) : null;
   }
 
-  /** A job that takes a whole node can share its cores under FORCE, but never its devices. */
+  /**
+   * A job that takes a whole node can share its cores under FORCE, but never its devices. Under
+   * gang scheduling, {@link OverlapSearch} decides which cores.
+   */
   private static boolean keepsOut(
       NodePool pool,
       Holding other,
@@ -183,17 +185,16 @@ final class NodeOffers {
       Partition partition,
       boolean exclusive,
       boolean bothShare) {
-    if (bothShare && mayShareWholeNodes(pool)) {
+    if (bothShare && forceOverridesExclusive(pool) && !Gang.isOn(pool.nodes().snapshot())) {
       return (exclusive && !other.held().gres().isNone())
           || pool.nodes().separates(other, request, partition);
     }
     return (exclusive && !other.suspended()) || excludes(pool, other, request, partition);
   }
 
-  /** JobRule.FORCE_OVERRIDES_EXCLUSIVE. Under gang scheduling, {@link OverlapSearch} decides. */
-  private static boolean mayShareWholeNodes(NodePool pool) {
-    ClusterState state = pool.nodes().snapshot();
-    return state.facts().format().atLeast(Format.V5) && !Gang.isOn(state);
+  /** JobRule.FORCE_OVERRIDES_EXCLUSIVE. */
+  private static boolean forceOverridesExclusive(NodePool pool) {
+    return pool.nodes().snapshot().facts().format().atLeast(Format.V5);
   }
 
   static boolean excludes(NodePool pool, Holding other, JobRequest request, Partition partition) {
@@ -220,6 +221,6 @@ final class NodeOffers {
     boolean offered = OverSubscribeFlag.jobCount(partition.maxShare()) > 1;
     return offered
         && (forced || request.shareMode() == 1)
-        && (request.shareMode() != 0 || mayShareWholeNodes(pool));
+        && (request.shareMode() != 0 || forceOverridesExclusive(pool));
   }
 }

@@ -36,6 +36,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gang.Granularity;
@@ -190,6 +191,38 @@ class GangSchedulingTest {
     assertEquals("CS", states());
     cleanUp(ending);
     assertEquals("CR", states());
+  }
+
+  private static JobRequest.Builder exclusive(String partition) {
+    return request(partition, 1).shareMode(ShareMode.ALONE);
+  }
+
+  @Test
+  void aHigherTierSuspendsAnExclusiveJobThatIsForcedToShare() {
+    site(1, 2, PreemptMode.SUSPEND);
+    submit(exclusive("low"));
+    submit("high", 1);
+    assertEquals("SR", states());
+  }
+
+  @Test
+  void anExclusiveJobThatIsForcedToShareSuspendsALowerTier() {
+    site(1, 2, PreemptMode.SUSPEND);
+    submit("low", 1);
+    submit(exclusive("high"));
+    assertEquals("SR", states());
+  }
+
+  @Test
+  void anExclusiveJobThatIsForcedToShareTakesTurnsWithAnOrdinaryOne() {
+    site(1, 2, PreemptMode.SUSPEND);
+    submit(exclusive("low"));
+    submit("low", 4);
+    submit(exclusive("low"));
+    pass(SLICE);
+    assertEquals("RSP", states());
+    pass(SLICE);
+    assertEquals("SRP", states());
   }
 
   @Test
