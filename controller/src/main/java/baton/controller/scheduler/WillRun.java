@@ -160,8 +160,8 @@ public final class WillRun {
   }
 
   /**
-   * With --ntasks-per-node, the scheduler goes beyond the nodes that the tasks imply if those lack
-   * the job's GPUs or CPUs. The estimate must then do so too.
+   * With --ntasks-per-node, the scheduler goes beyond the nodes that the tasks imply if those can
+   * never hold the job ({@link ImplicitNodes#within}). The estimate must then do so too.
    */
   private List<Job> attempts(JobRequest asked) {
     JobRequest ranged = job.request();

@@ -25,6 +25,7 @@ import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.EnlargedTasks;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.FeatureRequest;
+import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.fit.RequiredNodes;
@@ -111,6 +112,7 @@ public final class NodeSelector {
   static JobRequest asked(NodePool pool, Job job, Partition partition) {
     ClusterState state = pool.nodes().snapshot();
     JobRequest sized = RequiredNodes.covered(state, NodeRanges.within(state, job, partition));
+    sized = ImplicitNodes.within(state, sized, partition);
     sized = TaskCount.withCpus(state, PartitionMemory.in(state, partition, sized));
     JobRequest request = RebootChoice.afterDelay(pool, job, sized);
     if (SwitchWait.isOver(job, pool.isIdle() ? Instant.MAX : pool.nodes().now())) {

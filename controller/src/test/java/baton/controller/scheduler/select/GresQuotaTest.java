@@ -13,6 +13,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,5 +151,22 @@ class GresQuotaTest {
             .taskCount(10)
             .minCpus(10);
     assertEquals(List.of(5, 5), cpus(release, request));
+  }
+
+  /** Another job leaves two GPUs of each node. */
+  @ParameterizedTest
+  @CsvSource({"24.11, 2", "26.05, 0"})
+  void from2605AJobWaitsForTheNodesThatItsTasksImply(String release, int nodes) {
+    cpus(release, "0", Fixture.batch().tresPerNode("gres:gpu:2").minNodes(2).minCpus(2));
+    assertEquals(nodes, cpus(release, "0", twoTasksOfOneNode(3)).size());
+  }
+
+  @Test
+  void gpusThatTheImpliedNodesNeverHoldTakeMore() {
+    assertEquals(List.of(2, 2), cpus("26.05", "0", twoTasksOfOneNode(5)));
+  }
+
+  private static JobRequest.Builder twoTasksOfOneNode(int gpus) {
+    return Fixture.batch().tresPerJob("gres:gpu:" + gpus).tasksPerNode(2).taskCount(2).minCpus(2);
   }
 }
