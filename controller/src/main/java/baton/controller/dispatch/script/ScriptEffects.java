@@ -36,8 +36,6 @@ public final class ScriptEffects {
   private static final String TASK = "recording the script result of effect";
   private static final int MOST_AT_ONCE = 64;
   private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
-  private static final Duration MAIL_LIMIT = Duration.ofMinutes(2);
-  private static final Duration TRIGGER_LIMIT = Duration.ofMinutes(5);
 
   private final ClusterLog log;
   private final Submitter submitter;
@@ -188,7 +186,7 @@ public final class ScriptEffects {
         runner.run(
             command,
             effect.environment(),
-            limit(config, effect.kind()),
+            ScriptLimits.of(config, effect).orElse(null),
             well ->
                 submitter.post(
                     () -> {
@@ -236,16 +234,5 @@ public final class ScriptEffects {
             ? Settings.PROLOG_SLURMCTLD
             : Settings.EPILOG_SLURMCTLD)
         .in(config);
-  }
-
-  /** PrologEpilogTimeout; null where there is none. */
-  private static Duration limit(ClusterConfig config, EffectKind kind) {
-    if (kind == EffectKind.SEND_MAIL) {
-      return MAIL_LIMIT;
-    }
-    if (kind == EffectKind.RUN_TRIGGER) {
-      return TRIGGER_LIMIT;
-    }
-    return Settings.PROLOG_EPILOG_TIMEOUT.in(config).orElse(null);
   }
 }

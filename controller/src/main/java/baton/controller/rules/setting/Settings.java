@@ -93,10 +93,13 @@ public final class Settings {
   public static final Setting<String> RESV_EPILOG = Setting.text("ResvEpilog");
   public static final Setting<String> PRIMARY_ON_PROG = Setting.text("SlurmctldPrimaryOnProg");
   public static final Setting<String> PRIMARY_OFF_PROG = Setting.text("SlurmctldPrimaryOffProg");
-  public static final Setting<Optional<Duration>> PROLOG_EPILOG_TIMEOUT =
-      Setting.number("PrologEpilogTimeout", -1, 65_533)
-          .map(
-              seconds -> seconds < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds)));
+  public static final Setting<Long> PROLOG_EPILOG_TIMEOUT_SECONDS =
+      Setting.number("PrologEpilogTimeout", 0, 65_535);
+  // -1 if not set: PrologEpilogTimeout then applies
+  public static final Setting<Long> PROLOG_TIMEOUT_SECONDS =
+      Setting.number("PrologTimeout", -1, 65_535);
+  public static final Setting<Long> EPILOG_TIMEOUT_SECONDS =
+      Setting.number("EpilogTimeout", -1, 65_535);
   public static final Setting<Optional<String>> MAIL_PROG =
       Setting.lines("MailProg").map(paths -> paths.stream().findFirst());
   public static final Setting<String> MAIL_DOMAIN = Setting.text("MailDomain");

@@ -19,12 +19,17 @@ import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Programs that run while the controller loses the lead. */
+/** The time limits of programs, and programs that run while the controller loses the lead. */
 final class ScriptEffectsTest {
   private static final Map<String, String> PROGRAMS =
       Map.of(
@@ -36,6 +41,7 @@ final class ScriptEffectsTest {
   private final Fixture cluster = Fixture.withNodes(1);
   private final List<String> begun = new ArrayList<>();
   private final List<String> killed = new ArrayList<>();
+  private final Map<String, Duration> limits = new HashMap<>();
 
   /** A job waits for its node to boot and for PrologSlurmctld. */
   private ScriptEffects running() {
@@ -70,6 +76,7 @@ final class ScriptEffectsTest {
             new Submitter(log, new WakeSignal()),
             (command, environment, limit, told) -> {
               begun.add(command.get(0));
+              limits.put(command.get(0), limit);
               return () -> killed.add(command.get(0));
             },
             time,
@@ -104,6 +111,37 @@ final class ScriptEffectsTest {
     owed().clear(handedBack());
     assertEquals(List.of("/resume"), begun);
     assertEquals(List.of(), killed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RUN_PROLOG, PrologEpilogTimeout=60, PT60S",
+    "RUN_PROLOG, PrologEpilogTimeout=0,",
+    "RUN_PROLOG, PrologEpilogTimeout=65535,",
+    "RUN_PROLOG, EpilogTimeout=60,",
+    "RUN_PROLOG, PrologEpilogTimeout=60 PrologTimeout=600, PT600S",
+    "RUN_PROLOG, PrologEpilogTimeout=60 PrologTimeout=0,",
+    "RUN_EPILOG, PrologEpilogTimeout=60 PrologTimeout=600, PT60S",
+    "RUN_EPILOG, EpilogTimeout=30, PT30S",
+    "RUN_RESERVATION_SCRIPT, ResvProlog=/it PrologTimeout=5 EpilogTimeout=9, PT5S",
+    "RUN_RESERVATION_SCRIPT, ResvEpilog=/it PrologTimeout=9 EpilogTimeout=5, PT5S",
+    "RUN_RESERVATION_SCRIPT, ResvProlog=/it ResvEpilog=/it PrologTimeout=5 EpilogTimeout=9, PT9S",
+    "RUN_RESERVATION_SCRIPT, ResvProlog=/it ResvEpilog=/it PrologTimeout=5,"
+  })
+  void aScriptHasTheTimeoutOfItsKindAndZeroIsNone(EffectKind kind, String keys, Duration limit) {
+    ScriptEffects effects = running();
+    List<Parameter> settings =
+        Stream.of((keys + " PrologSlurmctld=/it EpilogSlurmctld=/it").split(" ", -1))
+            .map(text -> text.split("=", 2))
+            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
+            .toList();
+    cluster.configure(config -> config.parameters(settings));
+    Effect script =
+        Effect.builder().id(EffectId.of(99)).kind(kind).jobId(JobId.of(0)).text("/it").build();
+    effects.see(script);
+    effects.work(cluster.state().with(script), new HandTime().monotonicNanos());
+    assertEquals("/it", begun.get(2));
+    assertEquals(limit, limits.get("/it"));
   }
 
   @Test
