@@ -1063,6 +1063,8 @@ final class ListedCausesTest {
     assertFalse(task.passAfter(steps.formatted("--partition=long")));
     assertFalse(task.passAfter(steps.formatted("--partition=long,main --time=30")));
     assertFalse(job.passAfter(steps.formatted("--partition=long,main")));
+    String update = ";root scontrol update JobId={a} TimeLimit=30";
+    assertFalse(task.passAfter(steps.formatted("--partition=long,main") + update));
   }
 
   @Test
@@ -1073,6 +1075,49 @@ final class ListedCausesTest {
     String steps = "a = bob sbatch --nice=100 x;%s;b = bob sbatch x;root squeue -a -S -p,i -o x";
     assertTrue(order.passAfter(steps.formatted("event restart controller")));
     assertFalse(order.passAfter(steps.formatted("event wait 2")));
+    assertTrue(order.passAfter(steps.formatted("event reconfigure")));
+    Results old = new Results("22.05", order.theirs(), order.ours());
+    assertTrue(old.passAfter(steps.formatted("event restart controller")));
+    assertFalse(old.passAfter(steps.formatted("event reconfigure")));
+  }
+
+  @Test
+  void aLastTrialExcusesOnlyALargerMinimumOfAJobThatAwaitsBusyNodes() throws IOException {
+    String steps = "b = bob sbatch x;a = bob sbatch --nodes=1-3 --partition=%s x";
+    String several = steps.formatted("main,long");
+    String idle = STATES + "PENDING||Resources";
+    String busy = idle + ";{b}|RUNNING|n1|None";
+    assertTrue(pendingSizes("1-3", "2-3").passAfter(several, busy));
+    assertTrue(pendingSizes("2-3", "3").passAfter(several, busy));
+    assertFalse(pendingSizes("2-3", "3").passAfter(several, idle));
+    assertFalse(pendingSizes("1-3", "2-3").passAfter(steps.formatted("main"), busy));
+    assertFalse(pendingSizes("2-3", "1-3").passAfter(several, busy));
+    assertFalse(pendingSizes("1-2", "2-3").passAfter(several, busy));
+    assertFalse(pendingSizes("1-2", "3").passAfter(several, busy));
+  }
+
+  private static Results pendingSizes(String theirs, String ours) {
+    String table = "JOBID|JobState|NumNodes;{a}|PENDING|";
+    return new Results("24.11", table + theirs, table + ours);
+  }
+
+  @Test
+  void onlyAShrinkUnderGangSchedulingExcusesFewerAllocatedCpus() throws IOException {
+    String steps = "conf PreemptMode=%s;a = bob sbatch x;root scontrol update JobId={a} %s";
+    String shrink = steps.formatted("GANG", "NumNodes=1");
+    String suspended = STATES + "SUSPENDED|n1|None";
+    String node = "NodeName=n2 Arch=x86_64;   ";
+    Results fewer = new Results("24.11", node + "CPUAlloc=4", node + "CPUAlloc=2");
+    Results none = new Results("24.11", node + "AllocTRES=cpu=2", node + "AllocTRES=");
+    Results more = new Results("24.11", node + "CPUAlloc=2", node + "CPUAlloc=4");
+    assertFalse(more.passAfter(shrink, suspended));
+    for (Results cpus : List.of(fewer, none)) {
+      assertTrue(cpus.passAfter(shrink, suspended));
+      assertFalse(cpus.passAfter(shrink, STATES + "RUNNING|n1|None"));
+      assertFalse(cpus.passAfter(shrink + " (refused)", suspended));
+      assertFalse(cpus.passAfter(steps.formatted("OFF", "NumNodes=1"), suspended));
+      assertFalse(cpus.passAfter(steps.formatted("GANG", "Comment=x"), suspended));
+    }
   }
 
   @Test
