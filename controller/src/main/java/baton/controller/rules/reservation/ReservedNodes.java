@@ -199,6 +199,12 @@ public final class ReservedNodes {
     return binds(mine) ? confinedTo(state, mine) : NONE;
   }
 
+  /** The same for the one reservation that confines a job. Any other job may have all nodes. */
+  public static ReservedNodes withinOwn(ClusterState state, JobRequest request) {
+    List<Reservation> own = confining(state, request);
+    return own.size() == 1 ? within(state, own.get(0)) : NONE;
+  }
+
   /** The reservations that a job names, if each keeps it to its nodes and time; otherwise none. */
   public static List<Reservation> confining(ClusterState state, JobRequest request) {
     List<Reservation> named = Reservations.namedBy(state.reservations(), request).toList();

@@ -56,8 +56,7 @@ public final class ReservedNodesCache {
    */
   public ReservedNodes forGood(Job job, Partition partition, Duration time) {
     if (job.request().reservation() != null) {
-      List<Reservation> own = ReservedNodes.confining(state, job.request());
-      return own.size() == 1 ? ReservedNodes.within(state, own.get(0)) : ReservedNodes.NONE;
+      return ReservedNodes.withinOwn(state, job.request());
     }
     Instant until = ReservedNodes.until(state, partition, now, now.plus(time));
     return outside(

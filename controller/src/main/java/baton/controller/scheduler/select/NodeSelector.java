@@ -452,20 +452,21 @@ public final class NodeSelector {
       return allocateAsIs();
     }
     for (JobRequest choice : EnlargedTasks.choices(request)) {
-      Allocation found = allocateAs(choice, pool);
+      Allocation found = new NodeSelector(pool, choice, partition, reserved).allocateAsIs();
       if (EnlargedTasks.fitIn(found, request)) {
         return found;
       }
-      // a job that only finds its nodes busy waits for them, as in slurmctld
-      if (found == null && EnlargedTasks.fitIn(allocateAs(choice, pool.idle()), request)) {
+      // a job that only finds its nodes busy or reserved waits for them, as in slurmctld
+      if (found == null && EnlargedTasks.fitIn(allocateAtBest(choice), request)) {
         return null;
       }
     }
     return null;
   }
 
-  private Allocation allocateAs(JobRequest choice, NodePool among) {
-    return new NodeSelector(among, choice, partition, reserved).allocateAsIs();
+  private Allocation allocateAtBest(JobRequest choice) {
+    ReservedNodes own = ReservedNodes.withinOwn(pool.nodes().snapshot(), request);
+    return new NodeSelector(pool.idle(), choice, partition, own).allocateAsIs();
   }
 
   private Allocation allocateAsIs() {

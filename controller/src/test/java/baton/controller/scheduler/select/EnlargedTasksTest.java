@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -166,6 +168,43 @@ class EnlargedTasksTest {
     cluster.schedule();
     JobRequest.Builder request = onBothNodes(4, 1000).minNodes(1).maxNodes(0).memoryPerCpu(true);
     assertEquals(List.of(), cpus(request.tresPerNode("gres/gpu:2")));
+  }
+
+  @Test
+  void aJobWaitsForTheCpusOfItsGpusOnAReservedNode() {
+    configure("26.05", "2");
+    reserve("n2");
+    JobRequest.Builder request = onBothNodes(4, 1000).minNodes(1).maxNodes(0).memoryPerCpu(true);
+    assertEquals(List.of(), cpus(request.tresPerNode("gres/gpu:2")));
+  }
+
+  /** Waiting would not get the job a second node. */
+  @Test
+  void aReservationOfOneNodeOffersTheLastChoice() {
+    configure("26.05", "2");
+    reserve("n[1-2]");
+    JobRequest.Builder request = onBothNodes(4, 1000).minNodes(1).maxNodes(0).memoryPerCpu(true);
+    JobId id = cluster.accepted(request.tresPerNode("gres/gpu:2").reservation("r"));
+    updateReservation(false, ReservationChanges.builder().nodes("n2"));
+    NodePool pool = new NodePool(cluster.state(), cluster.now());
+    Partition partition = cluster.state().config().partitions().get(0);
+    assertEquals(1, NodeSelector.find(pool, cluster.job(id), partition).nodes().size());
+  }
+
+  private void reserve(String nodes) {
+    ReservationChanges.Builder hour =
+        ReservationChanges.builder().start(cluster.now()).durationMinutes(60);
+    updateReservation(true, hour.users("2001").nodes(nodes));
+  }
+
+  private void updateReservation(boolean create, ReservationChanges.Builder changes) {
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(create)
+            .changes(changes.name("r").build())
+            .build());
   }
 
   @Test
