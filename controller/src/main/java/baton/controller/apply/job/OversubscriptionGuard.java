@@ -77,14 +77,16 @@ final class OversubscriptionGuard {
             || OverSubscribeFlag.FORCE.isIn(change.partition(start.partition()).maxShare()));
   }
 
-  /** True if both jobs let others of their partition use their cores. */
+  /**
+   * True if both jobs let others of their partition use their cores. Under gang scheduling, only
+   * {@link CoreOverlap} opens cores, because it knows which jobs can take turns.
+   */
   private static boolean sharesCores(Change change, JobStart start, Holding other) {
     boolean together =
         other.partition().equals(start.partition())
             || (SelectPlugin.isLinear(change.config())
-                && !Gang.isOn(change.state())
                 && change.follows(JobRule.LINEAR_HAS_ITS_OWN_FIT));
-    if (!start.allocation().oversubscribed() || !together) {
+    if (!start.allocation().oversubscribed() || !together || Gang.isOn(change.state())) {
       return false;
     }
     Job job = change.job(other.jobId());

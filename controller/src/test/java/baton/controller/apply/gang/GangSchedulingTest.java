@@ -226,6 +226,25 @@ class GangSchedulingTest {
   }
 
   @Test
+  void anOutdatedPlanStartsNoJobOnTheCoresOfACompletingOne() {
+    for (JobRequest.Builder next : List.of(exclusive("low"), request("low", 4))) {
+      site(1, 2, PreemptMode.SUSPEND);
+      JobId first = submit(exclusive("low"));
+      jobs.add(cluster.accepted(next));
+      Plan plan = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+      assertEquals(1, plan.starts().size());
+      cancel(first);
+
+      cluster.apply(plan.toCommand(cluster.now()));
+
+      assertEquals("CP", states());
+      cleanUp(first);
+      cluster.schedule();
+      assertEquals("CR", states());
+    }
+  }
+
+  @Test
   void jobsTakeTurnsAndSuspendedTimeDoesNotCount() {
     site(1, 3, PreemptMode.CANCEL);
     IntStream.range(0, 4).forEach(i -> submit("low", 4));
