@@ -66,6 +66,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -451,13 +452,14 @@ public final class NodeSelector {
     if (!EnlargedTasks.mayNotFit(pool.nodes().snapshot().config(), request)) {
       return allocateAsIs();
     }
-    for (JobRequest choice : EnlargedTasks.choices(request)) {
+    for (Iterator<JobRequest> rest = EnlargedTasks.choices(request).iterator(); rest.hasNext(); ) {
+      JobRequest choice = rest.next();
       Allocation found = new NodeSelector(pool, choice, partition, reserved).allocateAsIs();
       if (EnlargedTasks.fitIn(found, request)) {
         return found;
       }
       // a job that only finds its nodes busy or reserved waits for them, as in slurmctld
-      if (found == null && EnlargedTasks.fitIn(allocateAtBest(choice), request)) {
+      if (found == null && rest.hasNext() && EnlargedTasks.fitIn(allocateAtBest(choice), request)) {
         return null;
       }
     }
