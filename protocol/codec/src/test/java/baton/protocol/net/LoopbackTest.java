@@ -520,14 +520,23 @@ class LoopbackTest {
     }
   }
 
-  /** A client tries again after a refusal, but not after a connection that is taken and reset. */
   @Test
   void drainingClosesThePortAtOnceWhileTheNetworkThreadsAreBusy() throws Exception {
+    assertRefusesRightAfter(() -> server.drain(PATIENCE));
+  }
+
+  @Test
+  void closingClosesThePortAtOnceWhileTheNetworkThreadsAreBusy() throws Exception {
+    assertRefusesRightAfter(() -> server.close());
+  }
+
+  /** A client tries again after a refusal, but not after a connection that is taken and reset. */
+  private void assertRefusesRightAfter(Runnable stop) throws Exception {
     InetSocketAddress peer = serve(request -> now(Answer.success()));
     AtomicBoolean busy = new AtomicBoolean(true);
     loops.group().forEach(thread -> keepBusy(thread, busy));
     try {
-      server.drain(PATIENCE);
+      stop.run();
       assertThrows(
           ConnectException.class, () -> new Socket(peer.getAddress(), peer.getPort()).close());
     } finally {

@@ -263,11 +263,14 @@ public final class SlurmServer implements AutoCloseable {
     connections.forEach(Channel::close);
   }
 
-  /** Stops at once; answers that are not written yet are lost. */
+  /** Stops at once, and frees the port. Answers that are not written yet are lost. */
   @Override
   public void close() {
     draining = true;
     closed = true;
+    if (socket.isOpen()) {
+      leaveSelector();
+    }
     listener.close().awaitUninterruptibly();
     cutOff();
     handedOver.forEach(Channel::close);
