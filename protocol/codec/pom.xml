@@ -137,6 +137,10 @@
             <configuration>
               <!-- Other modules depend on it, even in a build that compiles no tests. -->
               <skip>false</skip>
+              <!-- They have their own, and JUnit warns at each launch that finds two. -->
+              <excludes>
+                <exclude>junit-platform.properties</exclude>
+              </excludes>
             </configuration>
           </execution>
         </executions>
