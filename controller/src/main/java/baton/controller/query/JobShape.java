@@ -185,7 +185,7 @@ final class JobShape {
     if (showsLastRun()) {
       return 0;
     }
-    if (ImplicitNodes.areMeant(request) && Behaviour.TASKS_LIMIT_NODES.in(release)) {
+    if (ImplicitNodes.apply(request, release)) {
       return ImplicitNodes.most(request);
     }
     boolean counted =

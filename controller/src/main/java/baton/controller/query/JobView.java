@@ -238,7 +238,7 @@ public final class JobView {
 
   private long bitFlags() {
     long flags = request.bitFlags();
-    if (ImplicitNodes.areMeant(request) && Behaviour.TASKS_LIMIT_NODES.in(requester.release())) {
+    if (ImplicitNodes.apply(request, requester.release())) {
       flags |= RequestFlag.IMPLICIT_MAX_NODES.bit();
     }
     if (!request.partitionGiven()) {

@@ -142,19 +142,14 @@ public final class WillRun {
   private JobRequest simplified(JobRequest request) {
     Constraints features = Constraints.of(request.features());
     boolean isPlain = features.counts().isEmpty() && features.alternatives() == 0;
-    boolean tasksEndRange =
-        ImplicitNodes.areMeant(request)
-            && Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(state.config()));
+    boolean tasksEndRange = ImplicitNodes.apply(request, EmulatedRelease.of(state.config()));
     long nodes = Math.max(request.minNodes(), partition.minNodes());
     long fewest = RequestFlag.USE_MIN_NODES.bit() | RequestFlag.IMPLICIT_MAX_NODES.bit();
     return request.toBuilder()
         .features(isPlain ? request.features() : null)
         .bitFlags(request.bitFlags() & ~fewest)
         .minNodes(nodes)
-        .maxNodes(
-            tasksEndRange
-                ? Math.max(request.minNodes(), ImplicitNodes.most(request))
-                : request.maxNodes())
+        .maxNodes(tasksEndRange ? ImplicitNodes.limit(request) : request.maxNodes())
         .minCpus(Math.max(request.minCpus(), nodes))
         .build();
   }

@@ -173,9 +173,7 @@ final class JobSettings {
   /** Unlike a submission, an update does not derive the nodes from GPUs per job and per node. */
   private static boolean lacksNodeCount(
       Change change, JobRequest asked, JobChanges wanted, JobRequest taken) {
-    boolean byTasks =
-        ImplicitNodes.areMeant(asked)
-            && Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(change.config()));
+    boolean byTasks = ImplicitNodes.apply(asked, EmulatedRelease.of(change.config()));
     return asked.maxNodes() == 0
         && taken.maxNodes()
             > JobFields.or(wanted.maxNodes(), byTasks ? ImplicitNodes.most(asked) : 0);

@@ -11,7 +11,6 @@ import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.ImplicitNodes;
-import baton.protocol.type.Behaviour;
 
 /**
  * What an operator changes of a job holds whatever limits say; what its owner changes is held to
@@ -57,8 +56,7 @@ final class LiftedLimits {
     if (was.maxNodes() != 0 || !change.follows(JobUpdateRule.FIRST_MAX_NODES_LIFT_NO_LIMIT)) {
       return true;
     }
-    return ImplicitNodes.areMeant(was)
-        && Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(change.config()))
+    return ImplicitNodes.apply(was, EmulatedRelease.of(change.config()))
         && asked.maxNodes() != ImplicitNodes.most(was);
   }
 }

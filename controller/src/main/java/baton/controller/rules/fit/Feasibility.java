@@ -31,7 +31,6 @@ import baton.controller.rules.placement.NodeCounts;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
@@ -288,11 +287,8 @@ public record Feasibility(ClusterState state) {
     }
     boolean byTasks =
         !Constraints.of(request.features()).isNone()
-            && ImplicitNodes.areMeant(request)
-            && Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(state.config()));
-    return byTasks
-        ? Math.max(ImplicitNodes.most(request), Math.max(request.minNodes(), named))
-        : Long.MAX_VALUE;
+            && ImplicitNodes.apply(request, EmulatedRelease.of(state.config()));
+    return byTasks ? Math.max(ImplicitNodes.limit(request), named) : Long.MAX_VALUE;
   }
 
   private static long leastNodes(JobRequest request, Partition partition) {

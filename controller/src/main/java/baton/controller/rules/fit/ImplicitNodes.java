@@ -7,6 +7,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 
 /**
  * From 26.05 a number of tasks is also the highest number of nodes, where none was asked for. Pure;
@@ -15,17 +16,23 @@ import baton.protocol.type.NoVal;
 public final class ImplicitNodes {
   private ImplicitNodes() {}
 
-  /** True if no highest number of nodes was asked for, but a number of tasks. */
-  public static boolean areMeant(JobRequest request) {
-    return request.maxNodes() == 0
+  /** True if the release has the rule, and the job names tasks but no highest number of nodes. */
+  public static boolean apply(JobRequest request, Release release) {
+    return Behaviour.TASKS_LIMIT_NODES.in(release)
+        && request.maxNodes() == 0
         && request.taskCount() != 0
         && request.taskCount() != NoVal.NO_VAL;
   }
 
-  /** The highest number of nodes that follows from the tasks; only where it is meant. */
+  /** The highest number of nodes that follows from the tasks; only where they {@link #apply}. */
   public static long most(JobRequest request) {
     int each = request.tasksPerNode();
     return each > 0 ? (request.taskCount() + each - 1) / each : request.taskCount();
+  }
+
+  /** As {@link #most}, but at least the lowest number of nodes that the job asks for. */
+  public static long limit(JobRequest request) {
+    return Math.max(most(request), request.minNodes());
   }
 
   /**
@@ -36,13 +43,12 @@ public final class ImplicitNodes {
   public static JobRequest within(ClusterState state, JobRequest request, Partition partition) {
     if (request.tasksPerNode() == 0
         || request.tresPerJob() == null
-        || !areMeant(request)
-        || !Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(state.config()))) {
+        || !apply(request, EmulatedRelease.of(state.config()))) {
       return request;
     }
     JobRequest fewer =
         request.toBuilder()
-            .maxNodes(Math.max(most(request), Math.max(request.minNodes(), partition.minNodes())))
+            .maxNodes(Math.max(limit(request), partition.minNodes()))
             .bitFlags(request.bitFlags() | RequestFlag.IMPLICIT_MAX_NODES.bit())
             .build();
     return new Feasibility(state).check(fewer, partition) == null ? fewer : request;
