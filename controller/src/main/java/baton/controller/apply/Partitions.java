@@ -7,10 +7,8 @@ import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.reservation.ReservationTimes;
-import baton.controller.command.DeletePartition;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.UpdatePartition;
-import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -20,7 +18,6 @@ import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobDefaults;
-import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeSets;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.rules.priority.BillingWeights;
@@ -36,7 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
-/** Partitions created, changed and deleted by hand. */
+/** Partitions created and changed by hand. */
 final class Partitions {
 
   private Partitions() {}
@@ -81,35 +78,6 @@ final class Partitions {
     change.put(next.build());
     DerivedTimeLimits.partitionsChanged(change, known == null ? List.of() : List.of(known));
     ReservationTimes.reconfigured(change);
-    return Reply.ACCEPTED;
-  }
-
-  static Reply delete(Change change, DeletePartition command) {
-    if (!change.access(command.caller()).may(Permission.ADMINISTER_CLUSTER)) {
-      return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
-    }
-    if (change.partition(command.name()) == null) {
-      return Reply.rejected(SlurmError.ESLURM_INVALID_PARTITION_NAME);
-    }
-    for (Job job : change.jobs().values()) {
-      boolean there =
-          job.partition().equals(command.name())
-              || job.request().partitions().contains(command.name());
-      boolean isOver =
-          change.follows(ClusterRule.ENDED_JOBS_USE_NO_PARTITION)
-              ? JobLifecycle.isFinished(job)
-              : JobLifecycle.isCompleted(job);
-      if (there && !isOver) {
-        return Reply.rejected(SlurmError.ESLURM_PARTITION_IN_USE);
-      }
-    }
-    boolean reserved =
-        change.reservations().values().stream()
-            .anyMatch(reservation -> command.name().equals(reservation.partition()));
-    if (reserved) {
-      return Reply.rejected(SlurmError.ESLURM_PARTITION_IN_USE);
-    }
-    change.removePartition(command.name());
     return Reply.ACCEPTED;
   }
 

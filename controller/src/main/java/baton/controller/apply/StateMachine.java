@@ -186,7 +186,7 @@ public final class StateMachine {
     on(RebootNodes.class, Reboots::request);
     on(SetSuspendExclusions.class, SuspendExclusionUpdates::update);
     on(UpdatePartition.class, Partitions::update);
-    on(DeletePartition.class, Partitions::delete);
+    on(DeletePartition.class, PartitionDeletion::delete);
     on(UpdateReservation.class, ReservationUpdates::update);
     on(DeleteReservation.class, ReservationTimes::delete);
     on(RepeatReservations.class, ReservationTimes::repeat);

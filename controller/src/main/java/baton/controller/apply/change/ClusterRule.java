@@ -74,6 +74,9 @@ public enum ClusterRule implements FormatRule {
   /** A job that has ended does not keep its partition from being deleted while nodes clean up. */
   ENDED_JOBS_USE_NO_PARTITION(Format.V5),
 
+  /** A job that lists a partition beside its current one loses it; it prevented the deletion. */
+  DELETED_PARTITIONS_LEAVE_LISTS(Format.V5),
+
   /** A script that slurmctld never sent does not time out, and waits for no prolog that is over. */
   UNSENT_SCRIPTS_ARE_QUEUED_AGAIN(Format.V5),
 
