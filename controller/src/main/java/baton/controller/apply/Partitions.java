@@ -6,7 +6,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.reservation.ReservationTimes;
+import baton.controller.apply.reservation.PartitionReservations;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.UpdatePartition;
 import baton.controller.model.NodeName;
@@ -77,7 +77,7 @@ final class Partitions {
     }
     change.put(next.build());
     DerivedTimeLimits.partitionsChanged(change, known == null ? List.of() : List.of(known));
-    ReservationTimes.reconfigured(change);
+    PartitionReservations.partitionUpdated(change, wanted);
     return Reply.ACCEPTED;
   }
 

@@ -75,6 +75,12 @@ public enum ReservationRule implements FormatRule {
   /** A reservation of a partition's nodes stays while that has none; it was deleted. */
   EMPTY_PARTITIONS_KEEP_RESERVATIONS(Format.V5),
 
+  /**
+   * A PART_NODES reservation that was given another partition moves when that partition's nodes are
+   * set, or a node is updated. It moved at any update of any partition.
+   */
+  PART_NODES_FOLLOW_NODE_CHANGES(Format.V5),
+
   /** A job that names several reservations notes the one that it starts in. */
   RUNS_KNOW_THEIR_RESERVATION(Format.V5);
 

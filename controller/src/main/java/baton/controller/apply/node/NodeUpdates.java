@@ -8,6 +8,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.notice.Triggers;
+import baton.controller.apply.reservation.PartitionReservations;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -109,6 +110,7 @@ public final class NodeUpdates {
     if (FeatureUpdates.areIn(command)) {
       BadConstraintsHold.releaseAll(change);
     }
+    PartitionReservations.nodesUpdated(change);
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
   }
 

@@ -122,7 +122,7 @@ public final class ReservationTimes {
         one -> reconfigured(change, one));
   }
 
-  private static void reconfigured(Change change, Reservation one) {
+  static void reconfigured(Change change, Reservation one) {
     Partition partition = one.partition() == null ? null : change.partition(one.partition());
     List<NodeName> nodes = nodesNow(change, one, partition);
     boolean lost = one.partition() != null && partition == null;

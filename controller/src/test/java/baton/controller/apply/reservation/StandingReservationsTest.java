@@ -185,17 +185,49 @@ final class StandingReservationsTest {
   void oneOfAPartitionOutlivesItsBeingEmpty() {
     site.make(
         wish("r").nodes("ALL").partition("main").flags(ReservationFlag.PARTITION_NODES.bit()));
-    for (String nodes : List.of("", "n2")) {
-      PartitionChanges changes =
-          PartitionChanges.builder().name(PartitionName.of("main")).nodes(nodes).build();
-      cluster.apply(
-          UpdatePartition.builder()
-              .time(cluster.now())
-              .caller(Fixture.ROOT)
-              .changes(changes)
-              .build());
-    }
+    setPartition("main", "");
+    setPartition("main", "n2");
     assertEquals(List.of(N2), site.get("r").nodes());
+  }
+
+  @Test
+  void oneGivenAnotherPartitionMovesWithThatPartitionsNodes() {
+    reserveOnePartitionAndNameAnother();
+    setPartition("second", null);
+    setPartition("first", "n3");
+    setPartition("new", "n3");
+    assertEquals(List.of(N1), site.get("r").nodes());
+    setPartition("second", "n2");
+    assertEquals(List.of(N2), site.get("r").nodes());
+  }
+
+  @Test
+  void oneGivenAnotherPartitionMovesAtAnUpdateOfANode() {
+    reserveOnePartitionAndNameAnother();
+    UpdateNodes.Builder update = UpdateNodes.builder().comment("seen").nodes(List.of(N1));
+    cluster.apply(update.time(cluster.now()).caller(Fixture.ROOT).build());
+    assertEquals(List.of(N2), site.get("r").nodes());
+  }
+
+  private void reserveOnePartitionAndNameAnother() {
+    setPartition("first", "n1");
+    setPartition("second", "n2");
+    long flags = ReservationFlag.PARTITION_NODES.bit();
+    assertNull(site.make(wish("r").nodes("ALL").partition("first").flags(flags)));
+    assertNull(site.update(Reserving.changeOf("r").partition("second")));
+    assertEquals(List.of(N1), site.get("r").nodes());
+  }
+
+  /** Creates or updates a partition. Null leaves its nodes. */
+  private void setPartition(String text, String nodes) {
+    PartitionName name = PartitionName.of(text);
+    cluster.apply(
+        UpdatePartition.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(cluster.state().partitions().get(name).isEmpty())
+            .changes(PartitionChanges.builder().name(name).nodes(nodes).build())
+            .build());
   }
 
   /** It ended with the other one once its nodes had been replaced, and was recorded under that. */
