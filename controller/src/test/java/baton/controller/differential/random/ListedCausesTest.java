@@ -1079,6 +1079,23 @@ final class ListedCausesTest {
     Results old = new Results("22.05", order.theirs(), order.ours());
     assertTrue(old.passAfter(steps.formatted("event restart controller")));
     assertFalse(old.passAfter(steps.formatted("event reconfigure")));
+    String held = "a = bob sbatch --nice=100 x;b = bob sbatch -H x;%s;root squeue -a -S -p,i -o x";
+    assertTrue(
+        order.passAfter(held.formatted("event restart controller;bob scontrol release {b}")));
+    assertFalse(
+        order.passAfter(held.formatted("bob scontrol release {b};event restart controller")));
+  }
+
+  @Test
+  void onlyAnAllocationWithoutNodesExcusesARefusalBesideAMagneticReservation() throws IOException {
+    String steps =
+        "root scontrol create ReservationName=one Flags=MAGNETIC;"
+            + "a = bob salloc --no-shell --immediate 2>&1";
+    String granted = "salloc: Nodes %s are ready for job;exit code 0";
+    String busy =
+        "salloc: error: Unable to allocate resources: Requested nodes are busy;exit code 1";
+    assertTrue(new Results("26.05", granted.formatted("(null)"), busy).passAfter(steps));
+    assertFalse(new Results("26.05", granted.formatted("n1"), busy).passAfter(steps));
   }
 
   @Test
