@@ -101,7 +101,7 @@ public record Feasibility(ClusterState state) {
   public Infeasible check(JobRequest asked, Partition partition, List<NodeName> among) {
     ClusterConfig config = state.config();
     JobRequest there = PartitionMemory.in(state, partition, RequiredNodes.covered(state, asked));
-    JobRequest request = atLeast(GpuDefaults.in(config, partition, there));
+    JobRequest request = asSelected(there, partition);
     Infeasible verdict = checkAsIs(request, partition, among);
     // JobRule.ONLY_WHOLE_TASKS_FIT
     if (verdict != null || !EnlargedTasks.exceedMinimum(config, request)) {
@@ -248,11 +248,17 @@ public record Feasibility(ClusterState state) {
         : SelectTypeParameter.CR_MEMORY.isIn(state.config().selectTypeParameters());
   }
 
-  /** The least that would do for it (JobRule.CPUS_OF_GPUS_MAY_BE_THREADS). */
-  private JobRequest atLeast(JobRequest request) {
-    return state.facts().format().atLeast(Format.V5)
-        ? GpuDefaults.onAllThreads(state.config(), request)
-        : request;
+  /**
+   * The request as the scheduler selects for it (JobRule.CPUS_OF_GPUS_MAY_BE_THREADS and
+   * ONLY_WHOLE_TASKS_FIT).
+   */
+  private JobRequest asSelected(JobRequest request, Partition partition) {
+    ClusterConfig config = state.config();
+    if (!state.facts().format().atLeast(Format.V5)) {
+      return GpuDefaults.in(config, partition, request);
+    }
+    JobRequest served = TaskCpus.served(state, request);
+    return GpuDefaults.onAllThreads(config, GpuDefaults.in(config, partition, served));
   }
 
   private static Set<String> excluded(JobRequest accepted) {
@@ -303,8 +309,7 @@ public record Feasibility(ClusterState state) {
   long nodesNeeded(
       JobRequest asked, Partition partition, List<NodeName> among, Predicate<NodeName> isOpen) {
     ClusterConfig config = state.config();
-    JobRequest request =
-        atLeast(GpuDefaults.in(config, partition, PartitionMemory.in(state, partition, asked)));
+    JobRequest request = asSelected(PartitionMemory.in(state, partition, asked), partition);
     RequiredNodes named = RequiredNodes.of(request);
     Set<String> skipped = excluded(request);
     FeatureRequest features = FeatureRequest.of(config, request);

@@ -6,7 +6,6 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
-import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -69,14 +68,5 @@ public final class TaskCount {
         RequestFlag.TASKS_GIVEN.isIn(request.bitFlags())
             && !Behaviour.TASKS_PER_NODE_OUTRANK_TASKS.in(release);
     return Behaviour.GIVEN_TASKS_ARE_LAID_OUT.in(release) && (request.tasksPerNode() == 0 || given);
-  }
-
-  /** A range of CPUs, which an update may set, serves laid out tasks as far as it reaches. */
-  public static JobRequest withCpus(ClusterState state, JobRequest request) {
-    if (request.maxCpus() == NoVal.NO_VAL || !isLaidOut(state, request)) {
-      return request;
-    }
-    long cpus = Math.min(request.maxCpus(), NodeCapacity.cpusAsked(request));
-    return cpus > request.minCpus() ? request.toBuilder().minCpus(cpus).build() : request;
   }
 }

@@ -29,6 +29,7 @@ import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.fit.TaskCpus;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.fit.GresOffer;
@@ -114,7 +115,7 @@ public final class NodeSelector {
     ClusterState state = pool.nodes().snapshot();
     JobRequest sized = RequiredNodes.covered(state, NodeRanges.within(state, job, partition));
     sized = ImplicitNodes.within(state, sized, partition);
-    sized = TaskCount.withCpus(state, PartitionMemory.in(state, partition, sized));
+    sized = TaskCpus.served(state, PartitionMemory.in(state, partition, sized));
     JobRequest request = RebootChoice.afterDelay(pool, job, sized);
     if (SwitchWait.isOver(job, pool.isIdle() ? Instant.MAX : pool.nodes().now())) {
       request = request.toBuilder().waitForSwitchesSeconds(0).build();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.GresLine;
@@ -189,6 +190,51 @@ class JobShapesTest {
   @Test
   void tasksOfGpusSpreadOverAsManyNodesAsItTakes() {
     assertEquals("4/4 4/4", given(nodes(1, 0).tresPerJob("gres/gpu:8").tasksPerGpu(1)));
+  }
+
+  /** What a client sends for --cpus-per-task without --ntasks: the CPUs of one task. */
+  private static JobRequest.Builder tasksOf(int cpus) {
+    return nodes(1, 0).cpusPerTask(cpus).minCpusPerNode(cpus).minCpus(cpus);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  void tasksThatFollowFromGpusGetTheirCpus(String release) {
+    cluster.configure(config -> config.release(release));
+    assertEquals("8/1", given(tasksOf(4).tresPerJob("gres:gpu:1").tasksPerGpu(2)));
+    assertEquals("8/1", given(tasksOf(4).tresPerNode("gres:gpu:1").tasksPerGpu(2)));
+    assertEquals("8/2", given(tasksOf(4).tresPerJob("gres:gpu:2").tresPerTask("gres:gpu:1")));
+    assertEquals(
+        "32/2 32/2",
+        given(
+            tasksOf(16)
+                .minNodes(2)
+                .maxNodes(2)
+                .minCpus(32)
+                .tresPerJob("gres:gpu:4")
+                .tasksPerGpu(1)));
+  }
+
+  @Test
+  void tasksOfGpusThatNoNodesHoldAreRefused() {
+    JobRequest.Builder job = tasksOf(16).tresPerJob("gres/gpu:8").tasksPerGpu(1);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.build()));
+  }
+
+  @Test
+  void tasksThatAnUpdateAddsGetTheirCpus() {
+    JobId id = cluster.accepted(tasksOf(4).taskCount(1));
+    cluster.update(id, JobChanges.builder().taskCount(3));
+    cluster.schedule();
+    assertEquals("12/0", given(id));
+  }
+
+  @Test
+  void aLowerMinimumOfCpusLeavesTheTasksTheirs() {
+    JobId id = cluster.accepted(nodes(1, 0).taskCount(6).minCpus(6));
+    cluster.update(id, JobChanges.builder().minCpus(2));
+    cluster.schedule();
+    assertEquals("6/0", given(id));
   }
 
   @Test
