@@ -11,6 +11,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.FirstAttempt;
+import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.scheduler.queue.JobQueue;
@@ -62,10 +63,6 @@ final class PendingReasons {
           JobReason.LICENSES,
           JobReason.PARTITION_CONFIG,
           JobReason.RESERVATION);
-
-  private static final String NODES_NOT_LEFT =
-      "Nodes required for job are DOWN, DRAINED%s or reserved for jobs in higher priority"
-          + " partitions";
 
   private final ClusterState snapshot;
   private final Instant now;
@@ -306,10 +303,7 @@ final class PendingReasons {
   private Shown nodesNotLeft(Partition partition) {
     return notLeft.computeIfAbsent(
         partition.name(),
-        name ->
-            new Shown(
-                JobReason.RESOURCES,
-                NODES_NOT_LEFT.formatted(awaitsReboot(name) ? ", REBOOTING" : "")));
+        name -> new Shown(JobReason.RESOURCES, NodeTrial.tooFewNodesText(awaitsReboot(name))));
   }
 
   /** Only a reboot with NextState=RESUME counts. */

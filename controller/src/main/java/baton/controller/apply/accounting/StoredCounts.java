@@ -69,6 +69,9 @@ public final class StoredCounts {
     if ((hasFailedToStart || job.trialNodes() != 0) && NodeTrial.getsNoTrial(change.state(), job)) {
       return;
     }
+    if (hasFailedToStart && NodeTrial.foundTooFewNodes(job)) {
+      return;
+    }
     Partition partition = JobsPartition.of(change.state(), job, change.partition(job.partition()));
     if (job.trialNodes() != 0 && (partition == null || !NodeTrial.isAffordable(partition))) {
       return; // Baton would count among the same nodes again.

@@ -33,6 +33,8 @@ public final class NodeTrial {
 
   private static final int MOST_SEARCHED_NODES = 256;
 
+  private static final String TOO_FEW_NODES = "Nodes required for job are DOWN, DRAINED";
+
   private final ClusterState state;
   private final JobRequest request;
   private final Partition partition;
@@ -65,6 +67,20 @@ public final class NodeTrial {
   public static boolean getsNoTrial(ClusterState state, Job job) {
     long wanted = Math.max(1, job.request().minNodes());
     return job.request().partitions().stream().allMatch(name -> hasFewerUp(state, name, wanted));
+  }
+
+  /** What a job shows whose turn ends before the selection, because too few nodes are left. */
+  public static String tooFewNodesText(boolean someReboot) {
+    return TOO_FEW_NODES
+        + (someReboot ? ", REBOOTING" : "")
+        + " or reserved for jobs in higher priority partitions";
+  }
+
+  /** True if the turn in the job's only partition has ended with {@link #tooFewNodesText}. */
+  public static boolean foundTooFewNodes(Job job) {
+    return job.request().partitions().size() == 1
+        && job.stateDescription() != null
+        && job.stateDescription().startsWith(TOO_FEW_NODES);
   }
 
   private static boolean hasFewerUp(ClusterState state, PartitionName name, long wanted) {

@@ -18,6 +18,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -64,6 +65,26 @@ final class TrialSizeTest {
     cluster.schedule();
     assertEquals(2, cluster.job(smallFirst).trialNodes());
     assertEquals(3, cluster.job(mainFirst).trialNodes());
+  }
+
+  @Test
+  void aJobIsNotTriedWhileAnotherPartitionAwaitsItsNodes() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition high =
+        main.toBuilder().name(PartitionName.of("high")).flags(0).priorityTier(5).build();
+    cluster.configure(config -> config.partitions(List.of(main, high)));
+    JobRequest.Builder all = Fixture.batch().minNodes(3).maxNodes(3).minCpus(3).shareMode(0);
+    cluster.accepted(all);
+    cluster.schedule();
+    JobId first = cluster.accepted(all.partitions(List.of(high.name())));
+    JobId released = cluster.accepted(Fixture.batch().maxNodes(2).priorityAsked(0));
+    cluster.update(released, JobChanges.builder().priority(NoVal.INFINITE));
+    cluster.schedule();
+    assertEquals(NodeTrial.tooFewNodesText(false), cluster.job(released).stateDescription());
+    assertEquals(0, cluster.job(released).trialNodes());
+    cluster.update(first, JobChanges.builder().priority(0));
+    cluster.schedule();
+    assertEquals(2, cluster.job(released).trialNodes());
   }
 
   @Test
