@@ -1138,6 +1138,23 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyASuspensionUnderLinearExcusesAllocatedMemory() throws IOException {
+    String suspend =
+        "conf SelectType=select/linear;conf SelectTypeParameters=CR_Memory;a = bob sbatch x;"
+            + "root scontrol suspend {a}";
+    String resume = suspend + ";root scontrol resume {a}";
+    String node = "NODELIST|PARTITION|ALLOCMEM;n1|main|";
+    Results none = new Results("24.11", node + "0", node + "400");
+    Results all = new Results("24.11", node + "4000", node + "400");
+    assertTrue(none.passAfter(suspend, STATES + "SUSPENDED|n1|None"));
+    assertFalse(none.passAfter(resume, STATES + "RUNNING|n1|None"));
+    assertTrue(all.passAfter(resume));
+    assertFalse(all.passAfter(suspend));
+    assertFalse(all.passAfter(resume.replace("linear", "cons_tres")));
+    assertFalse(new Results("24.11", node + "400", node + "4000").passAfter(resume));
+  }
+
+  @Test
   void aLimitOnCpusExcusesOnlyTheStartOfThePartitionsFirstJob() throws IOException {
     Results start = earlyStart("24.11", "Resources");
     String steps =
