@@ -530,6 +530,39 @@ class LoopbackTest {
     assertRefusesRightAfter(() -> server.close());
   }
 
+  @Test
+  void aNetworkThreadMayCloseTheServer() throws Exception {
+    try (EventLoops own = new EventLoops(1)) {
+      SlurmServer closing = serveOn(own);
+      own.group().submit(closing::close).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void closingFreesThePortWhileTheNetworkThreadsEnd() throws Exception {
+    for (int round = 0; round < 200; round++) {
+      EventLoops own = new EventLoops(1);
+      SlurmServer closing = serveOn(own);
+      InetSocketAddress peer = closing.address();
+      Executor apart = task -> new Thread(task).start();
+      CompletableFuture<Void> closed =
+          CompletableFuture.allOf(
+              CompletableFuture.runAsync(closing::close, apart),
+              CompletableFuture.runAsync(closing::close, apart));
+      LockSupport.parkNanos(round * 10_000L);
+      own.close();
+      closed.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      closing.close();
+      assertThrows(
+          ConnectException.class, () -> new Socket(peer.getAddress(), peer.getPort()).close());
+    }
+  }
+
+  private static SlurmServer serveOn(EventLoops threads) throws Exception {
+    return SlurmServer.bind(
+        threads, ANY_PORT, authenticator, LIMITS, request -> now(Answer.success()));
+  }
+
   /** A client tries again after a refusal, but not after a connection that is taken and reset. */
   private void assertRefusesRightAfter(Runnable stop) throws Exception {
     InetSocketAddress peer = serve(request -> now(Answer.success()));

@@ -26,8 +26,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Listens where slurmctld would and hands verified requests to a {@link MessageHandler}.
@@ -231,9 +233,19 @@ public final class SlurmServer implements AutoCloseable {
    * connections for it meanwhile.
    */
   private void leaveSelector() {
-    listener.deregister().awaitUninterruptibly();
+    listener.deregister();
     while (socket.isRegistered()) {
-      listener.eventLoop().schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+      wakeSelector();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+    }
+  }
+
+  /** The task has no delay, because a loop that ends may never complete a scheduled one. */
+  private void wakeSelector() {
+    try {
+      listener.eventLoop().submit(() -> {}).awaitUninterruptibly();
+    } catch (RejectedExecutionException ending) {
+      // the loop is about to close its selector, which releases the socket too
     }
   }
 
@@ -263,16 +275,29 @@ public final class SlurmServer implements AutoCloseable {
     connections.forEach(Channel::close);
   }
 
-  /** Stops at once, and frees the port. Answers that are not written yet are lost. */
+  /**
+   * Stops at once, and frees the port. Answers that are not written yet are lost. If the listener's
+   * own network thread calls this, the port is free only after that thread's current task.
+   */
   @Override
   public void close() {
     draining = true;
     closed = true;
-    if (socket.isOpen()) {
+    if (!listener.eventLoop().inEventLoop()) {
       leaveSelector();
     }
     listener.close().awaitUninterruptibly();
+    closeSocket();
     cutOff();
     handedOver.forEach(Channel::close);
+  }
+
+  /** A loop that has ended closes no listener that has left its selector. */
+  private void closeSocket() {
+    try {
+      socket.close();
+    } catch (IOException ignored) {
+      // the descriptor is released all the same
+    }
   }
 }
