@@ -8,12 +8,13 @@ import baton.controller.model.Job;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.partition.TierOrder;
 import baton.protocol.error.SlurmError;
 import java.util.List;
 
 /**
- * Deletes a partition that no job or reservation needs. Jobs that only list it beside their current
- * one lose it from their lists.
+ * Deletes a partition that no job or reservation needs. Jobs that have another one lose it from
+ * their lists. Those that ended in it move to another, where a requeue can run them.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/partition_mgr.c and job_mgr.c.
  */
@@ -37,7 +38,7 @@ final class PartitionDeletion {
         "removing a partition from job",
         jobs.stream().filter(job -> canLeave(change, job, name)).toList(),
         Job::id,
-        job -> change.put(without(job, name)));
+        job -> change.put(without(change, job, name)));
     change.removePartition(name);
     return Reply.ACCEPTED;
   }
@@ -55,14 +56,22 @@ final class PartitionDeletion {
   /** A reconfiguration may have removed the job's other partitions. */
   private static boolean canLeave(Change change, Job job, PartitionName name) {
     return change.follows(ClusterRule.DELETED_PARTITIONS_LEAVE_LISTS)
-        && !job.partition().equals(name)
+        && (!job.partition().equals(name) || isOver(change, job))
         && others(job.request().partitions(), name).stream()
             .anyMatch(other -> change.partition(other) != null);
   }
 
-  private static Job.Builder without(Job job, PartitionName name) {
+  private static Job.Builder without(Change change, Job job, PartitionName name) {
     List<PartitionName> left = others(job.request().partitions(), name);
+    PartitionName current =
+        job.partition().equals(name)
+            ? others(TierOrder.tried(job), name).stream()
+                .filter(other -> change.partition(other) != null)
+                .findFirst()
+                .orElseThrow()
+            : job.partition();
     return job.toBuilder()
+        .partition(current)
         .request(job.request().toBuilder().partitions(left).build())
         .triedPartitions(others(job.triedPartitions(), name));
   }

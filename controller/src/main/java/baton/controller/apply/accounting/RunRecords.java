@@ -2,6 +2,7 @@ package baton.controller.apply.accounting;
 
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobTransition;
 import baton.controller.model.GangRole;
 import baton.controller.model.Job;
@@ -296,6 +297,9 @@ final class RunRecords {
         job.runsIn() == null || JobLifecycle.isPending(job)
             ? before.request()
             : before.request().toBuilder().reservation(job.request().reservation()).build();
+    if (listsDeletedPartition(before)) {
+      asked = asked.toBuilder().partitions(job.request().partitions()).build();
+    }
     // a pending job's record names all its partitions, whichever was tried last
     boolean namesAll = JobLifecycle.isPending(job) && keepsAskedOrder();
     return !asked.equals(job.request())
@@ -308,6 +312,18 @@ final class RunRecords {
         || !before.associationId().equals(job.associationId())
         || !before.qosId().equals(job.qosId())
         || waitsForItsArray(before) != waitsForItsArray(job);
+  }
+
+  /**
+   * True if this command deletes one of its partitions. slurmctld leaves the record as it is. A
+   * message for each job could fill the queue, which would then drop those that matter.
+   */
+  private boolean listsDeletedPartition(Job job) {
+    return change.follows(ClusterRule.DELETED_PARTITIONS_LEAVE_LISTS)
+        && job.request().partitions().stream()
+            .anyMatch(
+                name ->
+                    change.partition(name) == null && change.before().partitions().contains(name));
   }
 
   private static boolean waitsForItsArray(Job job) {
