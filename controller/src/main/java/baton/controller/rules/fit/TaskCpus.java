@@ -5,6 +5,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.gres.fit.GresRules;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.NoVal;
@@ -31,12 +32,21 @@ public final class TaskCpus {
     if (laidOut && request.maxCpus() != NoVal.NO_VAL) {
       return true;
     }
-    if (laidOut && !SelectPlugin.isLinear(state.config())) {
+    if (SelectPlugin.isLinear(state.config())) {
+      return false; // more CPUs would be more nodes, each with its own devices
+    }
+    if (laidOut) {
       return request.originalSize() == null; // EnlargedTasks has its own choices
     }
     boolean followDevices =
         NodeCapacity.isLimit(request.tasksPerGpu())
             || GresRequest.of(request).needs().stream().anyMatch(need -> need.perTask() > 0);
-    return followDevices && request.tasksPerNode() == 0;
+    return followDevices && request.tasksPerNode() == 0 && canBeOffered(state, request);
+  }
+
+  /** False if the nodes would offer too few tasks, however large they are. */
+  private static boolean canBeOffered(ClusterState state, JobRequest request) {
+    long each = GresRules.of(state.config(), request).evenTasks(request);
+    return each == 0 || request.maxNodes() == 0 || each * request.maxNodes() >= request.taskCount();
   }
 }

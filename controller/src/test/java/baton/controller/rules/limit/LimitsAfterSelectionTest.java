@@ -54,6 +54,19 @@ final class LimitsAfterSelectionTest {
   }
 
   @Test
+  void aLimitCountsTheCpusOfTasksThatAnUpdateHasAdded() {
+    limited.configure(config -> config.release("24.11"));
+    limited.qos(qos -> qos.maxTresPerJob(TresAmounts.of("1=3")));
+    JobRequest.Builder task = Fixture.batch().cpusPerTask(2).minCpusPerNode(2).minCpus(2);
+    JobId grown = cluster.accepted(task.taskCount(1));
+    cluster.update(grown, JobChanges.builder().taskCount(2));
+    JobId next = cluster.accepted(task);
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_CPU_PER_JOB, cluster.job(grown).reason());
+    assertEquals(JobState.RUNNING, cluster.job(next).state());
+  }
+
+  @Test
   void aJobWithALowerTimeMinPassesItsHeldTwin() {
     limited.qos(qos -> qos.maxTresMinutesPerJob(TresAmounts.of("1=100")));
     JobId held = cluster.accepted(wholeNode().timeLimitMinutes(500).timeMinMinutes(40));

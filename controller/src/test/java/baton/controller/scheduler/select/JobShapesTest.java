@@ -11,7 +11,9 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.GresLine;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
@@ -219,6 +221,34 @@ class JobShapesTest {
   void tasksOfGpusThatNoNodesHoldAreRefused() {
     JobRequest.Builder job = tasksOf(16).tresPerJob("gres/gpu:8").tasksPerGpu(1);
     assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.build()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "23.11"})
+  void tasksOfGpusThatDoNotDivideAmongTheNodesStillStart(String release) {
+    cluster.configure(config -> config.release(release));
+    JobRequest.Builder job = tasksOf(2).minNodes(2).maxNodes(2).minCpus(4);
+    JobId id = cluster.accepted(job.tresPerJob("gres:gpu:3").tasksPerGpu(1));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void linearCountsNoCpusForTasksOfGpus() {
+    cluster.configure(config -> config.selectType("select/linear").selectTypeParameters(0));
+    JobId id = cluster.accepted(tasksOf(16).maxNodes(1).tresPerNode("gres/gpu:4").tasksPerGpu(1));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void aWaitingJobWhoseTasksNoLongerFitBlocksNobody() {
+    JobId large = cluster.accepted(tasksOf(16).taskCount(1));
+    cluster.update(large, JobChanges.builder().taskCount(16));
+    JobId next = cluster.accepted(nodes(3, 3).shareMode(0));
+    cluster.schedule();
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(large).reason());
+    assertEquals(JobState.RUNNING, cluster.job(next).state());
   }
 
   @Test

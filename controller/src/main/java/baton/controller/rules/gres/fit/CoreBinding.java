@@ -163,12 +163,9 @@ final class CoreBinding {
       leastTasks = tasksPerCore;
       mostTasks = leastTasks * node.sockets() * node.coresPerSocket();
     } else if (request.tasksPerGpu() != NoVal.NO_VAL16 && request.tasksPerGpu() != 0) {
-      boolean even =
-          !rules.follow(Behaviour.TASKS_PER_GPU_MAY_BE_UNEVEN)
-              || request.minNodes() == request.maxNodes();
-      long each = Math.max(1, count / Math.max(1, request.minNodes()));
-      leastTasks = even ? each : request.tasksPerGpu();
-      mostTasks = even ? each : Math.max(leastTasks, count);
+      long each = rules.evenTasks(request);
+      leastTasks = each > 0 ? each : request.tasksPerGpu();
+      mostTasks = each > 0 ? each : Math.max(leastTasks, count);
     } else if (request.maxNodes() == 1) {
       leastTasks = Math.max(1, count);
       mostTasks = count == 0 ? ANY_TASKS : count;

@@ -8,6 +8,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresNeed;
+import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -91,6 +92,22 @@ public record GresRules(
             && request.tasksPerCore() == NoVal.INFINITE16
             && SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(selectParameters);
     return byDefault ? 1 : request.tasksPerCore();
+  }
+
+  /**
+   * The tasks that every node offers a job with --ntasks-per-gpu, or 0 if the number is not fixed.
+   * slurmctld rounds it down, so the nodes together may offer fewer tasks than the job has.
+   */
+  public long evenTasks(JobRequest request) {
+    boolean even =
+        NodeCapacity.isLimit(request.tasksPerGpu())
+            && request.tasksPerNode() == 0
+            && !NodeCapacity.isLimit(request.tasksPerSocket())
+            && !NodeCapacity.isLimit(tasksPerCore(request))
+            && (!follow(Behaviour.TASKS_PER_GPU_MAY_BE_UNEVEN)
+                || request.minNodes() == request.maxNodes());
+    long count = request.taskCount() == NoVal.NO_VAL ? 0 : request.taskCount();
+    return even ? Math.max(1, count / Math.max(1, request.minNodes())) : 0;
   }
 
   /** Whether the job keeps all cores of its sockets, though its tasks need fewer. */
