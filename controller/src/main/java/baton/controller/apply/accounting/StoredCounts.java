@@ -18,12 +18,14 @@ import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.HostList;
 
 /**
  * Keeps the counts that a job stores beside its request and allocation: its requested TRES, the
  * TRES of its last run, and the size of its last trial selection.
  *
- * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, node_scheduler.c.
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, node_scheduler.c;
+ * src/plugins/sched/backfill/backfill.c.
  */
 public final class StoredCounts {
   private StoredCounts() {}
@@ -44,10 +46,12 @@ public final class StoredCounts {
 
   /**
    * A job at the head of the queue is tried anew, as is one that comes to lack available nodes. One
-   * at a TRES limit gets its first trial.
+   * at a TRES limit gets its first trial. A component takes the size of its place in backfill.
    */
   public static void waits(Change change, Job.Builder next) {
-    if (next.reason() == JobReason.RESOURCES && areKept(change)) {
+    if (isPlacedComponent(next) && areKept(change)) {
+      next.trialNodes(HostList.extent(next.expectedNodes()).hosts());
+    } else if (next.reason() == JobReason.RESOURCES && areKept(change)) {
       count(change, next, true);
     } else if (beginsToLackNodes(change, next) && areKept(change)) {
       count(change, next, false);
@@ -55,6 +59,13 @@ public final class StoredCounts {
         || StartLimits.isOnTres(next.reason())) {
       tried(change, next);
     }
+  }
+
+  /** That place may spread over partly used nodes, and so exceed a trial on idle ones. */
+  private static boolean isPlacedComponent(Job.Builder next) {
+    return next.expectedNodes() != null
+        && (next.reason() == JobReason.RESOURCES || next.reason() == JobReason.PRIORITY)
+        && HetGroups.isComponent(next.build());
   }
 
   /** An update ends this reason, so the next plan brings the updated job here again. */

@@ -51,6 +51,20 @@ final class TrialSizeTest {
     return Fixture.batch().maxNodes(0).taskCount(count).minCpus(count);
   }
 
+  private void submitTogether(JobRequest.Builder... requests) {
+    List<SubmitJob> components =
+        Stream.of(requests)
+            .map(
+                request ->
+                    SubmitJob.builder()
+                        .time(cluster.now())
+                        .caller(Fixture.ALICE)
+                        .request(request.build())
+                        .build())
+            .toList();
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+  }
+
   @Test
   void theSizeOfTheSubmissionStaysWhileEachPartitionHasTooFewNodesUp() {
     Partition main = cluster.state().config().partitions().get(0);
@@ -177,23 +191,32 @@ final class TrialSizeTest {
   void aComponentThatFitsNoNodesHasNoTrial() {
     List<NodeDefinition> nodes = List.of(node("n1", 4), node("n2", 8), node("n3", 4));
     cluster.configure(config -> config.nodes(nodes).release("26.05"));
-    List<SubmitJob> components =
-        Stream.of(tasks(1), tasks(2).cpusPerTask(8).minCpusPerNode(8).minCpus(16))
-            .map(
-                request ->
-                    SubmitJob.builder()
-                        .time(cluster.now())
-                        .caller(Fixture.ALICE)
-                        .request(request.priorityAsked(0).build())
-                        .build())
-            .toList();
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+    submitTogether(
+        tasks(1).priorityAsked(0),
+        tasks(2).cpusPerTask(8).minCpusPerNode(8).minCpus(16).priorityAsked(0));
     JobId large = JobId.of(2);
     cluster.update(JobId.of(1), JobChanges.builder().priority(NoVal.INFINITE));
     cluster.update(large, JobChanges.builder().priority(NoVal.INFINITE));
     cluster.schedule();
     assertEquals(JobReason.RESOURCES, cluster.job(large).reason());
     assertEquals(0, cluster.job(large).trialNodes());
+  }
+
+  @Test
+  void aComponentShowsTheNodesOfItsPlaceInBackfill() {
+    List<NodeDefinition> nodes = List.of(node("n1", 2), node("n2", 2), node("n3", 2));
+    cluster.configure(
+        config -> config.nodes(nodes).selectTypeParameters(SelectTypeParameter.CR_CORE.bit()));
+    Stream.of("n1", "n2", "n3")
+        .forEach(name -> cluster.accepted(tasks(1).requiredNodes(name).timeLimitMinutes(600)));
+    cluster.accepted(tasks(1).requiredNodes("n3").timeLimitMinutes(10));
+    cluster.schedule();
+    submitTogether(tasks(1), tasks(2));
+    JobId second = JobId.of(6);
+    assertEquals(1, cluster.job(second).trialNodes());
+    cluster.schedule();
+    assertEquals("n[2-3]", cluster.job(second).expectedNodes());
+    assertEquals(2, cluster.job(second).trialNodes());
   }
 
   @Test
