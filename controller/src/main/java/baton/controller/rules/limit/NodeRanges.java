@@ -8,8 +8,12 @@ import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.LiftedLimit;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.fit.ImplicitNodes;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.TresId;
 import java.util.List;
 import java.util.OptionalLong;
@@ -17,8 +21,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A job that asks for a range of nodes gets no more than its limits allow. With the most that it
- * asked for it would wait for good.
+ * A job with a range of nodes, or without --nodes, gets no more than its limits allow. A selection
+ * of more would leave it waiting, although fewer nodes have room.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/acct_policy.c, node_scheduler.c.
  */
@@ -30,20 +34,31 @@ public final class NodeRanges {
   /** What a job asks for in a partition, with no more nodes than its limits allow there. */
   public static JobRequest within(ClusterState state, Job job, Partition partition) {
     JobRequest request = job.request();
-    if (request.maxNodes() <= request.minNodes()
-        || !AccountingSettings.enforcesLimits(state.config())) {
+    long widest = request.maxNodes() != 0 ? request.maxNodes() : spread(state, request, partition);
+    if (widest <= request.minNodes() || !AccountingSettings.enforcesLimits(state.config())) {
       return request;
     }
     // a limit below the least is for the limits to name
     long least = Math.max(request.minNodes(), partition.minNodes());
     long most =
         Math.max(least, most(state, job, QosOrder.of(state, partition.name(), job.qosId())));
-    if (most >= request.maxNodes()) {
+    if (most >= widest) {
       return request;
     }
     // where so few nodes cannot run it, it waits for the limit, and holds nobody up
-    JobRequest fewer = request.toBuilder().maxNodes(most).build();
+    long implicit = request.maxNodes() == 0 ? RequestFlag.IMPLICIT_MAX_NODES.bit() : 0;
+    JobRequest fewer =
+        request.toBuilder().maxNodes(most).bitFlags(request.bitFlags() | implicit).build();
     return new Feasibility(state).check(fewer, partition) == null ? fewer : request;
+  }
+
+  /** The most nodes that a job without a highest number may take to gather its CPUs or devices. */
+  private static long spread(ClusterState state, JobRequest request, Partition partition) {
+    long nodes = partition.members().size();
+    if (ImplicitNodes.apply(request, EmulatedRelease.of(state.config()))) {
+      return Math.min(nodes, ImplicitNodes.limit(request));
+    }
+    return request.tresPerJob() != null ? nodes : Math.min(nodes, NodeCapacity.cpusAsked(request));
   }
 
   /** Whether an operator has set the job's node count, which makes it prefer the fewest nodes. */

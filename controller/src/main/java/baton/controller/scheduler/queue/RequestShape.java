@@ -70,6 +70,7 @@ public final class RequestShape {
           request.nodeSwitches(),
           switchWaitEnd == null ? 0 : switchWaitEnd.getEpochSecond(),
           job.qosId().value(),
+          job.associationId().value(),
           job.clearedRooms().isEmpty() ? 0 : job.id().value(),
           partition.minNodes(),
           partition.maxNodes(),
