@@ -11,6 +11,7 @@ import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.node.NodeCapacity;
@@ -34,8 +35,11 @@ public final class NodeRanges {
   /** What a job asks for in a partition, with no more nodes than its limits allow there. */
   public static JobRequest within(ClusterState state, Job job, Partition partition) {
     JobRequest request = job.request();
+    if (!AccountingSettings.enforcesLimits(state.config())) {
+      return request;
+    }
     long widest = request.maxNodes() != 0 ? request.maxNodes() : spread(state, request, partition);
-    if (widest <= request.minNodes() || !AccountingSettings.enforcesLimits(state.config())) {
+    if (widest <= request.minNodes() || (request.maxNodes() == 0 && mustStayOpen(request))) {
       return request;
     }
     // a limit below the least is for the limits to name
@@ -59,6 +63,14 @@ public final class NodeRanges {
       return Math.min(nodes, ImplicitNodes.limit(request));
     }
     return request.tresPerJob() != null ? nodes : Math.min(nodes, NodeCapacity.cpusAsked(request));
+  }
+
+  /**
+   * A highest number would give overcommitted tasks more CPUs. With counted features it may leave
+   * no place where {@link Feasibility} sees one, and so hide the limit.
+   */
+  private static boolean mustStayOpen(JobRequest request) {
+    return request.overcommit() || !Constraints.of(request.features()).counts().isEmpty();
   }
 
   /** Whether an operator has set the job's node count, which makes it prefer the fewest nodes. */

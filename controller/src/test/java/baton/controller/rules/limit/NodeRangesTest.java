@@ -25,7 +25,7 @@ class NodeRangesTest {
 
   private void limitToOneNode(String release) {
     List<NodeDefinition> nodes = cluster.state().config().nodes();
-    NodeDefinition heavy = nodes.get(1).toBuilder().weight(9).build();
+    NodeDefinition heavy = nodes.get(1).toBuilder().weight(9).features("a").build();
     limited.configure(config -> config.release(release).nodes(List.of(nodes.get(0), heavy)));
     limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
   }
@@ -70,6 +70,21 @@ class NodeRangesTest {
     limitToOneNode(release);
     assertEquals(JobReason.QOS_MAX_NODE_PER_JOB, cluster.job(scheduled(tasks(5))).reason());
     assertEquals(List.of("n1"), nodesOf(scheduled(tasks(1))));
+  }
+
+  @Test
+  void overcommittedTasksAndCountedFeaturesGetNoHighestNumber() {
+    limitToOneNode("26.05");
+    Job job = cluster.job(cluster.accepted(tasks(3)));
+    assertEquals(1, mostNodes(job, tasks(3)));
+    assertEquals(0, mostNodes(job, tasks(3).overcommit(true).minCpus(1)));
+    assertEquals(0, mostNodes(job, tasks(3).features("a*1")));
+  }
+
+  private long mostNodes(Job job, JobRequest.Builder request) {
+    Job asking = job.toBuilder().request(request.build()).build();
+    Partition partition = cluster.state().partitions().require(job.partition());
+    return NodeRanges.within(cluster.state(), asking, partition).maxNodes();
   }
 
   @Test
