@@ -8,7 +8,6 @@ import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.LiftedLimit;
-import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
@@ -39,21 +38,18 @@ public final class NodeRanges {
       return request;
     }
     long widest = request.maxNodes() != 0 ? request.maxNodes() : spread(state, request, partition);
-    if (widest <= request.minNodes() || (request.maxNodes() == 0 && mustStayOpen(request))) {
+    if (widest <= request.minNodes()) {
       return request;
     }
     // a limit below the least is for the limits to name
     long least = Math.max(request.minNodes(), partition.minNodes());
     long most =
         Math.max(least, most(state, job, QosOrder.of(state, partition.name(), job.qosId())));
-    if (most >= widest) {
+    if (most >= widest || (request.maxNodes() == 0 && mustStayOpen(request))) {
       return request;
     }
     // where so few nodes cannot run it, it waits for the limit, and holds nobody up
-    long implicit = request.maxNodes() == 0 ? RequestFlag.IMPLICIT_MAX_NODES.bit() : 0;
-    JobRequest fewer =
-        request.toBuilder().maxNodes(most).bitFlags(request.bitFlags() | implicit).build();
-    return new Feasibility(state).check(fewer, partition) == null ? fewer : request;
+    return ImplicitNodes.narrowed(state, request, partition, most);
   }
 
   /** The most nodes that a job without a highest number may take to gather its CPUs or devices. */
