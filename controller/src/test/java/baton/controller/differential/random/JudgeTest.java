@@ -568,6 +568,19 @@ final class JudgeTest {
   }
 
   @Test
+  void aRowMayAskForARefusedUpdateOfAReservation() throws IOException {
+    List<String> lines = new ArrayList<>(SESSION.lines());
+    lines.add(lines.size() - 1, "root scontrol update ReservationName=one Nodes=n2");
+    Session session = Session.parse(lines);
+    ScriptedSide theirs = new ScriptedSide(side -> "Undone=1");
+    ScriptedSide ours = new ScriptedSide(side -> "Undone=2");
+    assertEquals(1, player(theirs, ours).play(session, Player.Pace.FAST).findings().size());
+
+    Stream.of(theirs, ours).forEach(each -> each.answer("Reservation", side -> "exit code 1"));
+    assertEquals(List.of(), player(theirs, ours).play(session, Player.Pace.FAST).findings());
+  }
+
+  @Test
   void jobStatesAreComparedAfterARefusedRelease() throws IOException {
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
@@ -745,6 +758,7 @@ final class JudgeTest {
         | all | `*--hold* && *--absent*` | `Half=` | lacks one of its commands |
         | all | `*State=DOWN` | `Down=` | needs a command that succeeds |
         | all | `*release * (refused)` | `Trace=` | needs a command that fails |
+        | all | `note refused reservation update` | `Undone=` | needs an update that fails |
         | all | `*--tmp=1*` | `Tried=` | needs an option of this job |
         | all | `*Partition=?,*` | `Listing=` | needs a list in this word |
         """);

@@ -8,6 +8,7 @@ import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The rows of differences.md accept a result only with its cause. Semicolons separate lines. */
@@ -91,6 +92,52 @@ final class ListedCausesTest {
     assertTrue(start.passAfter(steps.formatted("long AllowGroups=alice")));
     assertFalse(start.passAfter(steps.formatted("long AllowGroups=bob")));
     assertFalse(start.passAfter(steps.formatted("short AllowGroups=alice")));
+  }
+
+  @Test
+  void anExcludedJobExcusesAStartAtResourcesOnlyBesideALargerJob() throws IOException {
+    String others = ";{b}|RUNNING|n1|None;{c}|PENDING||Resources";
+    String excluded = others + ";{d}|PENDING||uid 2001 not in group permitted";
+    String waits = STATES + "PENDING||Resources";
+    String runs = STATES + "RUNNING|n2|None";
+    Results start = new Results("24.11", waits + excluded, runs + excluded);
+    String steps =
+        "root scontrol update PartitionName=short AllowGroups=bob;"
+            + "c = bob sbatch --partition=short --nodes=%d x;a = bob sbatch --partition=%s x";
+    assertTrue(start.passAfter(steps.formatted(2, "main")));
+    assertFalse(start.passAfter(steps.formatted(1, "main")));
+    assertFalse(start.passAfter(steps.formatted(2, "short")));
+    assertFalse(
+        new Results("24.11", waits + others, runs + others).passAfter(steps.formatted(2, "main")));
+  }
+
+  @Test
+  void onlyARefusedUpdateExcusesAStartWithReservedLicenses() throws IOException {
+    Results start = new Results("24.11", STATES + "RUNNING|n1|None", STATES + "PENDING||Licenses");
+    String steps =
+        "root scontrol create ReservationName=one Duration=45 %s;%s;a = bob sbatch -L matlab x";
+    String refusal = "note refused reservation update";
+    assertTrue(start.passAfter(steps.formatted("Licenses=matlab", refusal)));
+    assertFalse(start.passAfter(steps.formatted("Licenses=matlab", "")));
+    assertFalse(start.passAfter(steps.formatted("Nodes=n1", refusal)));
+    assertFalse(
+        start.passAfter(steps.formatted("Licenses=matlab", refusal + ";event reconfigure")));
+  }
+
+  @Test
+  void onlyUnavailableNodesExcuseAQueuedJobWhoseCountedNodesLackGpus() throws IOException {
+    Results refusal =
+        new Results(
+            "24.11",
+            "Submitted batch job {a};exit code 0",
+            "stderr: sbatch: error: Requested node configuration is not available;exit code 1");
+    String steps =
+        "conf NodeName=n1 Gres=gpu:2;conf NodeName=n3 %s;%s;"
+            + "a = bob sbatch %s --constraint='[fast*1&slow*1]' x";
+    assertTrue(refusal.passAfter(steps.formatted("CPUs=4", "event reboot n1", "--gpus=1")));
+    assertFalse(refusal.passAfter(steps.formatted("CPUs=4", "", "--gpus=1")));
+    assertFalse(refusal.passAfter(steps.formatted("CPUs=4", "event reboot n1", "--nodes=2")));
+    assertFalse(refusal.passAfter(steps.formatted("Gres=gpu:2", "event reboot n1", "--gpus=1")));
   }
 
   @Test
@@ -1187,6 +1234,20 @@ final class ListedCausesTest {
     return new Results(release, STATES + "PENDING||" + reason, STATES + "RUNNING|n1|None");
   }
 
+  /** The player adds notes, which no file may contain. */
+  private static Session withNotes(List<String> lines) {
+    List<Step> steps =
+        lines.stream()
+            .flatMap(
+                line ->
+                    line.startsWith("note ")
+                        ? Stream.of(new Step(line))
+                        : Session.parse(List.of(line)).steps().stream())
+            .toList();
+    return Session.parse(lines.stream().filter(line -> !line.startsWith("note ")).toList())
+        .withSteps(steps);
+  }
+
   private record Results(String release, String theirs, String ours) {
     boolean passAfter(String steps) throws IOException {
       return passAfter(steps, "");
@@ -1194,7 +1255,7 @@ final class ListedCausesTest {
 
     boolean passAfter(String steps, String queue) throws IOException {
       Path manual = Path.of("../docs/reference/differences.md");
-      Session session = Session.parse(List.of(steps.split(";")));
+      Session session = withNotes(List.of(steps.split(";")));
       return new Comparison(
               AcceptedDifferences.readForRandomSessions(manual, release),
               session,

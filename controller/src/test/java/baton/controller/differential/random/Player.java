@@ -22,6 +22,13 @@ import java.util.stream.Stream;
 final class Player {
   static final String SUCCESS = "exit code 0";
 
+  /**
+   * slurmctld does not fully undo such an update. The command itself would make rows apply that
+   * need an accepted one.
+   */
+  private static final Step REFUSED_RESERVATION_UPDATE =
+      new Step("note refused reservation update");
+
   private static final List<Integer> POLL_MILLIS = List.of(150, 350, 500, 500, 1000, 1000, 1500);
 
   /** Baton delays a restarted job's script while another script starts on its node (NodeWatch). */
@@ -220,6 +227,8 @@ final class Player {
         if (!succeeded) {
           effective.add(step.refusedWith(outputs.expected()));
         }
+      } else if (step.updatesReservation()) {
+        effective.add(REFUSED_RESERVATION_UPDATE);
       }
       if (endedByRow
           || succeeded != outputs.actual().contains(SUCCESS)
