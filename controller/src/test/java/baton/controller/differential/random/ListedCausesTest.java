@@ -943,6 +943,44 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAnUnfitJobOfAHigherTierExcusesAnEarlierGrant() throws IOException {
+    String steps =
+        "conf PartitionName=long Nodes=n2 PriorityTier=3;a = bob sbatch --partition=%s x;b = bob %s";
+    String unfit = STATES + "PENDING||BadConstraints";
+    String salloc = "programs/in-background salloc --no-shell";
+    Results grant =
+        new Results("26.05", "Waits like batch job {b}", "salloc: Granted job allocation {b}");
+    assertTrue(grant.passAfter(steps.formatted("long", salloc), unfit));
+    assertFalse(grant.passAfter(steps.formatted("short", salloc), unfit));
+    assertFalse(grant.passAfter(steps.formatted("long", salloc + " --partition=long"), unfit));
+    assertFalse(grant.passAfter(steps.formatted("long", salloc), STATES + "PENDING||Resources"));
+    Results start =
+        new Results(
+            "26.05",
+            "salloc: error: Immediate execution impossible, insufficient priority;exit code 1",
+            "exit code 0");
+    assertTrue(start.passAfter(steps.formatted("long", "salloc --immediate"), unfit));
+    assertFalse(start.passAfter(steps.formatted("short", "salloc --immediate"), unfit));
+  }
+
+  @Test
+  void onlyAnExcludedJobAtALimitExcusesARefusalForPriority() throws IOException {
+    Results refusals =
+        new Results(
+            "26.05",
+            "salloc: error: Job submit/allocate failed: Requested partition configuration not"
+                + " available now",
+            "salloc: error: Immediate execution impossible, insufficient priority");
+    String steps =
+        "conf PartitionName=main AllowGroups=%s;root sacctmgr -i modify qos normal set"
+            + " MaxTRESPerUser=mem=1000;a = alice sbatch x;b = alice salloc --immediate";
+    String limited = STATES + "PENDING||QOSMaxMemoryPerUser";
+    assertTrue(refusals.passAfter(steps.formatted("bob,users"), limited));
+    assertFalse(refusals.passAfter(steps.formatted("ALL"), limited));
+    assertFalse(refusals.passAfter(steps.formatted("bob,users"), STATES + "PENDING||Resources"));
+  }
+
+  @Test
   void onlyAReplaceableNodeMayLeaveItsReservationAtAReboot() throws IOException {
     String node = "NodeName=n2 Arch=x;   State=DOWN+DRAIN+REBOOT_ISSUED";
     Results state = new Results("26.05", node + "+RESERVED", node);
