@@ -18,6 +18,7 @@ import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
+import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.placement.Misfit;
@@ -63,7 +64,8 @@ final class ImmediateSelection implements FirstAttempt.Selection {
   }
 
   private Optional<Allocation> onIdleNodes(Job job, Partition partition) {
-    return Optional.ofNullable(NodeSelector.find(pool().idle(), job, partition));
+    Partition allowed = NodeRanges.capped(snapshot, job, partition);
+    return Optional.ofNullable(NodeSelector.find(pool().idle(), job, allowed));
   }
 
   /** What the job gets; null for nothing. */
@@ -106,10 +108,7 @@ final class ImmediateSelection implements FirstAttempt.Selection {
     Job asked =
         new ExtraFilter(snapshot)
             .narrowed(job.request().prefer() != null ? JobQueue.preferring(job) : job);
-    Feasibility.Infeasible unfit =
-        asked.request().reservation() == null
-            ? new Feasibility(snapshot).check(asked.request(), partition)
-            : new ReservationFit(snapshot, now).ofNew(asked, partition);
+    Feasibility.Infeasible unfit = misfit(asked, partition);
     if (unfit != null
         && (unfit.nowhere() || NodeTrial.namesWrongNode(snapshot, asked.request(), partition))) {
       return unfit.error();
@@ -123,9 +122,21 @@ final class ImmediateSelection implements FirstAttempt.Selection {
       return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
     }
     NodeTrial trial = new NodeTrial(snapshot, asked, partition, now);
-    SlurmError error = mayStart ? allocate(job, asked, partition, trial) : trial.result();
+    SlurmError error =
+        mayStart
+            ? allocate(job, asked, NodeRanges.capped(snapshot, asked, partition), trial)
+            : trial.result();
     boolean neverFits = unfit != null && start == null && !trial.missesNamedNode();
     return neverFits && !hidesMisfit(error) ? unfit.error() : error;
+  }
+
+  /** Why the job can never run in the partition; null if it can. */
+  private Feasibility.Infeasible misfit(Job asked, Partition partition) {
+    Feasibility.Infeasible unfit =
+        asked.request().reservation() == null
+            ? new Feasibility(snapshot).check(asked.request(), partition)
+            : new ReservationFit(snapshot, now).ofNew(asked, partition);
+    return unfit != null ? unfit : NodeRanges.misfit(snapshot, asked, partition);
   }
 
   /** The job as limits judge it here. Only a plan cuts it to its --time-min, as backfill does. */

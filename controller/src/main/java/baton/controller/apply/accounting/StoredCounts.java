@@ -4,7 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.NodeTrial;
@@ -90,19 +89,17 @@ public final class StoredCounts {
     if (partition != null && endsAtNamedNode(change, job, partition)) {
       return;
     }
-    JobRequest allowed =
-        partition == null ? job.request() : NodeRanges.within(change.state(), job, partition);
     if (HetGroups.isComponent(job)
         && partition != null
         && NodeTrial.isAffordable(partition)
-        && new Feasibility(change.state()).check(allowed, partition) != null) {
+        && new Feasibility(change.state()).check(job.request(), partition) != null) {
       return; // A component shows Resources even if it never fits, and so has no trial.
     }
     next.trialNodes(
         TrialSize.of(
             change.state(),
-            allowed,
-            partition,
+            job.request(),
+            partition == null ? null : NodeRanges.within(change.state(), job, partition),
             NodeRanges.takesFewest(job),
             job.trialNodes(),
             () ->

@@ -87,6 +87,9 @@ public enum JobRule implements FormatRule {
   /** {@code --batch} must agree with {@code --prefer} too, and with an update of either list. */
   BATCH_FEATURES_MATCH_EACH_LIST(Format.V5),
 
+  /** A new job is refused if it needs more nodes than a limit or MaxNodes lets it select. */
+  NEW_JOBS_FIT_THEIR_MOST_NODES(Format.V5),
+
   /** A refusal does not name what small nodes lack if a large one fails for another reason. */
   SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT(Format.V5),
 

@@ -8,6 +8,7 @@ import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.RequestFlag;
@@ -16,7 +17,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.fit.ReservationFit;
-import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
@@ -49,24 +50,25 @@ final class RunnableCheck {
           SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
     }
     Feasibility.Infeasible verdict = check(change, judgedFor(request), job);
-    if (verdict == null && hasTooManyTasks(change, request, job.qosId())) {
-      return new Feasibility.Infeasible(
-          SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, null, false);
-    }
     boolean again = verdict != null && FeatureCheck.ignoresPreference(change);
     return again ? check(change, request, job) : verdict;
   }
 
-  /** True if --ntasks-per-node spreads the tasks over more than MaxNodes, in each partition. */
-  private static boolean hasTooManyTasks(Change change, JobRequest request, QosId qos) {
-    long nodes = NodeCapacity.nodesForTasks(request);
-    return nodes > request.minNodes()
-        && change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)
-        && Reservations.haveBegun(change.reservations(), request, change.now())
-        && isWiderThanAllowed(change, request.toBuilder().minNodes(nodes).build(), qos);
+  private static Feasibility.Infeasible check(Change change, JobRequest request, Job job) {
+    Feasibility.Infeasible verdict = checkNodes(change, request, job);
+    if (verdict != null
+        || !change.follows(JobRule.NEW_JOBS_FIT_THEIR_MOST_NODES)
+        || !Reservations.haveBegun(change.reservations(), request, change.now())) {
+      return verdict;
+    }
+    // under the rule, a job is judged in one partition at a time
+    Job asked = job.toBuilder().request(request).build();
+    Partition partition =
+        JobsPartition.of(change.state(), asked, change.partition(job.partition()));
+    return NodeRanges.misfit(change.state(), asked, partition);
   }
 
-  private static Feasibility.Infeasible check(Change change, JobRequest request, Job job) {
+  private static Feasibility.Infeasible checkNodes(Change change, JobRequest request, Job job) {
     if (Reservations.namesOf(request).isEmpty()
         || request.minNodes() == 0
         || !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)) {

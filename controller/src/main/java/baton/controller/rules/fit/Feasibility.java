@@ -176,7 +176,8 @@ public record Feasibility(ClusterState state) {
         }
       }
     }
-    boolean suffices = hasRoom && fit.suffices(least, most, minCpus) && gres.suffices();
+    boolean suffices =
+        hasRoom && fit.suffices(least, Math.min(most, counted), minCpus) && gres.suffices();
     if (suffices && near.suffices() && holdsCounts(request, partition, fit, near, counted)) {
       return null;
     }

@@ -46,18 +46,11 @@ public final class ImplicitNodes {
         || !apply(request, EmulatedRelease.of(state.config()))) {
       return request;
     }
-    return narrowed(state, request, partition, Math.max(limit(request), partition.minNodes()));
-  }
-
-  /**
-   * The request with this highest number of nodes, or unchanged if so few can never hold it. A job
-   * that named no highest number still takes the fewest nodes.
-   */
-  public static JobRequest narrowed(
-      ClusterState state, JobRequest request, Partition partition, long most) {
-    long implicit = request.maxNodes() == 0 ? RequestFlag.IMPLICIT_MAX_NODES.bit() : 0;
     JobRequest fewer =
-        request.toBuilder().maxNodes(most).bitFlags(request.bitFlags() | implicit).build();
+        request.toBuilder()
+            .maxNodes(Math.max(limit(request), partition.minNodes()))
+            .bitFlags(request.bitFlags() | RequestFlag.IMPLICIT_MAX_NODES.bit())
+            .build();
     return new Feasibility(state).check(fewer, partition) == null ? fewer : request;
   }
 }

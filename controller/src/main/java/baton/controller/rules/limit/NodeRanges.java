@@ -15,6 +15,7 @@ import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.TresId;
+import baton.protocol.error.SlurmError;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * A job with a range of nodes, or without --nodes, gets no more than its limits allow. A selection
- * of more would leave it waiting, although fewer nodes have room.
+ * of more would leave it waiting, although fewer nodes have room. The limit narrows the partition
+ * and not the request, whose highest number also decides how tasks and devices are counted.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/acct_policy.c, node_scheduler.c.
  */
@@ -31,42 +33,72 @@ public final class NodeRanges {
 
   private NodeRanges() {}
 
-  /** What a job asks for in a partition, with no more nodes than its limits allow there. */
-  public static JobRequest within(ClusterState state, Job job, Partition partition) {
+  /**
+   * As {@link #capped}, but unchanged if so few nodes can never hold the job, as after a limit was
+   * lowered. The job then waits for the limit, and blocks no other.
+   */
+  public static Partition within(ClusterState state, Job job, Partition partition) {
+    Partition capped = capped(state, job, partition);
+    return capped.maxNodes() < partition.maxNodes() && holds(state, job.request(), capped)
+        ? capped
+        : partition;
+  }
+
+  /**
+   * Why a new job is refused although its partition could hold it: its tasks, devices or features
+   * need more nodes than a limit or MaxNodes allows. Null if they do not, or if even its lowest
+   * number of nodes exceeds MaxNodes.
+   */
+  public static Feasibility.Infeasible misfit(ClusterState state, Job job, Partition partition) {
+    JobRequest request = job.request();
+    Partition capped = capped(state, job, partition);
+    long asked = Math.max(request.maxNodes(), NodeCapacity.nodesForTasks(request));
+    boolean isCut = capped.maxNodes() < Math.max(partition.maxNodes(), asked);
+    return isCut && request.minNodes() <= capped.maxNodes() && !holds(state, request, capped)
+        ? new Feasibility.Infeasible(
+            SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, null, false)
+        : null;
+  }
+
+  /** The partition with the job's limit on nodes as its MaxNodes, even if that is too few. */
+  public static Partition capped(ClusterState state, Job job, Partition partition) {
     JobRequest request = job.request();
     if (!AccountingSettings.enforcesLimits(state.config())) {
-      return request;
+      return partition;
     }
     long widest = request.maxNodes() != 0 ? request.maxNodes() : spread(state, request, partition);
     if (widest <= request.minNodes()) {
-      return request;
+      return partition;
     }
     // a limit below the least is for the limits to name
     long least = Math.max(request.minNodes(), partition.minNodes());
     long most =
         Math.max(least, most(state, job, QosOrder.of(state, partition.name(), job.qosId())));
-    if (most >= widest || (request.maxNodes() == 0 && mustStayOpen(request))) {
-      return request;
-    }
-    // where so few nodes cannot run it, it waits for the limit, and holds nobody up
-    return ImplicitNodes.narrowed(state, request, partition, most);
+    return most < Math.min(widest, partition.maxNodes())
+        ? partition.toBuilder().maxNodes(most).build()
+        : partition;
   }
 
-  /** The most nodes that a job without a highest number may take to gather its CPUs or devices. */
+  private static boolean holds(ClusterState state, JobRequest request, Partition capped) {
+    // Feasibility trusts a range, because a QOS may lift MaxNodes for it
+    JobRequest cut =
+        request.toBuilder().maxNodes(Math.min(request.maxNodes(), capped.maxNodes())).build();
+    return NodeCapacity.nodesForTasks(request) <= capped.maxNodes()
+        && new Feasibility(state).check(cut, capped) == null;
+  }
+
+  /**
+   * The most nodes that a job without a highest number may take for its CPUs, devices or features.
+   */
   private static long spread(ClusterState state, JobRequest request, Partition partition) {
     long nodes = partition.members().size();
+    if (!Constraints.of(request.features()).counts().isEmpty()) {
+      return nodes;
+    }
     if (ImplicitNodes.apply(request, EmulatedRelease.of(state.config()))) {
       return Math.min(nodes, ImplicitNodes.limit(request));
     }
     return request.tresPerJob() != null ? nodes : Math.min(nodes, NodeCapacity.cpusAsked(request));
-  }
-
-  /**
-   * A highest number would give overcommitted tasks more CPUs. With counted features it may leave
-   * no place where {@link Feasibility} sees one, and so hide the limit.
-   */
-  private static boolean mustStayOpen(JobRequest request) {
-    return request.overcommit() || !Constraints.of(request.features()).counts().isEmpty();
   }
 
   /** Whether an operator has set the job's node count, which makes it prefer the fewest nodes. */

@@ -45,7 +45,7 @@ public final class Clearance {
     this.allowed =
         (BitSet)
             pool.nodes()
-                .region(NodeSelector.asked(pool, job, partition), partition)
+                .region(NodeSelector.asked(pool, job, partition).request(), partition)
                 .nodes()
                 .clone();
     allowed.andNot(pool.closed());

@@ -434,13 +434,15 @@ public final class NodePool {
   }
 
   /** A job's request with a partition's defaults, and its generic resources, read once. */
-  private record Wanted(JobRequest request, GresRequest gres) {}
+  private record Wanted(JobRequest request, GresRequest gres, Partition allowed) {}
 
   private Wanted wanted(Job job, Partition partition) {
-    JobRequest asked = NodeSelector.asked(this, job, partition);
+    NodeSelector.Asked asked = NodeSelector.asked(this, job, partition);
     // the defaults add CPUs and memory, but change no count of devices
-    GresRequest gres = GresRequest.of(asked);
-    return new Wanted(GpuDefaults.in(nodes.snapshot().config(), partition, asked, gres), gres);
+    GresRequest gres = GresRequest.of(asked.request());
+    JobRequest request =
+        GpuDefaults.in(nodes.snapshot().config(), partition, asked.request(), gres);
+    return new Wanted(request, gres, asked.partition());
   }
 
   private Instant search(
@@ -458,12 +460,12 @@ public final class NodePool {
     Wanted wanted = wanted(job, partition);
     JobRequest request = wanted.request();
     GresRequest gres = wanted.gres();
-    NodeDemand need = NodeDemands.forStart(nodes, request, gres, partition);
+    NodeDemand need = NodeDemands.forStart(nodes, request, gres, wanted.allowed());
     ResourceProfile ahead = nodes.profile(outlook(request, partition, need));
     Slots slots = ahead.slots();
     ReservationBounds.Bounds bounds = nodes.bounds(request, partition);
     AvailabilitySearch availability = ahead.outlook(bounds.region(), need);
-    List<NodeDemand> largest = NodeDemands.forTotal(nodes, request, gres, partition, need);
+    List<NodeDemand> largest = NodeDemands.forTotal(nodes, request, gres, wanted.allowed(), need);
     int length = slots.within(time);
     GroupSearch groups = null;
     Instant moment = first;
@@ -515,7 +517,7 @@ public final class NodePool {
     }
     Wanted wanted = wanted(job, partition);
     JobRequest request = wanted.request();
-    TotalDemand demand = NodeDemands.together(nodes, request, wanted.gres(), partition);
+    TotalDemand demand = NodeDemands.together(nodes, request, wanted.gres(), wanted.allowed());
     ResourceProfile ahead = nodes.profile(outlook(request, partition, demand.each()));
     ResourceProfile.Region region = nodes.bounds(request, partition).region();
     NodePool then = during(first, first);

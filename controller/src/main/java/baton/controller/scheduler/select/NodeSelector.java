@@ -106,14 +106,26 @@ public final class NodeSelector {
   private final BitSet barred;
 
   static NodeSelector of(NodePool pool, Job job, Partition partition) {
-    return new NodeSelector(
-        pool, asked(pool, job, partition), partition, pool.reserved(job, partition));
+    return of(pool, job, partition, pool.reserved(job, partition));
   }
 
-  /** What a job asks for in this partition. */
-  static JobRequest asked(NodePool pool, Job job, Partition partition) {
+  private static NodeSelector of(
+      NodePool pool, Job job, Partition partition, ReservedNodes reserved) {
+    Asked asked = asked(pool, job, partition);
+    return new NodeSelector(pool, asked.request(), asked.partition(), reserved);
+  }
+
+  /** What a job asks for in a partition, and that partition within the job's limit on nodes. */
+  record Asked(JobRequest request, Partition partition) {}
+
+  static Asked asked(NodePool pool, Job job, Partition partition) {
+    Partition allowed = NodeRanges.within(pool.nodes().snapshot(), job, partition);
+    return new Asked(requestIn(pool, job, allowed), allowed);
+  }
+
+  private static JobRequest requestIn(NodePool pool, Job job, Partition partition) {
     ClusterState state = pool.nodes().snapshot();
-    JobRequest sized = RequiredNodes.covered(state, NodeRanges.within(state, job, partition));
+    JobRequest sized = RequiredNodes.covered(state, job.request());
     sized = ImplicitNodes.within(state, sized, partition);
     sized = TaskCpus.served(state, PartitionMemory.in(state, partition, sized));
     JobRequest request = RebootChoice.afterDelay(pool, job, sized);
@@ -219,7 +231,13 @@ public final class NodeSelector {
             == policy.method(job.request(), partition, false)
         && Topologies.of(pool.nodes().snapshot(), partition) instanceof SwitchTree
         && !SwitchWait.isOver(job, pool.nodes().now())
-        && find(pool.idle(), asked(pool, job, partition), partition, ReservedNodes.NONE) == null;
+        && findsNothingIdle(pool, job, partition);
+  }
+
+  /** Unlike a selection in the idle pool, this one keeps the job's wait for switches. */
+  private static boolean findsNothingIdle(NodePool pool, Job job, Partition partition) {
+    Asked asked = asked(pool, job, partition);
+    return find(pool.idle(), asked.request(), asked.partition(), ReservedNodes.NONE) == null;
   }
 
   private boolean namesClosedNode() {
@@ -257,8 +275,7 @@ public final class NodeSelector {
     boolean needsClosedNodes =
         answer.reason() == JobReason.RESOURCES
             && !pool.closed().isEmpty()
-            && new NodeSelector(open, asked(open, job, partition), partition, kept).allocate()
-                == null
+            && of(open, job, partition, kept).allocate() == null
             && find(pool.idle(), job, partition) != null;
     return needsClosedNodes ? selector.notAvailable(false) : answer;
   }
@@ -294,8 +311,7 @@ public final class NodeSelector {
   private static boolean isEverOpen(
       NodePool pool, Job job, Partition partition, ReservedNodes reserved) {
     NodePool idle = pool.idle();
-    return new NodeSelector(idle, asked(idle, job, partition), partition, reserved).allocate()
-            != null
+    return of(idle, job, partition, reserved).allocate() != null
         || of(idle, job, partition).allocate() == null;
   }
 
@@ -360,8 +376,7 @@ public final class NodeSelector {
   /** What a job can have within what reservations leave at another time. */
   public static Allocation find(
       NodePool pool, Job job, Partition partition, ReservedNodes reserved) {
-    NodeSelector selector =
-        new NodeSelector(pool, asked(pool, job, partition), partition, reserved);
+    NodeSelector selector = of(pool, job, partition, reserved);
     boolean never =
         selector.mostNodes() < selector.leastNodes() || selector.reserved.hindrance() != null;
     return never ? null : selector.allocateFor(job);
@@ -419,7 +434,7 @@ public final class NodeSelector {
 
   /** The reservations stay: an estimate's are not those of its pool's span of time. */
   private Allocation allocateIn(NodePool other, Job job) {
-    return new NodeSelector(other, asked(other, job, partition), partition, reserved).allocate();
+    return of(other, job, partition, reserved).allocate();
   }
 
   private boolean mayReboot() {

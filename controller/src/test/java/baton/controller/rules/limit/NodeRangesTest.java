@@ -1,9 +1,11 @@
 package baton.controller.rules.limit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -11,22 +13,26 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.QosFlag;
+import baton.controller.scheduler.ImmediateStart;
 import baton.controller.scheduler.queue.RequestShape;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A limit of one node, for jobs without --nodes. The second node is the heavier one. */
+/** A limit of one node, for jobs that may take more. The second node is the heavier one. */
 class NodeRangesTest {
   private final LimitedCluster limited = new LimitedCluster();
   private final Fixture cluster = limited.cluster;
 
   private void limitToOneNode(String release) {
     List<NodeDefinition> nodes = cluster.state().config().nodes();
+    NodeDefinition light = nodes.get(0).toBuilder().features("b").build();
     NodeDefinition heavy = nodes.get(1).toBuilder().weight(9).features("a").build();
-    limited.configure(config -> config.release(release).nodes(List.of(nodes.get(0), heavy)));
+    limited.configure(config -> config.release(release).nodes(List.of(light, heavy)));
     limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
   }
 
@@ -66,25 +72,70 @@ class NodeRangesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"22.05", "24.11", "26.05"})
-  void aJobThatNoNodeHoldsWaitsForTheLimitAndBlocksNobody(String release) {
+  void aJobThatALoweredLimitLeavesTooFewNodesWaitsForItAndBlocksNobody(String release) {
+    limited.configure(config -> config.release(release));
+    JobId wide = cluster.accepted(tasks(5));
     limitToOneNode(release);
-    assertEquals(JobReason.QOS_MAX_NODE_PER_JOB, cluster.job(scheduled(tasks(5))).reason());
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_NODE_PER_JOB, cluster.job(wide).reason());
     assertEquals(List.of("n1"), nodesOf(scheduled(tasks(1))));
   }
 
-  @Test
-  void overcommittedTasksAndCountedFeaturesGetNoHighestNumber() {
-    limitToOneNode("26.05");
-    Job job = cluster.job(cluster.accepted(tasks(3)));
-    assertEquals(1, mostNodes(job, tasks(3)));
-    assertEquals(0, mostNodes(job, tasks(3).overcommit(true).minCpus(1)));
-    assertEquals(0, mostNodes(job, tasks(3).features("a*1")));
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  void aNewJobThatNeedsMoreNodesThanItsLimitIsRefused(String release) {
+    limitToOneNode(release);
+    assertRefused(tasks(5));
+    assertRefused(tasks(5).maxNodes(2));
+    assertRefused(tasks(4).tasksPerNode(2));
+    assertRefused(tasks(2).features("[a*1&b*1]"));
   }
 
-  private long mostNodes(Job job, JobRequest.Builder request) {
-    Job asking = job.toBuilder().request(request.build()).build();
-    Partition partition = cluster.state().partitions().require(job.partition());
-    return NodeRanges.within(cluster.state(), asking, partition).maxNodes();
+  @Test
+  void anImmediateJobThatNeedsMoreNodesThanItsLimitLacksNodes() {
+    Job wide = cluster.job(cluster.accepted(tasks(5)));
+    limitToOneNode("24.11");
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
+        ImmediateStart.of(cluster.state(), wide, cluster.now()).hindrance());
+  }
+
+  @Test
+  void aJobThatAsksForMoreNodesThanItsLimitIsQueued() {
+    limitToOneNode("24.11");
+    JobId wide = scheduled(tasks(5).minNodes(2).maxNodes(2));
+    assertEquals(JobReason.QOS_MAX_NODE_PER_JOB, cluster.job(wide).reason());
+  }
+
+  @Test
+  void countedFeaturesMustFitMaxNodes() {
+    limitToOneNode("24.11");
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=2")));
+    cluster.accepted(tasks(2).features("[a*1&b*1]"));
+    limited.partition(partition -> partition.maxNodes(1));
+    assertRefused(tasks(2).features("[a*1&b*1]"));
+  }
+
+  @Test
+  void aQosThatLiftsMaxNodesLeavesTheRangeWhole() {
+    limited.partition(partition -> partition.maxNodes(1));
+    limited.qos(one -> one.flags(QosFlag.PARTITION_MAX_NODES.bit()));
+    assertEquals(List.of("n1", "n2"), nodesOf(scheduled(tasks(5).maxNodes(2))));
+  }
+
+  private void assertRefused(JobRequest.Builder request) {
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
+        assertInstanceOf(Reply.JobFailed.class, cluster.submit(request.build())).error());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11"})
+  void aJobWithACountedFeatureAwaitsRoomWithinItsLimit(String release) {
+    limitToOneNode(release);
+    assertEquals(List.of("n1"), nodesOf(scheduled(tasks(3))));
+    JobId counted = scheduled(tasks(2).features("b*1"));
+    assertEquals(JobReason.RESOURCES, cluster.job(counted).reason());
   }
 
   @Test

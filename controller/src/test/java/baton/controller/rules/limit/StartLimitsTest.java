@@ -468,9 +468,9 @@ class StartLimitsTest {
   }
 
   @Test
-  void aJobThatNeedsMoreOfItsRangeThanItsLimitAllowsWaitsForThat() {
-    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
+  void aJobThatNeedsMoreOfItsRangeThanALoweredLimitAllowsWaitsForThat() {
     JobId id = cluster.accepted(Fixture.batch().minNodes(1).maxNodes(2).taskCount(8));
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
     cluster.schedule();
     assertEquals(JobReason.QOS_MAX_NODE_PER_JOB, cluster.job(id).reason());
   }
