@@ -81,7 +81,7 @@ public final class StepAnswers {
     for (Job job : JobAnswers.listed(all ? state.jobs().values() : named(state, jobId))) {
       try {
         found = true;
-        if (visibility.shows(job)) {
+        if (visibility.showsSteps(job)) {
           if (!all) { // or each squeue -s would ask a node of every job
             StepManagers.of(job).ifPresent(node -> managed.add(managedOn(node, job)));
           }

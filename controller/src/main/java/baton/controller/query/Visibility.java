@@ -26,6 +26,7 @@ public final class Visibility {
   private final Requester requester;
   private final Set<PartitionName> hidden = new HashSet<>();
   private boolean anyGroups;
+  private boolean anyShown;
 
   /** Null until a node is asked about: most answers are about jobs. */
   private Set<NodeName> hiddenNodes;
@@ -40,6 +41,8 @@ public final class Visibility {
       anyGroups |= partition.allowGroups() != null;
       if (isHidden(partition)) {
         hidden.add(partition.name());
+      } else {
+        anyShown = true;
       }
     }
   }
@@ -97,6 +100,11 @@ public final class Visibility {
     return named ? showsOwner(job) : shows(job);
   }
 
+  /** Only the partition where a job runs decides about its steps. */
+  public boolean showsSteps(Job job) {
+    return !hidden.contains(job.partition()) && showsOwner(job);
+  }
+
   /** As for a job that is asked for by its id: its partition does not matter. */
   public boolean showsOwner(Job job) {
     if (requester.operator()) {
@@ -128,7 +136,8 @@ public final class Visibility {
       return true;
     }
     if (job.request().partitions().size() > 1) {
-      return job.request().partitions().stream().anyMatch(name -> !hidden.contains(name));
+      // slurmctld lists such a job if the asker sees any partition, even one that the job lacks
+      return anyShown;
     }
     return !hidden.contains(job.partition());
   }

@@ -30,6 +30,7 @@ import baton.controller.model.StepRequest;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.LiftedLimit;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Resources;
 import baton.protocol.message.JobInfo;
@@ -734,6 +735,44 @@ class AnswersTest {
         1, JobAnswers.single(state(), asker(Release.V22_05, 0), JobId.of(5), failures).size());
     assertEquals(List.of(), failures.all());
     assertEquals(0, batchSteps(JobId.of(5)));
+  }
+
+  @Test
+  void aJobWithSeveralPartitionsIsListedWhileAnyPartitionIsVisible() {
+    add(runningInSecret("short"));
+    Requester user = asker(Release.V22_05, 0);
+    assertEquals(1, JobAnswers.all(hiding("short"), user, new Failures()).size());
+    assertEquals(List.of(), JobAnswers.all(hiding("short", "main"), user, new Failures()));
+  }
+
+  @Test
+  void stepsAreHiddenWithThePartitionWhereTheirJobRuns() {
+    Job.Builder job = runningInSecret("main");
+    add(job);
+    assertEquals(0, batchSteps(JobId.of(NoVal.NO_VAL)));
+    add(job.partition(PartitionName.of("main")));
+    assertEquals(1, batchSteps(JobId.of(NoVal.NO_VAL)));
+  }
+
+  private Job.Builder runningInSecret(String otherPartition) {
+    Job job = running();
+    List<PartitionName> both =
+        List.of(PartitionName.of("secret"), PartitionName.of(otherPartition));
+    return job.toBuilder()
+        .request(job.request().toBuilder().partitions(both).build())
+        .partition(both.get(0));
+  }
+
+  private ClusterState hiding(String... names) {
+    ClusterState state = state();
+    Map<PartitionName, Partition> all = new TreeMap<>();
+    for (Partition partition : state.partitions().values()) {
+      boolean hide = List.of(names).contains(partition.name().value());
+      all.put(
+          partition.name(),
+          hide ? partition.toBuilder().flags(PartitionFlag.HIDDEN.bit()).build() : partition);
+    }
+    return state.toBuilder().partitions(SortedTable.copyOf(all)).build();
   }
 
   @Test
