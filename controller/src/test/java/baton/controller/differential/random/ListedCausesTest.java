@@ -112,6 +112,39 @@ final class ListedCausesTest {
   }
 
   @Test
+  void anOutdatedListOfGroupsExcusesOnlyTheStartOfAnAdmittedJob() throws IOException {
+    String reason =
+        "uid %d not in group permitted to use this partition (main). groups allowed: %s";
+    String excluded = ";{b}|PENDING||" + reason.formatted(2012, "alice");
+    String others = excluded + ";{c}+0|PENDING||Resources;{c}+1|PENDING||Resources";
+    String waits = STATES + "PENDING||" + reason.formatted(2001, "bob");
+    String runs = STATES + "RUNNING|n2|None";
+    Results start = new Results("26.05", waits + others, runs + others);
+    String update = ";root scontrol update PartitionName=%s AllowGroups=%s";
+    String barred = "d = bob sbatch x;a = alice sbatch x" + update.formatted("main", "bob");
+    String admitted = barred + update.formatted("main", "alice");
+    assertTrue(start.passAfter(admitted));
+    assertFalse(start.passAfter(barred));
+    assertFalse(start.passAfter(barred + update.formatted("short", "alice")));
+    assertFalse(start.passAfter(admitted + update.formatted("main", "bob")));
+    assertFalse(new Results("26.05", waits + excluded, runs + excluded).passAfter(admitted));
+  }
+
+  @Test
+  void aPluginsPartitionsExcuseTheThrottleOnlyOnAStartedTask() throws IOException {
+    String array = "a = alice sbatch --array=1-3%1 x";
+    String plugin = "conf JobSubmitPlugins=all_partitions;";
+    String started = STATES + "RUNNING|n1|";
+    Results reason = new Results("26.05", started + "JobArrayTaskLimit", started + "None");
+    assertTrue(reason.passAfter(plugin + array));
+    assertFalse(reason.passAfter(array));
+    String waits = STATES + "PENDING||";
+    assertFalse(
+        new Results("26.05", waits + "JobArrayTaskLimit", waits + "None")
+            .passAfter(plugin + array));
+  }
+
+  @Test
   void onlyARefusedUpdateExcusesAStartWithReservedLicenses() throws IOException {
     Results start = new Results("24.11", STATES + "RUNNING|n1|None", STATES + "PENDING||Licenses");
     String steps =
