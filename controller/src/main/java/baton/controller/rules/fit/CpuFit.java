@@ -11,6 +11,7 @@ import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.SystemCores;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import java.util.function.ToIntFunction;
 
 /**
  * The CPUs that a job can use of one node under select/cons_tres, before its devices count. The
@@ -34,6 +35,28 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
    * @param wholeNode whether the job gets all of the node
    */
   public int cpus(
+      NodeCapacity capacity,
+      JobRequest request,
+      GresRequest gres,
+      Partition partition,
+      int selectParameters,
+      boolean wholeNode) {
+    ToIntFunction<JobRequest> offer =
+        asked -> offered(capacity, asked, gres, partition, selectParameters, wholeNode);
+    int cpus = offer.applyAsInt(request);
+    if (cpus > 0
+        || wholeTasks
+        || !gres.isNone()
+        || !NodeCapacity.isLimit(request.tasksPerSocket())) {
+      return cpus;
+    }
+    // 22.05 checks the minimum before --ntasks-per-socket takes cores away, so a job may get less
+    boolean hasMinimum =
+        offer.applyAsInt(request.toBuilder().tasksPerSocket(NoVal.INFINITE16).build()) > 0;
+    return hasMinimum ? offer.applyAsInt(request.toBuilder().minCpusPerNode(1).build()) : 0;
+  }
+
+  private int offered(
       NodeCapacity capacity,
       JobRequest request,
       GresRequest gres,

@@ -399,6 +399,21 @@ class JobShapesTest {
   }
 
   @Test
+  void tasksPerSocketLeaveAJobLessThanItsMinimumInTheOldestRelease() {
+    JobRequest.Builder job = nodes(1, 0).tasksPerSocket(1).minCpusPerNode(8);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.build()));
+    cluster.configure(config -> config.release("22.05"));
+    assertEquals("4/0", given(job));
+  }
+
+  @Test
+  void tasksPerSocketDoNotExcuseANodeWithoutTheMinimumFree() {
+    cluster.configure(config -> config.release("22.05"));
+    occupy("n1", 28);
+    assertEquals("n2", nodesOf(nodes(1, 0).tasksPerSocket(1).minCpusPerNode(8)));
+  }
+
+  @Test
   void aSpareThreadDoesNotMeetMinCpus() {
     assertInstanceOf(
         Reply.JobFailed.class,

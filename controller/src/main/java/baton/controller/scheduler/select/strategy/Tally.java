@@ -201,7 +201,7 @@ public final class Tally implements Demand<NodeOffer> {
               * NodeCapacity.usedOfCore(request, offer.node().definition());
       long left = mostCpus - reserved;
       if (cpus > left) {
-        cpus = (int) Math.max(left, runsOneTask(offer) ? 1 : Math.max(1, request.minCpusPerNode()));
+        cpus = (int) Math.max(left, runsOneTask(offer) ? 1 : minimumOn(offer));
         cpus = Math.max(cpus, (int) Math.min(offered, gres.cpusOfNode()));
         cpus = Math.max(cpus, Math.min(offered, hasSecondThread(offer) ? 2 : 1));
         if (offer.bringsCpus()
@@ -224,6 +224,12 @@ public final class Tally implements Demand<NodeOffer> {
     missingNodes--;
     minMissingNodes--;
     nodesLeft--;
+  }
+
+  /** Without devices, only --ntasks-per-socket leaves an offer below the minimum, and it wins. */
+  private int minimumOn(NodeOffer offer) {
+    int least = Math.max(1, request.minCpusPerNode());
+    return gres.isNone() ? Math.min(offer.cpus(), least) : least;
   }
 
   /** Beside a total of devices, --mincpus brings overcommitted tasks no second thread. */
