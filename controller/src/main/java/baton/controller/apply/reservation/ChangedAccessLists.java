@@ -65,7 +65,7 @@ final class ChangedAccessLists {
       return false;
     }
     boolean except =
-        areAlike(change)
+        Behaviour.RESERVED_EXCEPTIONS_STAY.in(EmulatedRelease.of(change.config()))
             ? NameList.staysExceptions(before, meant)
             : NameList.becomesExceptions(before, meant);
     setter.accept(NameList.changed(before, meant, except));

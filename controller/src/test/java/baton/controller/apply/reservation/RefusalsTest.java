@@ -213,6 +213,15 @@ class RefusalsTest {
     assertEquals(SlurmError.ESLURM_INVALID_ACCOUNT, site.update(changeOf("r").accounts("-art")));
   }
 
+  @ParameterizedTest
+  @CsvSource({"23.11, 'bob,carol'", "24.05, -bob"})
+  void excludedUsersStayExcludedFrom2405(String release, String users) {
+    Reserving site = new Reserving(release);
+    assertNull(site.make(hers(site, "r").users("-bob,-carol")));
+    assertNull(site.update(changeOf("r").users("+carol")));
+    assertEquals(users, site.get("r").users());
+  }
+
   @Test
   void earlierFormatsTakeWhatTheyTook() {
     Reserving site = new Reserving("26.05");

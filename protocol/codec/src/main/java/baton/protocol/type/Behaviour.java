@@ -465,10 +465,9 @@ public enum Behaviour {
   RESERVATIONS_MEET_AT_ANY_TIME(V23_02),
   /** One that repeats does not meet maintenance that is more than a week ahead. */
   DISTANT_MAINTENANCE_IS_IGNORED(V25_11),
-  /**
-   * Exceptions among users and accounts stay such in a change, and a user must be there to be taken
-   * out.
-   */
+  /** Excluded users and accounts stay excluded in a change (reservation.c, from 24.05.4). */
+  RESERVED_EXCEPTIONS_STAY(V24_05),
+  /** A user must be in a reservation's list to be taken out, as an account must. */
   RESERVED_NAMES_CHANGE_ALIKE(V24_11),
   /** A reservation that grows from the default partition keeps its name (reservation.c). */
   GROWN_RESERVATIONS_NAME_A_PARTITION(V24_05),
