@@ -1296,6 +1296,19 @@ final class ListedCausesTest {
     assertFalse(refusal.passAfter(steps.formatted(""), queue));
   }
 
+  @Test
+  void onlyAComponentWithoutATimeExcusesItsLimitOnMinutes() throws IOException {
+    String limit = "PENDING||AssocGrpCPUMinutesLimit";
+    String first = "JOBID|STATE|NODELIST|REASON;{a}+0|" + limit + ";{a}+1|";
+    Results reason = new Results("22.05", first + limit, first + "PENDING||Resources");
+    String steps =
+        "conf PartitionName=short MaxTime=30;"
+            + "root sacctmgr -i modify account arts set GrpTRESMins=cpu=5000000;"
+            + "a = bob sbatch --ntasks=1 : %s --partition=short x";
+    assertTrue(reason.passAfter(steps.formatted("--ntasks=1")));
+    assertFalse(reason.passAfter(steps.formatted("--time=10")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
