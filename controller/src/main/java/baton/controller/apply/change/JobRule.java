@@ -90,6 +90,12 @@ public enum JobRule implements FormatRule {
   /** A new job is refused if it needs more nodes than a limit or MaxNodes lets it select. */
   NEW_JOBS_FIT_THEIR_MOST_NODES(Format.V5),
 
+  /**
+   * A job must fit its partition as its QOS widens it. From 26.05, PartitionMaxNodes also allows
+   * the nodes that its tasks imply.
+   */
+  QOS_LIFTS_NODE_LIMITS_IN_EACH_CHECK(Format.V5),
+
   /** A refusal does not name what small nodes lack if a large one fails for another reason. */
   SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT(Format.V5),
 

@@ -1,14 +1,17 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -29,7 +32,7 @@ public final class BadConstraintsHold {
 
   /** A job with another partition is never held for one of them. */
   static boolean is(Change change, Job job) {
-    Partition partition = change.partition(job.partition());
+    Partition partition = partition(change, job, job.partition());
     if (job.request().partitions().size() != 1 || partition == null) {
       return false;
     }
@@ -39,6 +42,12 @@ public final class BadConstraintsHold {
     }
     ReservationFit fit = new ReservationFit(change.state(), change.now());
     return fit.holdsUnfitJobs() && fit.reason(job.request(), partition) != null;
+  }
+
+  private static Partition partition(Change change, Job job, PartitionName name) {
+    return change.follows(JobRule.QOS_LIFTS_NODE_LIMITS_IN_EACH_CHECK)
+        ? JobsPartition.of(change.state(), job, change.partition(name))
+        : change.partition(name);
   }
 
   /** Releases the held jobs after nodes or their features have changed. */
@@ -96,7 +105,7 @@ public final class BadConstraintsHold {
         && (job.priority() == 0
             || !change.follows(JobUpdateRule.UNPLACEABLE_JOBS_KEEP_THEIR_PRIORITY)
             || !job.request().partitions().stream()
-                .allMatch(name -> fits(change, job, change.partition(name))));
+                .allMatch(name -> fits(change, job, partition(change, job, name))));
   }
 
   private static boolean fits(Change change, Job job, Partition partition) {

@@ -55,17 +55,20 @@ final class RunnableCheck {
   }
 
   private static Feasibility.Infeasible check(Change change, JobRequest request, Job job) {
-    Feasibility.Infeasible verdict = checkNodes(change, request, job);
-    if (verdict != null
-        || !change.follows(JobRule.NEW_JOBS_FIT_THEIR_MOST_NODES)
-        || !Reservations.haveBegun(change.reservations(), request, change.now())) {
-      return verdict;
+    if (request.minNodes() == 0 || !change.follows(JobRule.NEW_JOBS_FIT_THEIR_MOST_NODES)) {
+      return checkNodes(change, request, job);
     }
     // under the rule, a job is judged in one partition at a time
     Job asked = job.toBuilder().request(request).build();
     Partition partition =
         JobsPartition.of(change.state(), asked, change.partition(job.partition()));
-    return NodeRanges.misfit(change.state(), asked, partition);
+    Feasibility.Infeasible verdict =
+        Reservations.namesOf(request).isEmpty()
+            ? change.feasibility().check(request, partition)
+            : new ReservationFit(change.state(), change.now()).ofNew(asked, partition);
+    return verdict == null && Reservations.haveBegun(change.reservations(), request, change.now())
+        ? NodeRanges.misfit(change.state(), asked, partition)
+        : verdict;
   }
 
   private static Feasibility.Infeasible checkNodes(Change change, JobRequest request, Job job) {

@@ -34,11 +34,12 @@ public final class NodeRanges {
   private NodeRanges() {}
 
   /**
-   * As {@link #capped}, but unchanged if so few nodes can never hold the job, as after a limit was
-   * lowered. The job then waits for the limit, and blocks no other.
+   * The partition with the job's tightest limit on nodes as its MaxNodes. It is unchanged if so few
+   * nodes can never hold the job, as after a limit was lowered. The job then waits for the limit,
+   * and blocks no other.
    */
   public static Partition within(ClusterState state, Job job, Partition partition) {
-    Partition capped = capped(state, job, partition);
+    Partition capped = capped(state, job, partition, true);
     return capped.maxNodes() < partition.maxNodes() && holds(state, job.request(), capped)
         ? capped
         : partition;
@@ -60,8 +61,16 @@ public final class NodeRanges {
         : null;
   }
 
-  /** The partition with the job's limit on nodes as its MaxNodes, even if that is too few. */
+  /**
+   * The partition as slurmctld narrows it for a new job, even if that leaves too few nodes. It
+   * overlooks some limits here, and a job that exceeds only those waits.
+   */
   public static Partition capped(ClusterState state, Job job, Partition partition) {
+    return capped(state, job, partition, false);
+  }
+
+  private static Partition capped(
+      ClusterState state, Job job, Partition partition, boolean byAllLimits) {
     JobRequest request = job.request();
     if (!AccountingSettings.enforcesLimits(state.config())) {
       return partition;
@@ -72,8 +81,8 @@ public final class NodeRanges {
     }
     // a limit below the least is for the limits to name
     long least = Math.max(request.minNodes(), partition.minNodes());
-    long most =
-        Math.max(least, most(state, job, QosOrder.of(state, partition.name(), job.qosId())));
+    List<Qos> qos = QosOrder.of(state, partition.name(), job.qosId());
+    long most = Math.max(least, most(state, job, qos, byAllLimits));
     return most < Math.min(widest, partition.maxNodes())
         ? partition.toBuilder().maxNodes(most).build()
         : partition;
@@ -106,25 +115,33 @@ public final class NodeRanges {
     return (job.liftedLimits() & LiftedLimit.NODES) != 0;
   }
 
-  /** Where a QOS sets a kind of limit, those after it do not. */
-  private static long most(ClusterState state, Job job, List<Qos> qos) {
+  /**
+   * Where a QOS sets a kind of limit, those after it do not.
+   *
+   * @param byAllLimits false to overlook what slurmctld does: the association's limit per job under
+   *     a QOS limit per user or account, and the groups above the first that lowers the number
+   */
+  private static long most(ClusterState state, Job job, List<Qos> qos, boolean byAllLimits) {
     OptionalLong ofGroup = first(qos, Qos::groupTres);
     OptionalLong ofJob = first(qos, Qos::maxTresPerJob);
-    long most =
-        Stream.of(
-                ofGroup, ofJob, first(qos, Qos::maxTresPerUser), first(qos, Qos::maxTresPerAccount))
+    OptionalLong ofOwner =
+        Stream.of(ofJob, first(qos, Qos::maxTresPerUser), first(qos, Qos::maxTresPerAccount))
             .flatMapToLong(OptionalLong::stream)
-            .min()
-            .orElse(Long.MAX_VALUE);
+            .min();
+    long most = Math.min(ofGroup.orElse(Long.MAX_VALUE), ofOwner.orElse(Long.MAX_VALUE));
     double factor = LimitedJob.limitFactor(qos);
     Association own = state.accounting().associations().get(job.associationId()).orElse(null);
-    if (own != null && ofJob.isEmpty()) {
-      most = Math.min(most, scaled(own.maxTresPerJob(), factor));
-    }
-    for (Association one = own;
-        one != null && ofGroup.isEmpty();
-        one = state.accounting().above(one)) {
-      most = Math.min(most, scaled(one.groupTres(), factor));
+    boolean countsOwn = (byAllLimits ? ofJob : ofOwner).isEmpty();
+    for (Association one = own; one != null; one = state.accounting().above(one)) {
+      long group = ofGroup.isEmpty() ? scaled(one.groupTres(), factor) : Long.MAX_VALUE;
+      boolean isLast = !byAllLimits && group < most;
+      most = Math.min(most, group);
+      if (countsOwn && one.id().equals(own.id())) {
+        most = Math.min(most, scaled(own.maxTresPerJob(), factor));
+      }
+      if (isLast) {
+        break;
+      }
     }
     return most;
   }

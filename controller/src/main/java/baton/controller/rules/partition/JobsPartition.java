@@ -1,6 +1,7 @@
 package baton.controller.rules.partition;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
@@ -8,6 +9,8 @@ import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.QosFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.ImplicitNodes;
 import baton.protocol.type.NoVal;
 
 /**
@@ -23,13 +26,13 @@ public final class JobsPartition {
   public static Partition of(ClusterState state, Job job, Partition partition) {
     boolean anyTime = (job.liftedLimits() & LiftedLimit.TIME) != 0;
     long lifted = lifted(state, job.qosId()) | (anyTime ? QosFlag.PARTITION_TIME_LIMIT.bit() : 0);
-    return of(lifted, job.request(), job.timeLimitMinutes(), partition);
+    return of(state, lifted, job.request(), job.timeLimitMinutes(), partition);
   }
 
   /** The same for a job that is submitted. */
   public static Partition of(
       ClusterState state, JobRequest request, QosId qos, Partition partition) {
-    return of(lifted(state, qos), request, request.timeLimitMinutes(), partition);
+    return of(state, lifted(state, qos), request, request.timeLimitMinutes(), partition);
   }
 
   /** A job's time limit in a partition: cut to MaxTime where its --time-min allows that. */
@@ -48,7 +51,8 @@ public final class JobsPartition {
     return state.accounting().qos().get(qos).map(Qos::flags).orElse(0L);
   }
 
-  private static Partition of(long lifted, JobRequest request, long minutes, Partition partition) {
+  private static Partition of(
+      ClusterState state, long lifted, JobRequest request, long minutes, Partition partition) {
     boolean fewer = QosFlag.PARTITION_MIN_NODES.isIn(lifted);
     boolean more = QosFlag.PARTITION_MAX_NODES.isIn(lifted);
     boolean longer = QosFlag.PARTITION_TIME_LIMIT.isIn(lifted) && minutes != NoVal.NO_VAL;
@@ -60,12 +64,21 @@ public final class JobsPartition {
       own.minNodes(Math.min(partition.minNodes(), request.minNodes()));
     }
     if (more) {
-      long asked = Math.max(request.minNodes(), request.maxNodes());
-      own.maxNodes(Math.max(partition.maxNodes(), asked));
+      own.maxNodes(Math.max(partition.maxNodes(), mostNodes(state, request)));
     }
     if (longer) {
       own.maxTimeMinutes(Math.max(partition.maxTimeMinutes(), minutes));
     }
     return own.build();
+  }
+
+  /** JobRule.QOS_LIFTS_NODE_LIMITS_IN_EACH_CHECK. */
+  private static long mostNodes(ClusterState state, JobRequest request) {
+    boolean byTasks =
+        state.facts().format().atLeast(Format.V5)
+            && ImplicitNodes.apply(request, EmulatedRelease.of(state.config()));
+    return byTasks
+        ? ImplicitNodes.limit(request)
+        : Math.max(request.minNodes(), request.maxNodes());
   }
 }

@@ -123,6 +123,46 @@ class NodeRangesTest {
     assertEquals(List.of("n1", "n2"), nodesOf(scheduled(tasks(5).maxNodes(2))));
   }
 
+  @Test
+  void aQosThatLiftsMaxNodesAllowsTheNodesThatTasksImply() {
+    limited.configure(config -> config.release("24.11"));
+    limited.partition(partition -> partition.maxNodes(1));
+    limited.qos(one -> one.flags(QosFlag.PARTITION_MAX_NODES.bit()));
+    assertRefused(tasks(5));
+    limited.configure(config -> config.release("26.05"));
+    JobId first = scheduled(tasks(5));
+    assertEquals(List.of("n1", "n2"), nodesOf(first));
+    JobId second = scheduled(tasks(5));
+    assertEquals(JobReason.RESOURCES, cluster.job(second).reason());
+    assertNotEquals(0, cluster.job(second).priority());
+  }
+
+  @Test
+  void aJobWaitsForAGroupLimitAboveAWiderOne() {
+    limited.alice(one -> one.groupTres(TresAmounts.of("4=2")));
+    limited.account(one -> one.groupTres(TresAmounts.of("4=1")));
+    assertWaitsFor(JobReason.ASSOC_GRP_NODE);
+    limited.alice(one -> one.groupTres(null));
+    assertRefused(tasks(5));
+  }
+
+  @Test
+  void aJobWaitsForItsAssociationsLimitUnderAQosLimitPerUser() {
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
+    assertRefused(tasks(5));
+    limited.qos(one -> one.maxTresPerUser(TresAmounts.of("4=2")));
+    assertWaitsFor(JobReason.ASSOC_MAX_NODE_PER_JOB);
+  }
+
+  private void assertWaitsFor(JobReason limit) {
+    Job wide = cluster.job(cluster.accepted(tasks(5)));
+    assertEquals(
+        SlurmError.ESLURM_ACCOUNTING_POLICY,
+        ImmediateStart.of(cluster.state(), wide, cluster.now()).hindrance());
+    cluster.schedule();
+    assertEquals(limit, cluster.job(wide.id()).reason());
+  }
+
   private void assertRefused(JobRequest.Builder request) {
     assertEquals(
         SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
