@@ -1285,6 +1285,56 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAnAssociationsMaxWallExcusesAStartBelowGrpWall() throws IOException {
+    String steps =
+        "conf AccountingStorageEnforce=limits;root sacctmgr -i modify qos shared set GrpWall=5000000;"
+            + "a = bob sbatch %s x;root sacctmgr -i modify %s set MaxWall=30";
+    String limit = "JOBID|TIME_LIMIT;{a}|";
+    for (Results results :
+        List.of(
+            earlyStart("24.11", "PartitionTimeLimit"),
+            new Results("24.11", limit + "INVALID", limit + "30:00"))) {
+      assertTrue(results.passAfter(steps.formatted("--mem=600", "user bob")));
+      assertFalse(results.passAfter(steps.formatted("--time=60", "user bob")));
+      assertFalse(results.passAfter(steps.formatted("--mem=600", "qos high")));
+    }
+  }
+
+  @Test
+  void onlyDenyOnLimitExcusesATimeFromGroupMinutes() throws IOException {
+    String steps =
+        "conf AccountingStorageEnforce=limits;a = alice sbatch --hold x;"
+            + "root sacctmgr -i modify user alice set GrpTRESMins=cpu=5000000;"
+            + "root sacctmgr -i modify qos normal set Flags=";
+    String queue = "JOBID|STATE|TIME_LIMIT;{a}|PENDING|";
+    String record = "JobID|State|Timelimit;{a}|PENDING|";
+    for (Results results :
+        List.of(
+            new Results("24.11", queue + "UNLIMITED", queue + "INVALID"),
+            new Results("24.11", record + "Partition_Limit", record + "3472-05:20:00"))) {
+      assertTrue(results.passAfter(steps + "DenyOnLimit,OverPartQOS"));
+      assertFalse(results.passAfter(steps + "OverPartQOS"));
+    }
+  }
+
+  @Test
+  void onlyUnallocatedMemoryExcusesARefusalBehindALimitedJob() throws IOException {
+    Results refusal =
+        new Results(
+            "24.11",
+            "salloc: Granted job allocation {b};salloc: Nodes n2 are ready for job;exit code 0",
+            "salloc: error: Unable to allocate resources: Immediate execution impossible,"
+                + " insufficient priority;exit code 1");
+    String steps =
+        "conf SelectTypeParameters=%s;root sacctmgr -i modify qos shared set MaxTRESPerJob=mem=100;"
+            + "a = alice sbatch x;b = alice salloc --no-shell --immediate";
+    String queue = STATES + "PENDING||QOSMaxMemoryPerJob";
+    assertTrue(refusal.passAfter(steps.formatted("CR_Core"), queue));
+    assertFalse(refusal.passAfter(steps.formatted("CR_Core_Memory"), queue));
+    assertFalse(refusal.passAfter(steps.formatted("CR_Core"), STATES + "PENDING||Resources"));
+  }
+
+  @Test
   void onlyARefusedImmediateJobExcusesAJobBeyondTheSubmitLimit() throws IOException {
     Results refusal =
         new Results("24.11", "exit code 0", "stderr: sbatch: error: AssocMaxSubmitJobLimit");
