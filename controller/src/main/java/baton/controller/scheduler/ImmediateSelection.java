@@ -15,6 +15,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
@@ -160,13 +161,17 @@ final class ImmediateSelection implements FirstAttempt.Selection {
         NodeSelector.choose(
             reached == null ? open : open.without(reached.others()), asked, partition);
     if (answer.allocation() == null) {
+      boolean preempts = PreemptionPolicy.of(snapshot).isPreemptor(job, partition);
+      // slurmctld knows a new job's nodes only from its list, or from a search for victims
+      boolean awaitsCounted =
+          reached != null
+              && (preempts || RequiredNodes.namesAll(snapshot, asked.request()))
+              && NodeSelector.awaitsCountedNodes(open, asked, partition, reached);
       boolean isLimited =
-          (reached != null && !NodeSelector.awaitsCountedNodes(open, asked, partition, reached))
+          (reached != null && !awaitsCounted)
               || limits.holdsWithoutNodes(job, partition)
               || (!trial.missesNamedNode() && exceedsLimitOnWholeNodes(job, asked, partition));
-      if (!isLimited
-          && (answer.reason() == JobReason.RESOURCES || answer.reserved())
-          && PreemptionPolicy.of(snapshot).isPreemptor(job, partition)) {
+      if (!isLimited && (answer.reason() == JobReason.RESOURCES || answer.reserved()) && preempts) {
         busy.add(partition.name());
       }
       return isLimited

@@ -68,6 +68,11 @@ public record RequiredNodes(HostList all, HostList any) {
     return of(covered(state, request)).all().hosts().stream().map(NodeName::of).toList();
   }
 
+  /** True if the job's list has as many nodes as it asks for at least. */
+  public static boolean namesAll(ClusterState state, JobRequest request) {
+    return request.requiredNodes() != null && needed(state, request).size() >= request.minNodes();
+  }
+
   /** The list as clients know it, with the gaps that --contiguous fills; null for none. */
   public static String written(JobRequest request) {
     return request.writtenNodes() == null ? request.requiredNodes() : request.writtenNodes();

@@ -329,11 +329,13 @@ public final class NodeSelector {
 
   /**
    * Whether a job that finds no free nodes waits for resources although it is at a limit on nodes:
-   * those that count already would do.
+   * those that count already would do. Before 24.11, it must have named them.
    */
   public static boolean awaitsCountedNodes(
       NodePool pool, Job job, Partition partition, NodeLimit reached) {
-    return Behaviour.BUSY_NODES_COUNT_ONCE.in(EmulatedRelease.of(pool.nodes().snapshot().config()))
+    ClusterState state = pool.nodes().snapshot();
+    return (Behaviour.BUSY_NODES_COUNT_ONCE.in(EmulatedRelease.of(state.config()))
+            || RequiredNodes.namesAll(state, job.request()))
         && find(pool.idle().without(reached.others()), job, partition) != null
         && find(pool, job, partition) == null;
   }

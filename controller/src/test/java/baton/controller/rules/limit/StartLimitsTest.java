@@ -301,20 +301,33 @@ class StartLimitsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "22.05, ASSOC_GRP_NODE, ESLURM_ACCOUNTING_POLICY",
-    "24.11, RESOURCES, ESLURM_NODES_BUSY"
-  })
-  void aJobAtALimitOnNodesAwaitsThoseThatCount(String release, JobReason reason, SlurmError error) {
+  @CsvSource({"22.05, ASSOC_GRP_NODE", "24.11, RESOURCES"})
+  void aJobAtALimitOnNodesAwaitsThoseThatCount(String release, JobReason reason) {
     cluster.configure(config -> config.release(release));
     cluster.accepted(Fixture.batch().minNodes(2).minCpus(8).taskCount(8));
     cluster.schedule();
     limited.account(one -> one.groupTres(TresAmounts.of("4=2")));
     JobId id = cluster.accepted(Fixture.batch());
     assertEquals(
-        error, ImmediateStart.of(cluster.state(), cluster.job(id), cluster.now()).hindrance());
+        SlurmError.ESLURM_ACCOUNTING_POLICY,
+        ImmediateStart.of(cluster.state(), cluster.job(id), cluster.now()).hindrance());
     cluster.schedule();
     assertEquals(reason, cluster.job(id).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05", "24.11"})
+  void aJobThatNamesBusyNodesThatCountAwaitsThem(String release) {
+    cluster.configure(config -> config.release(release));
+    cluster.accepted(Fixture.batch().minNodes(2).minCpus(8).taskCount(8));
+    cluster.schedule();
+    limited.account(one -> one.groupTres(TresAmounts.of("4=2")));
+    JobId id = cluster.accepted(Fixture.batch().requiredNodes("n1"));
+    assertEquals(
+        SlurmError.ESLURM_NODES_BUSY,
+        ImmediateStart.of(cluster.state(), cluster.job(id), cluster.now()).hindrance());
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(id).reason());
   }
 
   @Test
