@@ -64,11 +64,13 @@ final class ChangedAccessLists {
     if (meant == null) {
       return false;
     }
+    boolean stays = Behaviour.RESERVED_EXCEPTIONS_STAY.in(EmulatedRelease.of(change.config()));
     boolean except =
-        Behaviour.RESERVED_EXCEPTIONS_STAY.in(EmulatedRelease.of(change.config()))
-            ? NameList.staysExceptions(before, meant)
-            : NameList.becomesExceptions(before, meant);
-    setter.accept(NameList.changed(before, meant, except));
+        stays ? NameList.staysExceptions(before, meant) : NameList.becomesExceptions(before, meant);
+    setter.accept(
+        stays
+            ? NameList.changed(before, meant, except)
+            : NameList.changedAsIfAllowed(before, meant));
     return !strict || NameList.hasAllThatGo(before, meant, except);
   }
 

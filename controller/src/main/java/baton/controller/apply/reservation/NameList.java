@@ -69,6 +69,20 @@ public final class NameList {
         : before.startsWith(EXCEPT);
   }
 
+  /**
+   * A change that treats exceptions as allowed names: - takes one out, and + adds none. Those that
+   * remain stay exceptions, or the change would admit the very names that were kept out.
+   */
+  static String changedAsIfAllowed(String before, String change) {
+    String after = changed(before, change);
+    if (before == null || !before.startsWith(EXCEPT) || !hasSign(change)) {
+      return after;
+    }
+    List<String> remaining = names(after);
+    remaining.retainAll(new HashSet<>(names(before)));
+    return remaining.isEmpty() ? after : EXCEPT + String.join("," + EXCEPT, remaining);
+  }
+
   /** False if a change takes out a name that is not there. */
   static boolean hasAllThatGo(String before, String change, boolean except) {
     Set<String> names = new HashSet<>(names(before));

@@ -214,11 +214,18 @@ class RefusalsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"23.11, 'bob,carol'", "24.05, -bob"})
-  void excludedUsersStayExcludedFrom2405(String release, String users) {
+  @CsvSource({
+    "23.11, +carol, '-bob,-carol'",
+    "23.11, +alice, '-bob,-carol'",
+    "23.11, -alice, '-bob,-carol'",
+    "23.11, -carol, -bob",
+    "23.11, alice, alice",
+    "24.05, +carol, -bob"
+  })
+  void aChangeOfOtherNamesAdmitsNoExcludedUser(String release, String change, String users) {
     Reserving site = new Reserving(release);
     assertNull(site.make(hers(site, "r").users("-bob,-carol")));
-    assertNull(site.update(changeOf("r").users("+carol")));
+    assertNull(site.update(changeOf("r").users(change)));
     assertEquals(users, site.get("r").users());
   }
 
