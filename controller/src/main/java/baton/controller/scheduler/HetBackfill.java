@@ -462,12 +462,11 @@ final class HetBackfill {
 
   /** After a component at a limit on jobs or wall time, slurmctld's backfill skips the others. */
   private boolean endsTurns(Job component) {
-    if (!SlotPolicy.hasBackfill(run.config())
-        || notYet(component) != null
-        || run.denial(component).isPresent()) {
+    if (!SlotPolicy.hasBackfill(run.config()) || notYet(component) != null) {
       return false;
     }
-    JobReason limit = limitOf(component);
+    JobReason limit =
+        run.denial(component).isPresent() ? run.limitBeforeDenial(component) : limitOf(component);
     return limit != null
         && limit.limit() != null
         && !StartLimits.isOnTres(limit)
@@ -487,18 +486,18 @@ final class HetBackfill {
       return;
     }
     PendingJob denied = run.denial(job).orElse(null);
-    if (denied != null) {
-      pendingReport.put(job, denied.reason(), denied.text());
-      return;
-    }
-    JobReason limit = limitOf(job);
-    limit = limit == null ? limitOfPlace(job) : limit;
+    JobReason limit = denied == null ? limitOf(job) : run.limitBeforeDenial(job);
+    limit = limit == null && denied == null ? limitOfPlace(job) : limit;
     if (isSkipped
         && limit != null
         && limit.limit() != null
         && limit != job.reason()
         && !PendingReasons.isNew(job)) {
       limit = null;
+    }
+    if (denied != null && limit == null) {
+      pendingReport.put(job, denied.reason(), denied.text());
+      return;
     }
     PendingReasons.Shown missed =
         limit == null ? reasons.missedAtSubmission(job, run.triedAtSubmission(job)) : null;

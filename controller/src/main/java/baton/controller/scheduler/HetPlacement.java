@@ -136,6 +136,15 @@ final class HetPlacement {
         : Optional.empty();
   }
 
+  /** The limit that a component with a {@link #denial} meets first; null for none. */
+  JobReason limitBeforeDenial(Job job) {
+    return priorities.partitions(job).stream()
+        .filter(partition -> partitionFilter.isQueuedIn(job, partition))
+        .findFirst()
+        .map(partition -> partitionFilter.limitBeforeExclusion(job, partition))
+        .orElse(null);
+  }
+
   /** A component with several QOS takes the first that a partition admits and no limit holds. */
   private Job withUsableQos(Job job) {
     for (QosId qos : JobQos.choices(snapshot, job.request())) {

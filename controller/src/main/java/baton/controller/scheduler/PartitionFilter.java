@@ -130,6 +130,19 @@ final class PartitionFilter {
     return true;
   }
 
+  /**
+   * The limit on jobs or wall time at which backfill stops before it finds that the partition
+   * excludes the job; null for none.
+   */
+  JobReason limitBeforeExclusion(Job job, Partition partition) {
+    Exclusion late = exclusion(job, partition);
+    return late != null
+            && !late.isKnownToBackfill()
+            && limits().holdsBeforeSelection(job, partition.name())
+        ? limit(job, partition.name())
+        : null;
+  }
+
   /** From 23.02, the selection finds missing licenses. A silent exclusion leaves an old reason. */
   private boolean hidesLicenses(Job job, Exclusion late) {
     return late.isKnownToBackfill()

@@ -80,6 +80,24 @@ final class ComponentLimitsTest {
     assertEquals(List.of(limit, limit), reasons(4));
   }
 
+  @Test
+  void aLimitOnJobsComesBeforeAnExcludedAccountButNotBeforeAnExcludedQos() {
+    limited.configure(config -> config.release("22.05"));
+    limited.alice(alice -> alice.groupJobs(0));
+    JobReason limit = JobReason.ASSOC_GRP_JOB;
+    assertEquals(List.of(limit, limit), reasons(1, job(), job()));
+    limited.partition(main -> main.denyAccounts("lab"));
+    cluster.schedule();
+    assertEquals(List.of(limit, limit), reasons(1));
+    limited.alice(alice -> alice.groupJobs(5));
+    cluster.schedule();
+    JobReason account = JobReason.ACCOUNT_NOT_ALLOWED;
+    assertEquals(List.of(account, account), reasons(1));
+    limited.alice(alice -> alice.groupJobs(0)).partition(main -> main.denyQos("normal"));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_NOT_ALLOWED, reasons(1).get(0));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"1=1", "1=2"})
   void itKeepsNoNodesWhileALimitHoldsOneComponentOrAllTogether(String limit) {
