@@ -2,7 +2,6 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
-import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
@@ -56,7 +55,7 @@ final class RunnableCheck {
 
   private static Feasibility.Infeasible check(Change change, JobRequest request, Job job) {
     if (request.minNodes() == 0 || !change.follows(JobRule.NEW_JOBS_FIT_THEIR_MOST_NODES)) {
-      return checkNodes(change, request, job);
+      return change.feasibility().check(request);
     }
     // under the rule, a job is judged in one partition at a time
     Job asked = job.toBuilder().request(request).build();
@@ -69,23 +68,6 @@ final class RunnableCheck {
     return verdict == null && Reservations.haveBegun(change.reservations(), request, change.now())
         ? NodeRanges.misfit(change.state(), asked, partition)
         : verdict;
-  }
-
-  private static Feasibility.Infeasible checkNodes(Change change, JobRequest request, Job job) {
-    if (Reservations.namesOf(request).isEmpty()
-        || request.minNodes() == 0
-        || !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)) {
-      return change.feasibility().check(request);
-    }
-    Job asked = job.toBuilder().request(request).build();
-    Feasibility.Infeasible last = null;
-    for (PartitionName name : request.partitions()) {
-      last = new ReservationFit(change.state(), change.now()).ofNew(asked, change.partition(name));
-      if (last == null) {
-        break;
-      }
-    }
-    return last;
   }
 
   /** The verdict before {@link JobRule#NEW_JOBS_TRY_EACH_PARTITION}. */
