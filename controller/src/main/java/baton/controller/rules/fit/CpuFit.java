@@ -46,6 +46,7 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
     int cpus = offer.applyAsInt(request);
     if (cpus > 0
         || wholeTasks
+        || request.minCpusPerNode() <= 1
         || !gres.isNone()
         || !NodeCapacity.isLimit(request.tasksPerSocket())) {
       return cpus;
