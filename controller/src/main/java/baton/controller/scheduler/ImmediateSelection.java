@@ -13,10 +13,10 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.attempt.FirstAttempt;
+import baton.controller.rules.attempt.NewJobFit;
 import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.RequiredNodes;
-import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.NodeRanges;
@@ -109,7 +109,7 @@ final class ImmediateSelection implements FirstAttempt.Selection {
     Job asked =
         new ExtraFilter(snapshot)
             .narrowed(job.request().prefer() != null ? JobQueue.preferring(job) : job);
-    Feasibility.Infeasible unfit = misfit(asked, partition);
+    Feasibility.Infeasible unfit = NewJobFit.misfit(snapshot, asked, partition, now);
     if (unfit != null
         && (unfit.nowhere() || NodeTrial.namesWrongNode(snapshot, asked.request(), partition))) {
       return unfit.error();
@@ -129,15 +129,6 @@ final class ImmediateSelection implements FirstAttempt.Selection {
             : trial.result();
     boolean neverFits = unfit != null && start == null && !trial.missesNamedNode();
     return neverFits && !hidesMisfit(error) ? unfit.error() : error;
-  }
-
-  /** Why the job can never run in the partition; null if it can. */
-  private Feasibility.Infeasible misfit(Job asked, Partition partition) {
-    Feasibility.Infeasible unfit =
-        asked.request().reservation() == null
-            ? new Feasibility(snapshot).check(asked.request(), partition)
-            : new ReservationFit(snapshot, now).ofNew(asked, partition);
-    return unfit != null ? unfit : NodeRanges.misfit(snapshot, asked, partition);
   }
 
   /** The job as limits judge it here. Only a plan cuts it to its --time-min, as backfill does. */

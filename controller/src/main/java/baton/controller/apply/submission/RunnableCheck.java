@@ -13,10 +13,9 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.attempt.NewJobFit;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.MemoryLimits;
-import baton.controller.rules.fit.ReservationFit;
-import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
@@ -61,13 +60,7 @@ final class RunnableCheck {
     Job asked = job.toBuilder().request(request).build();
     Partition partition =
         JobsPartition.of(change.state(), asked, change.partition(job.partition()));
-    Feasibility.Infeasible verdict =
-        Reservations.namesOf(request).isEmpty()
-            ? change.feasibility().check(request, partition)
-            : new ReservationFit(change.state(), change.now()).ofNew(asked, partition);
-    return verdict == null && Reservations.haveBegun(change.reservations(), request, change.now())
-        ? NodeRanges.misfit(change.state(), asked, partition)
-        : verdict;
+    return NewJobFit.misfit(change.state(), asked, partition, change.now());
   }
 
   /** The verdict before {@link JobRule#NEW_JOBS_TRY_EACH_PARTITION}. */

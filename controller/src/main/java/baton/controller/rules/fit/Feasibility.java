@@ -116,6 +116,17 @@ public record Feasibility(ClusterState state) {
     return verdict;
   }
 
+  /**
+   * True if the partition could run it on no more than MaxNodes. The other checks trust a range
+   * that exceeds MaxNodes, because a QOS may lift that limit.
+   */
+  public boolean fitsMaxNodes(JobRequest request, Partition partition) {
+    JobRequest cut =
+        request.toBuilder().maxNodes(Math.min(request.maxNodes(), partition.maxNodes())).build();
+    return NodeCapacity.nodesForTasks(request) <= partition.maxNodes()
+        && check(cut, partition) == null;
+  }
+
   private Infeasible checkAsIs(JobRequest request, Partition partition, List<NodeName> among) {
     ClusterConfig config = state.config();
     Set<String> excluded = excluded(request);

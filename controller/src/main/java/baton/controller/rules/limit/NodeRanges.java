@@ -1,12 +1,9 @@
 package baton.controller.rules.limit;
 
-import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
-import baton.controller.model.Qos;
-import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.LiftedLimit;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
@@ -14,12 +11,8 @@ import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.node.NodeCapacity;
-import baton.controller.rules.tres.TresId;
 import baton.protocol.error.SlurmError;
-import java.util.List;
-import java.util.OptionalLong;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.ToLongFunction;
 
 /**
  * A job with a range of nodes, or without --nodes, gets no more than its limits allow. A selection
@@ -29,8 +22,6 @@ import java.util.stream.Stream;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/acct_policy.c, node_scheduler.c.
  */
 public final class NodeRanges {
-  private static final long UNSET = -1;
-
   private NodeRanges() {}
 
   /**
@@ -39,8 +30,9 @@ public final class NodeRanges {
    * and blocks no other.
    */
   public static Partition within(ClusterState state, Job job, Partition partition) {
-    Partition capped = capped(state, job, partition, true);
-    return capped.maxNodes() < partition.maxNodes() && holds(state, job.request(), capped)
+    Partition capped = capped(state, job, partition, NodeCeiling::atStart);
+    return capped.maxNodes() < partition.maxNodes()
+            && new Feasibility(state).fitsMaxNodes(job.request(), capped)
         ? capped
         : partition;
   }
@@ -55,7 +47,9 @@ public final class NodeRanges {
     Partition capped = capped(state, job, partition);
     long asked = Math.max(request.maxNodes(), NodeCapacity.nodesForTasks(request));
     boolean isCut = capped.maxNodes() < Math.max(partition.maxNodes(), asked);
-    return isCut && request.minNodes() <= capped.maxNodes() && !holds(state, request, capped)
+    return isCut
+            && request.minNodes() <= capped.maxNodes()
+            && !new Feasibility(state).fitsMaxNodes(request, capped)
         ? new Feasibility.Infeasible(
             SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, null, false)
         : null;
@@ -66,11 +60,11 @@ public final class NodeRanges {
    * overlooks some limits here, and a job that exceeds only those waits.
    */
   public static Partition capped(ClusterState state, Job job, Partition partition) {
-    return capped(state, job, partition, false);
+    return capped(state, job, partition, NodeCeiling::atSubmission);
   }
 
   private static Partition capped(
-      ClusterState state, Job job, Partition partition, boolean byAllLimits) {
+      ClusterState state, Job job, Partition partition, ToLongFunction<NodeCeiling> ceiling) {
     JobRequest request = job.request();
     if (!AccountingSettings.enforcesLimits(state.config())) {
       return partition;
@@ -81,19 +75,10 @@ public final class NodeRanges {
     }
     // a limit below the least is for the limits to name
     long least = Math.max(request.minNodes(), partition.minNodes());
-    List<Qos> qos = QosOrder.of(state, partition.name(), job.qosId());
-    long most = Math.max(least, most(state, job, qos, byAllLimits));
+    long most = Math.max(least, ceiling.applyAsLong(new NodeCeiling(state, job, partition)));
     return most < Math.min(widest, partition.maxNodes())
         ? partition.toBuilder().maxNodes(most).build()
         : partition;
-  }
-
-  private static boolean holds(ClusterState state, JobRequest request, Partition capped) {
-    // Feasibility trusts a range, because a QOS may lift MaxNodes for it
-    JobRequest cut =
-        request.toBuilder().maxNodes(Math.min(request.maxNodes(), capped.maxNodes())).build();
-    return NodeCapacity.nodesForTasks(request) <= capped.maxNodes()
-        && new Feasibility(state).check(cut, capped) == null;
   }
 
   /**
@@ -113,53 +98,5 @@ public final class NodeRanges {
   /** Whether an operator has set the job's node count, which makes it prefer the fewest nodes. */
   public static boolean takesFewest(Job job) {
     return (job.liftedLimits() & LiftedLimit.NODES) != 0;
-  }
-
-  /**
-   * Where a QOS sets a kind of limit, those after it do not.
-   *
-   * @param byAllLimits false to overlook what slurmctld does: the association's limit per job under
-   *     a QOS limit per user or account, and the groups above the first that lowers the number
-   */
-  private static long most(ClusterState state, Job job, List<Qos> qos, boolean byAllLimits) {
-    OptionalLong ofGroup = first(qos, Qos::groupTres);
-    OptionalLong ofJob = first(qos, Qos::maxTresPerJob);
-    OptionalLong ofOwner =
-        Stream.of(ofJob, first(qos, Qos::maxTresPerUser), first(qos, Qos::maxTresPerAccount))
-            .flatMapToLong(OptionalLong::stream)
-            .min();
-    long most = Math.min(ofGroup.orElse(Long.MAX_VALUE), ofOwner.orElse(Long.MAX_VALUE));
-    double factor = LimitedJob.limitFactor(qos);
-    Association own = state.accounting().associations().get(job.associationId()).orElse(null);
-    boolean countsOwn = (byAllLimits ? ofJob : ofOwner).isEmpty();
-    for (Association one = own; one != null; one = state.accounting().above(one)) {
-      long group = ofGroup.isEmpty() ? scaled(one.groupTres(), factor) : Long.MAX_VALUE;
-      boolean isLast = !byAllLimits && group < most;
-      most = Math.min(most, group);
-      if (countsOwn && one.id().equals(own.id())) {
-        most = Math.min(most, scaled(own.maxTresPerJob(), factor));
-      }
-      if (isLast) {
-        break;
-      }
-    }
-    return most;
-  }
-
-  private static OptionalLong first(List<Qos> qos, Function<Qos, TresAmounts> kind) {
-    return qos.stream()
-        .map(kind)
-        .mapToLong(NodeRanges::nodes)
-        .filter(most -> most >= 0)
-        .findFirst();
-  }
-
-  private static long scaled(TresAmounts limits, double factor) {
-    long nodes = nodes(limits);
-    return nodes < 0 ? Long.MAX_VALUE : TresLimits.scaled(nodes, factor);
-  }
-
-  private static long nodes(TresAmounts limits) {
-    return limits == null ? UNSET : limits.of(TresId.NODE, UNSET);
   }
 }
