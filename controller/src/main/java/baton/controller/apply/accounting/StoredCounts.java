@@ -13,6 +13,7 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.tres.JobTres;
@@ -55,9 +56,17 @@ public final class StoredCounts {
     } else if (beginsToLackNodes(change, next) && areKept(change)) {
       count(change, next, false);
     } else if (next.reason() == JobReason.NODE_NOT_AVAILABLE
-        || StartLimits.isOnTres(next.reason())) {
+        || (StartLimits.isOnTres(next.reason()) && !asksForTooManyNodes(change, next))) {
       tried(change, next);
     }
+  }
+
+  /** slurmctld selects nothing for a job whose lowest number of nodes exceeds a limit. */
+  private static boolean asksForTooManyNodes(Change change, Job.Builder next) {
+    return areKept(change)
+        && next.trialNodes() == 0
+        && SubmitLimits.allowFewerNodes(
+            change.state(), next.build(), next.partition(), change.now());
   }
 
   /** That place may spread over partly used nodes, and so exceed a trial on idle ones. */

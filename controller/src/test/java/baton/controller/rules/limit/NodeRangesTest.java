@@ -108,6 +108,14 @@ class NodeRangesTest {
   }
 
   @Test
+  void aJobThatAsksForMoreNodesThanItsLimitGetsNoTrial() {
+    limited.alice(one -> one.groupTres(TresAmounts.of("4=0")));
+    Job wide = cluster.job(scheduled(tasks(5)));
+    assertEquals(JobReason.ASSOC_GRP_NODE, wide.reason());
+    assertEquals(0, wide.trialNodes());
+  }
+
+  @Test
   void countedFeaturesMustFitMaxNodes() {
     limitToOneNode("24.11");
     limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=2")));
