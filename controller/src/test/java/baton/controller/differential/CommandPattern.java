@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Parses the {@code command} column of differences.md into a test of a session's lines. */
 final class CommandPattern {
   /** A choice of words, such as {@code <hold|release>}. */
-  private static final Pattern CHOICE = Pattern.compile("<[\\w =,:/-]+(\\|[\\w =,:/-]+)+>");
+  private static final Pattern CHOICE = Pattern.compile("<[\\w =,:/+-]+(\\|[\\w =,:/+-]+)+>");
 
   private static final Pattern ANY_CHOICE = Pattern.compile("<[^<>]*\\|[^<>]*>");
 
@@ -75,7 +75,10 @@ final class CommandPattern {
       // The last option of a waiting salloc ends its line.
       case " *" -> "( .*)?";
       case "?" -> "\\S*";
-      default -> token.length() == 1 ? "\\" + token : token.replace('<', '(').replace('>', ')');
+      default ->
+          token.length() == 1
+              ? "\\" + token
+              : token.replace("+", "\\+").replace('<', '(').replace('>', ')');
     };
   }
 }

@@ -15,11 +15,16 @@ import java.util.function.Consumer;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/reservation.c.
  */
 final class ChangedAccessLists {
+  private enum Kind {
+    USERS,
+    ACCOUNTS
+  }
+
   private ChangedAccessLists() {}
 
   static SlurmError take(Change change, ReservationChanges wanted, Reservation.Builder next) {
     Reservation before = next.build();
-    if (!take(change, before.accounts(), wanted.accounts(), true, next::accounts)) {
+    if (!take(change, before.accounts(), wanted.accounts(), Kind.ACCOUNTS, next::accounts)) {
       return SlurmError.ESLURM_INVALID_ACCOUNT;
     }
     if (wanted.groups() != null) {
@@ -28,7 +33,7 @@ final class ChangedAccessLists {
         return SlurmError.ESLURM_GROUP_ID_MISSING;
       }
     }
-    if (!take(change, before.users(), wanted.users(), areAlike(change), next::users)) {
+    if (!take(change, before.users(), wanted.users(), Kind.USERS, next::users)) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
     if (next.build().users() != null && next.build().groups() != null) {
@@ -46,13 +51,9 @@ final class ChangedAccessLists {
         : null;
   }
 
-  /**
-   * Changes a list of users or accounts; false if that is refused.
-   *
-   * @param strict whether a name must be there to be taken out
-   */
+  /** Changes a list of users or accounts; false if that is refused. */
   private static boolean take(
-      Change change, String before, String asked, boolean strict, Consumer<String> setter) {
+      Change change, String before, String asked, Kind kind, Consumer<String> setter) {
     if (asked == null) {
       return true;
     }
@@ -67,11 +68,15 @@ final class ChangedAccessLists {
     boolean stays = Behaviour.RESERVED_EXCEPTIONS_STAY.in(EmulatedRelease.of(change.config()));
     boolean except =
         stays ? NameList.staysExceptions(before, meant) : NameList.becomesExceptions(before, meant);
-    setter.accept(
-        stays
-            ? NameList.changed(before, meant, except)
-            : NameList.changedAsIfAllowed(before, meant));
-    return !strict || NameList.hasAllThatGo(before, meant, except);
+    if (stays) {
+      setter.accept(NameList.changed(before, meant, except));
+    } else if (kind == Kind.ACCOUNTS) {
+      setter.accept(NameList.changedForNamedOnly(before, meant));
+    } else {
+      setter.accept(NameList.changedAsIfAllowed(before, meant));
+    }
+    boolean mustBeThere = kind == Kind.ACCOUNTS || areAlike(change);
+    return !mustBeThere || NameList.hasAllThatGo(before, meant, except);
   }
 
   private static boolean areAlike(Change change) {

@@ -83,6 +83,19 @@ public final class NameList {
     return remaining.isEmpty() ? after : EXCEPT + String.join("," + EXCEPT, remaining);
   }
 
+  /**
+   * A change of accounts before 24.05: + admits a name and - bars it, as in slurmctld. Other
+   * exceptions stay such, although slurmctld makes them the allowed names. A change that names them
+   * all has slurmctld's result.
+   */
+  static String changedForNamedOnly(String before, String change) {
+    String asAllowed = changed(before, change);
+    if (asAllowed == null || before == null || !before.startsWith(EXCEPT)) {
+      return asAllowed;
+    }
+    return Objects.requireNonNullElse(changed(before, change, true), asAllowed);
+  }
+
   /** False if a change takes out a name that is not there. */
   static boolean hasAllThatGo(String before, String change, boolean except) {
     Set<String> names = new HashSet<>(names(before));

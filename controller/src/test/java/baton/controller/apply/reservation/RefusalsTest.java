@@ -213,6 +213,30 @@ class RefusalsTest {
     assertEquals(SlurmError.ESLURM_INVALID_ACCOUNT, site.update(changeOf("r").accounts("-art")));
   }
 
+  @Test
+  void takingOutTheLastExcludedAccountLeavesNobody() {
+    Reserving site = new Reserving("22.05");
+    assertNull(site.make(site.wish("r").accounts("-art")));
+    assertEquals(SlurmError.ESLURM_RESERVATION_EMPTY, site.update(changeOf("r").accounts("-art")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "23.11, +physics, -art",
+    "23.11, -physics, '-art,-physics'",
+    "23.11, +lab, '-art,-physics'",
+    "23.11, '+art,+physics', 'art,physics'",
+    "23.11, lab, lab",
+    "24.05, +physics, -art",
+    "24.05, -physics, '-art,-physics'"
+  })
+  void aChangeAdmitsOnlyTheAccountsThatItAdds(String release, String change, String accounts) {
+    Reserving site = new Reserving(release);
+    assertNull(site.make(site.wish("r").accounts("-art,-physics")));
+    assertNull(site.update(changeOf("r").accounts(change)));
+    assertEquals(accounts, site.get("r").accounts());
+  }
+
   @ParameterizedTest
   @CsvSource({
     "23.11, +carol, '-bob,-carol'",

@@ -132,6 +132,13 @@ final class ComparisonTest {
   }
 
   @Test
+  void aPlusInAChoiceIsLiteral() throws IOException {
+    row("* Users<+|->=*", "CPUs=");
+    assertTrue(appliesAfter("root scontrol update ReservationName=one Users+=bob"));
+    assertFalse(appliesAfter("root scontrol update ReservationName=one Users=bob"));
+  }
+
+  @Test
   void aRepeatedChoiceIsOneWord() throws IOException {
     row("conf PartitionName=<main|long> LLN=YES && * -p <main|long>", "CPUs=");
     assertTrue(appliesAfter("conf PartitionName=long LLN=YES;a = alice sbatch -p long"));
