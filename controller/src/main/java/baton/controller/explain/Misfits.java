@@ -11,6 +11,7 @@ import baton.controller.model.resource.GresKind;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.fit.TaskCpus;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.tres.TresText;
@@ -26,7 +27,7 @@ final class Misfits {
   /** A line for each demand that no node meets; none if only their combination fails. */
   static List<String> of(
       ClusterState state, JobRequest asked, Partition partition, List<Node> nodes) {
-    JobRequest request = PartitionMemory.in(state, partition, asked);
+    JobRequest request = TaskCpus.served(state, PartitionMemory.in(state, partition, asked));
     List<String> lines = new ArrayList<>();
     FeatureRequest features = FeatureRequest.of(state.config(), request);
     if (request.features() != null && nodes.stream().noneMatch(features::accepts)) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
+import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
@@ -356,6 +357,16 @@ class ExplainedCasesTest {
     assertEquals(Outlook.NEVER, explain(fast).waitingHelps());
     assertShows("no node has the features fast", text(explain(fast)));
     assertEquals(Outlook.YES, explain(either).waitingHelps());
+  }
+
+  @Test
+  void theCpusOfTasksThatAnUpdateHasAddedAreCounted() {
+    cluster.configure(config -> config.release("24.11"));
+    JobId id =
+        cluster.accepted(
+            job().maxNodes(1).taskCount(1).cpusPerTask(4).minCpusPerNode(4).minCpus(4));
+    cluster.update(id, JobChanges.builder().taskCount(2));
+    assertShows("it needs 8 CPUs on a node, and the largest has 4", text(explain(id)));
   }
 
   @Test
