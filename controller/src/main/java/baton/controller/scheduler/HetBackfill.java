@@ -40,8 +40,12 @@ final class HetBackfill {
   private final PlannedStarts starts;
   private final PendingReport pendingReport;
   private final PendingReasons reasons;
+  private final UnplaceableJobs unplaceable;
 
   private final Set<JobId> hadTurn = new HashSet<>();
+
+  /** Leaders of the jobs that block nobody, because idle nodes would not help them. */
+  private final Set<JobId> futile = new HashSet<>();
 
   /** What the first turn found, by leader, until the second one. */
   private final Map<JobId, HetPlacement.Attempt> open = new HashMap<>();
@@ -69,6 +73,12 @@ final class HetBackfill {
     this.starts = cycle.starts;
     this.pendingReport = cycle.pendingReport;
     this.reasons = cycle.reasons;
+    this.unplaceable = cycle.unplaceable;
+  }
+
+  /** True if the job's first turn has found that it must block nobody. */
+  boolean isFutile(Job component) {
+    return futile.contains(component.hetJobId());
   }
 
   /**
@@ -114,15 +124,19 @@ final class HetBackfill {
       start(answer.places());
       return false;
     }
-    // the check is costly, and pointless if the job would block nothing new
-    Exceeded limit = blocked.covers(answer) ? null : likelyLimit(answer);
-    if (limit == null) {
-      if (limits.blocksPartition(component)) {
+    // the checks are costly, and pointless if the job would block nothing new
+    if (!blocked.covers(answer)) {
+      List<HetPlacement.ComponentStart> likely = onIdleNodes(answer.components());
+      JobReason limit = limits.refusalTogether(asStarts(likely));
+      if (limit != null) {
+        heldTogether.put(demands(answer), exceeded(likely, limit));
+        answer = answer.because(limit);
+      } else if (likely.isEmpty() && (!backfill || hasUnfitComponent(answer))) {
+        // Backfill starts the jobs behind one that only lacks nodes for all components together.
+        futile.add(component.hetJobId());
+      } else if (limits.blocksPartition(component)) {
         blocked.block(answer);
       }
-    } else {
-      heldTogether.put(demands(answer), limit);
-      answer = answer.because(limit.limit());
     }
     if (backfill) {
       leaveToBackfill(answer, blocked);
@@ -170,11 +184,9 @@ final class HetBackfill {
     return limit;
   }
 
-  /** The limit that the components would together exceed on idle nodes; null for none. */
-  private Exceeded likelyLimit(HetPlacement.Attempt answer) {
-    List<HetPlacement.ComponentStart> likely = onIdleNodes(answer.components());
-    JobReason limit = limits.refusalTogether(asStarts(likely));
-    return limit == null ? null : exceeded(likely, limit);
+  private boolean hasUnfitComponent(HetPlacement.Attempt answer) {
+    return answer.components().stream()
+        .anyMatch(job -> unplaceable.fitsNone(job, run.partitionsOf(job)));
   }
 
   /** slurmctld counts components by priority, and blames the first that exceeds a limit. */

@@ -182,6 +182,9 @@ final class MainScheduler {
 
   /** Neither limits nor access lists keep a component from leaving later jobs to backfill. */
   private void blockPartitionsOf(Job component) {
+    if (hetTurns.isFutile(component)) {
+      return;
+    }
     for (Partition partition : JobQueue.byTier(snapshot, component)) {
       if (!blocked.has(partition) && partitionFilter.isQueuedIn(component, partition)) {
         blocked.block(partition);

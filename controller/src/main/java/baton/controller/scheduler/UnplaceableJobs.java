@@ -73,6 +73,12 @@ public final class UnplaceableJobs {
     return !fitting.isEmpty() && fitting.stream().allMatch(partition -> has(job, partition));
   }
 
+  /** True if the job fails the check or is unplaceable in each of these partitions. */
+  boolean fitsNone(Job job, List<Partition> partitions) {
+    return partitions.stream()
+        .allMatch(partition -> partitionFilter.neverFits(job, partition) || has(job, partition));
+  }
+
   /** Searches once for each kind of job, and not for a job that the last plan had a place for. */
   boolean has(JobQueue.Entry entry) {
     Job job = entry.asked();
