@@ -152,6 +152,9 @@ public enum NodeRule implements FormatRule {
   /** A start keeps the CpuBind that scontrol gave a node, as {@code slurmctld -R} does. */
   CPU_BIND_OUTLIVES_STARTS(Format.V5),
 
+  /** A late registration, or one whose uptime is rounded down, does not count as a reboot. */
+  ONLY_REBOOTS_ADVANCE_BOOT_TIMES(Format.V5),
+
   /** A node remembers the address that it registered from. */
   SOURCE_ADDRESSES_ARE_KEPT(Format.V5),
 

@@ -50,7 +50,8 @@ public final class Registration {
 
   private Registration() {}
 
-  public static Reply registered(Change change, NodeRegistered command) {
+  public static Reply registered(Change change, NodeRegistered received) {
+    NodeRegistered command = BootTimes.corrected(change, received);
     NodeRegistration said = command.registration();
     Node node = change.node(said.node());
     if (node == null) {

@@ -47,6 +47,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -132,10 +133,12 @@ public final class SlurmdHandlers {
     if (mayJoin && said.dynamicType() == DYNAMIC_FUTURE) {
       return claimFutureNode(request, said);
     }
+    // one reading of the clock, so that the two times still differ by the uptime
+    Instant now = log.now();
     NodeRegistered command =
         NodeRegistered.builder()
-            .time(log.now())
-            .registration(Registrations.of(said, request.release(), log.now()))
+            .time(now)
+            .registration(Registrations.of(said, request.release(), now))
             .address(request.peer().getAddress().getHostAddress())
             .topology(Registrations.topology(said))
             .description(Registrations.description(said))
