@@ -81,6 +81,11 @@ final class NodeProfile {
     return least;
   }
 
+  /** True if all these slots have what a job needs of each node. */
+  boolean hasThroughout(int from, int until, NodeDemand need) {
+    return least(from, until, need, (anyCores, anyMiB, anyGres) -> 1) > 0;
+  }
+
   /** The first later start at which a span of so many slots covers other steps. */
   int nextChange(int start, int length) {
     return Math.min(endOf(stepAt(start)), endOf(stepAt(start + length - 1)) - length + 1);

@@ -111,6 +111,17 @@ public final class ResourceProfile {
     return amount == all ? all : Long.highestOneBit(amount);
   }
 
+  /** Those of the nodes that have the exact need in all these slots. An outlook rounds it down. */
+  public BitSet withRoom(BitSet among, int from, int until, NodeDemand need) {
+    BitSet found = new BitSet();
+    for (int node = among.nextSetBit(0); node >= 0; node = among.nextSetBit(node + 1)) {
+      if (nodes[node].hasThroughout(from, until, need)) {
+        found.set(node);
+      }
+    }
+    return found;
+  }
+
   /**
    * When one group may have the needed nodes, with so many cores together.
    *

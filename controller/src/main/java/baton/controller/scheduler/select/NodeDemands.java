@@ -85,7 +85,7 @@ final class NodeDemands {
       PlannedNodes nodes, JobRequest request, GresRequest gres, Partition partition) {
     NodeDemand each = forStart(nodes, request, gres, partition);
     List<Total> totals = new ArrayList<>();
-    totals.add(new Total(each.nodes(), (cores, memoryMiB, left) -> 1));
+    totals.add(Total.ofNodes(each.nodes()));
     if (needsAllCpus(request) && request.minCpus() > 0) {
       totals.add(cpus(nodes, request, gres, partition));
     }

@@ -27,7 +27,6 @@ import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.profile.AvailabilitySearch;
-import baton.controller.scheduler.profile.GroupSearch;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.Slots;
@@ -38,7 +37,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -462,48 +460,16 @@ public final class NodePool {
     GresRequest gres = wanted.gres();
     NodeDemand need = NodeDemands.forStart(nodes, request, gres, wanted.allowed());
     ResourceProfile ahead = nodes.profile(outlook(request, partition, need));
-    Slots slots = ahead.slots();
     ReservationBounds.Bounds bounds = nodes.bounds(request, partition);
-    AvailabilitySearch availability = ahead.outlook(bounds.region(), need);
-    List<NodeDemand> largest = NodeDemands.forTotal(nodes, request, gres, wanted.allowed(), need);
-    int length = slots.within(time);
-    GroupSearch groups = null;
-    Instant moment = first;
-    while (moment != null && !moment.isAfter(last) && !moment.isAfter(bounds.lastStart())) {
-      int slot = slots.at(moment);
-      int open = availability.next(slot, slots.at(last), need.nodes(), length);
-      for (int i = 0; i < largest.size() && open == slot; i++) {
-        NodeDemand some = largest.get(i);
-        open =
-            ahead.outlook(bounds.region(), some).next(slot, slots.at(last), some.nodes(), length);
-      }
-      if (open == slot && inGroups) {
-        groups = groups == null ? GroupSearches.of(nodes, ahead, request, partition, need) : groups;
-        open = groups == null ? open : groups.next(slot, slots.at(last), length);
-      }
-      if (open == slot) {
-        Instant end = moment.plus(time);
-        // where many nodes are idle, the first few decide
-        if ((groups != null || moment.equals(nodes.now()))
-            && moment.equals(
-                earliest(
-                    availability.firstFree(slot, slots.from(end), need.nodes()),
-                    need,
-                    moment,
-                    end))) {
-          return moment;
-        }
-        Instant free = earliest(availability.free(slot, slots.from(end)), need, moment, end);
-        if (moment.equals(free)) {
-          return moment;
-        }
-        Instant after = slots.begin(slot + 1);
-        moment = changes.ceiling(free == null || free.isAfter(after) ? after : free);
-      } else {
-        moment = open > slots.at(last) ? null : changes.ceiling(slots.begin(open));
-      }
-    }
-    return null;
+    StartSearch.Demand demand =
+        new StartSearch.Demand(
+            need,
+            NodeDemands.forTotal(nodes, request, gres, wanted.allowed(), need),
+            () -> inGroups ? GroupSearches.of(nodes, ahead, request, partition, need) : null,
+            time);
+    Instant latest = last.isAfter(bounds.lastStart()) ? bounds.lastStart() : last;
+    return new StartSearch(nodes, absent, ahead, bounds.region(), demand)
+        .between(first, latest, changes);
   }
 
   /**
@@ -536,29 +502,6 @@ public final class NodePool {
       }
     }
     return open;
-  }
-
-  /** When enough of these nodes may be free, were no others to become so; null for never. */
-  private Instant earliest(BitSet open, NodeDemand need, Instant from, Instant until) {
-    List<Instant> later = new ArrayList<>();
-    int found = 0;
-    for (int place = open.nextSetBit(0); place >= 0; place = open.nextSetBit(place + 1)) {
-      Instant free = nodes.earliest(place, need, from, until, absent);
-      if (!free.isAfter(from)) {
-        found++;
-        if (found == need.nodes()) {
-          return from;
-        }
-      } else {
-        later.add(free);
-      }
-    }
-    int missing = need.nodes() - found;
-    if (later.size() < missing) {
-      return null;
-    }
-    Collections.sort(later);
-    return later.get(missing - 1);
   }
 
   /** When somebody who runs now is expected to have left. */
