@@ -1,5 +1,7 @@
 package baton.controller.rules.limit;
 
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.LiftedLimit;
@@ -68,8 +70,25 @@ final class LimitPrecedence {
 
   /** What an operator lifted for a job is as if it was set before. */
   static LimitPrecedence of(Job job) {
+    return lifting(job.liftedLimits());
+  }
+
+  /**
+   * The same for a job of so many nodes. An operator's node count passes a limit that other jobs
+   * have filled, but not one that the job exceeds alone: slurmctld checks that without exceptions.
+   */
+  static LimitPrecedence of(ClusterState state, LimitedJob limited, long nodes) {
+    int lifted = limited.job().liftedLimits();
+    // apply asks too, and before format 5 it let such a job start
+    boolean isTooWide =
+        (lifted & LiftedLimit.NODES) != 0
+            && state.facts().format().atLeast(Format.V5)
+            && nodes > new NodeCeiling(state, limited.association(), limited.qos()).atSubmission();
+    return lifting(isTooWide ? lifted & ~LiftedLimit.NODES : lifted);
+  }
+
+  private static LimitPrecedence lifting(int lifted) {
     LimitPrecedence precedence = new LimitPrecedence();
-    int lifted = job.liftedLimits();
     if ((lifted & LiftedLimit.TIME) != 0) {
       precedence.add(Kind.WALL);
       precedence.add(Kind.GROUP_WALL);

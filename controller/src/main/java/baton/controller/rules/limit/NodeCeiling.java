@@ -34,9 +34,15 @@ final class NodeCeiling {
   private final OptionalLong qosPerOwner;
 
   NodeCeiling(ClusterState state, Job job, Partition partition) {
-    List<Qos> qos = QosOrder.of(state, partition.name(), job.qosId());
+    this(
+        state,
+        state.accounting().associations().get(job.associationId()).orElse(null),
+        QosOrder.of(state, partition.name(), job.qosId()));
+  }
+
+  NodeCeiling(ClusterState state, Association own, List<Qos> qos) {
     this.state = state;
-    this.own = state.accounting().associations().get(job.associationId()).orElse(null);
+    this.own = own;
     this.factor = LimitedJob.limitFactor(qos);
     this.qosGroup = first(qos, Qos::groupTres);
     this.qosPerJob = first(qos, Qos::maxTresPerJob);

@@ -1,7 +1,7 @@
 package baton.controller.rules.limit;
 
 import baton.controller.model.Association;
-import baton.controller.model.Job;
+import baton.controller.model.ClusterState;
 import baton.controller.model.JobReason;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
@@ -68,7 +68,7 @@ public final class NodeLimit {
 
   /** The tightest limit that allows fewer nodes than the job asks for, whatever else runs. */
   static Optional<JobReason> exceeded(LimitLedger books, LimitedJob limited) {
-    Tightest tightest = new Tightest(limited.job());
+    Tightest tightest = new Tightest(books.state(), limited);
     for (Qos one : limited.qos()) {
       tightest.ofQos(Kind.ACCOUNT, one.maxTresPerAccount(), JobReason.QOS_MAX_NODE_PER_ACCT);
       tightest.ofQos(Kind.JOB, one.maxTresPerJob(), JobReason.QOS_MAX_NODE_PER_JOB);
@@ -96,9 +96,9 @@ public final class NodeLimit {
     private long nodes;
     private JobReason reason;
 
-    Tightest(Job job) {
-      before = LimitPrecedence.of(job);
-      nodes = job.request().minNodes();
+    Tightest(ClusterState state, LimitedJob limited) {
+      nodes = limited.job().request().minNodes();
+      before = LimitPrecedence.of(state, limited, nodes);
     }
 
     void ofQos(Kind kind, TresAmounts limits, JobReason why) {

@@ -62,7 +62,7 @@ final class TresLimits {
             ? asked.timesBounded(limited.minutes())
             : asked.times(limited.minutes() == NoVal.INFINITE ? 0 : limited.minutes());
     this.nodes = nodes;
-    this.before = LimitPrecedence.of(limited.job());
+    this.before = LimitPrecedence.of(books.state(), limited, asked.nodes());
   }
 
   /** The limit that keeps it from starting; null for none. */

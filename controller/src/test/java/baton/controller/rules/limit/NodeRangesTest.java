@@ -3,9 +3,14 @@ package baton.controller.rules.limit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
+import baton.controller.command.UpdateJob;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -19,8 +24,10 @@ import baton.controller.scheduler.queue.RequestShape;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A limit of one node, for jobs that may take more. The second node is the heavier one. */
@@ -105,6 +112,64 @@ class NodeRangesTest {
     limitToOneNode("24.11");
     JobId wide = scheduled(tasks(5).minNodes(2).maxNodes(2));
     assertEquals(JobReason.QOS_MAX_NODE_PER_JOB, cluster.job(wide).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "per job, QOS_MAX_NODE_PER_JOB",
+    "per user, QOS_MAX_NODE_PER_USER",
+    "own, ASSOC_MAX_NODE_PER_JOB",
+    "group, ASSOC_GRP_NODE"
+  })
+  void anOperatorsNodeCountPassesNoLimitThatTheJobExceedsAlone(String kind, JobReason reason) {
+    TresAmounts one = TresAmounts.of("4=1");
+    switch (kind) {
+      case "per job" -> limited.qos(qos -> qos.maxTresPerJob(one));
+      case "per user" -> limited.qos(qos -> qos.maxTresPerUser(one));
+      case "own" -> limited.alice(own -> own.maxTresPerJob(one));
+      default -> limited.account(account -> account.groupTres(one));
+    }
+    assertEquals(reason, cluster.job(widenedByRoot()).reason());
+  }
+
+  @Test
+  void anOperatorsNodeCountPassesALimitThatOthersHaveFilled() {
+    limited.account(account -> account.groupTres(TresAmounts.of("4=1")));
+    scheduled(tasks(4));
+    JobId id = scheduled(tasks(1).maxNodes(2));
+    assertEquals(JobReason.ASSOC_GRP_NODE, cluster.job(id).reason());
+    resizeAsRoot(id, 1);
+    assertEquals(List.of("n2"), nodesOf(id));
+  }
+
+  @Test
+  void anOperatorsNodeCountPassesALimitThatSlurmctldOverlooks() {
+    limited.qos(one -> one.maxTresPerUser(TresAmounts.of("4=2")));
+    limited.alice(own -> own.maxTresPerJob(TresAmounts.of("4=1")));
+    assertEquals(List.of("n1", "n2"), nodesOf(widenedByRoot()));
+  }
+
+  @Test
+  void beforeFormat5AnOperatorsNodeCountPassesEveryLimit() {
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
+    Job job = cluster.job(widenedByRoot());
+    ClusterState state = cluster.state();
+    state = state.with(state.facts().toBuilder().format(Format.V4).build());
+    StartLimits limits = new StartLimits(state, cluster.now(), (any, where) -> Optional.empty());
+    assertNull(limits.of(job, job.partition()));
+  }
+
+  private JobId widenedByRoot() {
+    JobId id = cluster.accepted(tasks(2).maxNodes(1));
+    resizeAsRoot(id, 2);
+    return id;
+  }
+
+  private void resizeAsRoot(JobId id, int nodes) {
+    JobChanges size = JobChanges.builder().minNodes(nodes).maxNodes(nodes).build();
+    UpdateJob.Builder update = UpdateJob.builder().time(cluster.now()).caller(Fixture.ROOT);
+    cluster.apply(update.jobId(id).changes(size).build());
+    cluster.schedule();
   }
 
   @Test
