@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.SuspendJob;
 import baton.controller.model.GresLine;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -119,6 +120,21 @@ final class GresBackfillTest {
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(anywhere).state());
     assertEquals(LONG_MINUTES, minutesUntilStart(there));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"gres/gpu:1, PENDING", ", RUNNING"})
+  void anExclusiveJobAwaitsTheGpusOfASuspendedOne(String held, JobState expected) {
+    equip("gpu:4", GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build());
+    JobId first = cluster.accepted(on(1).tresPerNode(held));
+    cluster.schedule();
+    cluster.apply(
+        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(first).build());
+    assertEquals(JobState.SUSPENDED, cluster.job(first).state());
+
+    JobId whole = cluster.accepted(on(1).shareMode(0));
+    cluster.schedule();
+    assertEquals(expected, cluster.job(whole).state());
   }
 
   private void equip(String configured, GresLine reported) {

@@ -175,8 +175,8 @@ final class NodeOffers {
   }
 
   /**
-   * A job that takes a whole node can share its cores under FORCE, but never its devices. Under
-   * gang scheduling, {@link OverlapSearch} decides which cores.
+   * A job that takes a whole node can share its cores under FORCE or with a suspended job, but
+   * never its devices. Under gang scheduling, {@link OverlapSearch} decides which cores.
    */
   private static boolean keepsOut(
       NodePool pool,
@@ -185,9 +185,11 @@ final class NodeOffers {
       Partition partition,
       boolean exclusive,
       boolean bothShare) {
+    if (exclusive && !other.held().gres().isNone()) {
+      return true;
+    }
     if (bothShare && forceOverridesExclusive(pool) && !Gang.isOn(pool.nodes().snapshot())) {
-      return (exclusive && !other.held().gres().isNone())
-          || pool.nodes().separates(other, request, partition);
+      return pool.nodes().separates(other, request, partition);
     }
     return (exclusive && !other.suspended()) || excludes(pool, other, request, partition);
   }
