@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.gres.GresInventory;
@@ -14,6 +15,7 @@ import baton.controller.rules.topology.Topologies;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +41,9 @@ final class NodeFacts {
 
   /** Where such a node is slurmctld takes from node_state, and of all others from slurm.conf. */
   private static final long SAVES_ITS_ADDRESS = KIND | NodeFlag.DYNAMIC_FUTURE.bit();
+
+  /** How much later than Baton a starting slurmctld may compute a node's boot. */
+  private static final Duration BOOT_DRIFT = Duration.ofSeconds(15);
 
   private static final FactTable<SavedNode, SavedNode.Builder, Node, Node.Builder> TABLE =
       new FactTable<SavedNode, SavedNode.Builder, Node, Node.Builder>()
@@ -274,6 +279,9 @@ final class NodeFacts {
       saved.nodeState(saved.nodeState() | NodeFlag.NO_RESPOND.bit());
     }
     now.registration().forEach(told -> saved.protocolVersion(told.protocolVersion()));
+    if (use.held()) {
+      now.registration().forEach(told -> hearAfterBoot(told, saved));
+    }
     long base = saved.nodeState() & NodeFlag.BASE_STATE;
     boolean held = base == NodeState.ALLOCATED.value() || base == NodeState.MIXED.value();
     if (now.baseState() == NodeState.IDLE && held != use.held()) {
@@ -285,6 +293,17 @@ final class NodeFacts {
       saved.nodeState(saved.nodeState() ^ NodeFlag.COMPLETING.bit());
     }
     return saved.build();
+  }
+
+  /**
+   * slurmctld ends a node's jobs if its boot seems later than its last answer. Baton counts no
+   * launch as an answer, so the last one may be from the second in which {@code slurmd -b} started.
+   */
+  private static void hearAfterBoot(NodeRegistration told, SavedNode.Builder saved) {
+    if (told.bootTime() != null) {
+      long safe = Conversion.TIME.write(told.bootTime().plus(BOOT_DRIFT));
+      saved.lastResponse(Math.max(saved.lastResponse(), safe));
+    }
   }
 
   /** A node that was not saved: as slurm.conf has it. */

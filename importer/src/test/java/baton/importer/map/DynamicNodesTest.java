@@ -15,6 +15,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
@@ -156,6 +157,20 @@ class DynamicNodesTest {
             | NodeFlag.REBOOT_ISSUED.bit()
             | NodeFlag.NO_RESPOND.bit(),
         nodes.get(nodes.size() - 1).nodeState());
+  }
+
+  /** slurmctld ends the jobs of a node whose boot it computes to be after its last answer. */
+  @ParameterizedTest
+  @CsvSource({"true, 0, 15", "true, 100, 100", "false, 0, 0"})
+  void aBusyNodeIsHandedBackAsHeardWellAfterItsBoot(boolean busy, long heard, long saved) {
+    SavedNode was = dynamic("d1");
+    Node node = NodeFacts.take(was, cluster().config());
+    NodeRegistration said = NodeRegistration.builder().node(node.name()).bootTime(NOW).build();
+    Node booted =
+        node.toBuilder().registration(List.of(said)).lastResponse(NOW.plusSeconds(heard)).build();
+    assertEquals(
+        NOW.getEpochSecond() + saved,
+        NodeFacts.update(booted, was, new NodeFacts.Use(busy, false)).lastResponse());
   }
 
   private static List<HeldGres> gpus(int... devices) {

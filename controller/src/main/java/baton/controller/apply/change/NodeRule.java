@@ -155,6 +155,9 @@ public enum NodeRule implements FormatRule {
   /** A late registration, or one whose uptime is rounded down, does not count as a reboot. */
   ONLY_REBOOTS_ADVANCE_BOOT_TIMES(Format.V5),
 
+  /** A slurmd does not count as newer than a launch because its node's clock is ahead. */
+  FAST_CLOCKS_RESTART_NO_SLURMD(Format.V5),
+
   /** A node remembers the address that it registered from. */
   SOURCE_ADDRESSES_ARE_KEPT(Format.V5),
 

@@ -1,14 +1,20 @@
 package baton.controller.apply.node;
 
+import static java.util.stream.Collectors.toSet;
+
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.command.NodeRegistered;
+import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 
 /**
  * Keeps a node's boot time steady until it really reboots.
@@ -18,26 +24,47 @@ import java.time.Instant;
  * last answered right after its boot, as it does with {@code slurmd -b}, and would end its jobs.
  */
 final class BootTimes {
+  /** slurmd reads its uptime first, and its clock only after it has asked each step. */
+  private static final Duration LONGEST_REPORT = Duration.ofSeconds(10);
+
   private BootTimes() {}
 
-  /** Restores the known boot time if the node has not rebooted since its last registration. */
+  /** Takes back a later boot time if the registration shows that the node has not rebooted. */
   static NodeRegistered corrected(Change change, NodeRegistered command) {
     NodeRegistration said = command.registration();
     Node node = change.node(said.node());
     if (node == null
-        || node.registration().isEmpty()
         || isBootExpected(node)
         || !change.follows(NodeRule.ONLY_REBOOTS_ADVANCE_BOOT_TIMES)) {
       return command;
     }
-    NodeRegistration last = node.registration().get(0);
-    if (ReportedWork.isAfter(said.bootTime(), last.bootTime())
-        && (isSameSlurmd(said, last) || wasUpAt(last.madeAt(), said, command.time()))) {
-      return command.toBuilder()
-          .registration(said.toBuilder().bootTime(last.bootTime()).build())
-          .build();
+    for (NodeRegistration last : node.registration()) {
+      if (ReportedWork.isAfter(said.bootTime(), last.bootTime())
+          && (isSameSlurmd(said, last) || wasUpAt(last.madeAt(), said, command.time()))) {
+        return bootedAt(last.bootTime(), command);
+      }
+    }
+    // after a takeover, the last registration is missing or out of date
+    if (node.registrationOwed()
+        && ReportedWork.isAfter(said.bootTime(), node.lastResponse())
+        && runsOlderJob(change, said)) {
+      return bootedAt(node.lastResponse(), command);
     }
     return command;
+  }
+
+  private static NodeRegistered bootedAt(Instant boot, NodeRegistered command) {
+    return command.toBuilder()
+        .registration(command.registration().toBuilder().bootTime(boot).build())
+        .build();
+  }
+
+  private static boolean runsOlderJob(Change change, NodeRegistration said) {
+    Set<JobId> alive = said.runningSteps().stream().map(RunningStep::jobId).collect(toSet());
+    return change.holdingsOn(said.node()).stream()
+        .map(Holding::jobId)
+        .filter(alive::contains)
+        .anyMatch(id -> ReportedWork.isAfter(said.bootTime(), change.job(id).startTime()));
   }
 
   /** That boot may set the node's clock back, and must still be noticed. */
@@ -54,9 +81,18 @@ final class BootTimes {
    * reconfiguration starts a new slurmd, so only this shows that the boot is the same.
    */
   private static boolean wasUpAt(Instant nodeTime, NodeRegistration said, Instant arrival) {
+    if (nodeTime == null || said.madeAt() == null) {
+      return false;
+    }
     Duration uptime = Duration.between(said.bootTime(), arrival);
-    return nodeTime != null
-        && said.madeAt() != null
-        && !said.madeAt().minus(uptime).isAfter(nodeTime);
+    return !earliestReading(said).minus(uptime).isAfter(nodeTime);
+  }
+
+  /** The first moment on the node's clock at which slurmd may have read its uptime. */
+  private static Instant earliestReading(NodeRegistration said) {
+    Instant earliest = said.madeAt().minus(LONGEST_REPORT);
+    return ReportedWork.isAfter(said.slurmdStartTime(), earliest)
+        ? said.slurmdStartTime()
+        : earliest;
   }
 }

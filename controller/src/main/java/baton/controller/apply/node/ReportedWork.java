@@ -24,6 +24,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnseenScript;
 import baton.protocol.type.JobId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -137,7 +138,7 @@ final class ReportedWork {
    */
   private static boolean mayComeYet(Change change, Job job, NodeRegistration said, Instant seen) {
     return change.follows(JobRule.SCRIPTS_ARE_MISSED_TWICE)
-        && !isNewer(said, job)
+        && !isNewer(change, said, job)
         && (job.missedTime() == null
             || seen.isBefore(job.missedTime().plusSeconds(SECONDS_TO_COME)));
   }
@@ -155,7 +156,7 @@ final class ReportedWork {
     return change.follows(JobRule.SCRIPTS_ARE_MISSED_TWICE)
         && isLaunchedOn(job, said.node())
         && said.slurmdStartTime() != null
-        && !said.slurmdStartTime().isBefore(job.launchAnswerTime());
+        && !slurmdStart(change, said).isBefore(job.launchAnswerTime());
   }
 
   /** The node has it: if it is the script, its launch is answered with that. */
@@ -200,7 +201,7 @@ final class ReportedWork {
         change.follows(JobRule.SCRIPTS_MAY_WAIT_FOR_PROLOGS)
             && (config.hasProlog() || config.prologFlags() != 0)
             && !seen
-            && !isNewer(said, job)
+            && !isNewer(change, said, job)
             && !(change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
                 && UnseenScript.isOverdue(config, job, change.now()));
     int usual = graceSeconds(config);
@@ -210,9 +211,19 @@ final class ReportedWork {
   }
 
   /** Whether this slurmd was started since the job's launch was taken. */
-  private static boolean isNewer(NodeRegistration said, Job job) {
-    return isAfter(said.slurmdStartTime(), job.launchAnswerTime())
+  private static boolean isNewer(Change change, NodeRegistration said, Job job) {
+    return isAfter(slurmdStart(change, said), job.launchAnswerTime())
         || isAfter(said.bootTime(), job.launchAnswerTime());
+  }
+
+  /** When slurmd started. A node's clock that is ahead must not move that past a launch. */
+  private static Instant slurmdStart(Change change, NodeRegistration said) {
+    Instant start = said.slurmdStartTime();
+    return start != null
+            && isAfter(said.madeAt(), change.now())
+            && change.follows(NodeRule.FAST_CLOCKS_RESTART_NO_SLURMD)
+        ? start.minus(Duration.between(change.now(), said.madeAt()))
+        : start;
   }
 
   static boolean isAfter(Instant time, Instant other) {

@@ -10,12 +10,14 @@ import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.RunningStep;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node starts with {@code slurmd -b}, gets a job, and registers again before its first ping. */
 final class BootTimesTest {
@@ -72,6 +74,35 @@ final class BootTimesTest {
     site.register(started, reported, uptime);
     assertEquals(JobState.RUNNING, site.jobState());
     assertEquals(site.boot, site.node().registration().get(0).bootTime());
+  }
+
+  /** slurmd reads its uptime, then asks each step for its state, and then reads its clock. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 8})
+  void norDoesAReconfiguredSlurmdThatIsSlowToListItsSteps(int seconds) {
+    Site site = new Site(Format.newest(), 0);
+    site.register(ELAPSED - seconds, ELAPSED, ELAPSED - seconds);
+    assertEquals(JobState.RUNNING, site.jobState());
+  }
+
+  @Test
+  void aSlurmdWhoseFirstRegistrationsWereLostStillShowsItsReboot() {
+    Site site = new Site(Format.newest(), 0);
+    site.cluster.pass(600);
+    site.register(ELAPSED, ELAPSED + 600, 600);
+    assertEquals(JobState.NODE_FAIL, site.jobState());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, RUNNING", "false, NODE_FAIL"})
+  void afterATakeoverASurvivingJobShowsTheSameBoot(boolean survives, JobState expected) {
+    Site site = new Site(Format.newest(), 0);
+    Node imported = site.node().toBuilder().registration(List.of()).registrationOwed(true).build();
+    site.cluster.show(state -> state.with(imported));
+    List<RunningStep> steps =
+        survives ? List.of(RunningStep.builder().jobId(site.job).stepId(0).build()) : List.of();
+    site.cluster.register(N1, said -> said.bootTime(site.boot.plusSeconds(1)).runningSteps(steps));
+    assertEquals(expected, site.jobState());
   }
 
   @ParameterizedTest

@@ -144,6 +144,23 @@ final class MissingScriptTest {
     assertEquals(JobState.PENDING, state(id));
   }
 
+  /** A cloud node gets its job right after slurmd has started. */
+  @Test
+  void aClockThatIsAheadMakesNoSlurmdNew() {
+    cluster.configure(config -> config.hasProlog(true));
+    int ahead = 30;
+    Instant started = cluster.now().plusSeconds(ahead);
+    cluster.pass(2);
+    JobId id = launched();
+    cluster.pass(GRACE_SECONDS + 1);
+    Instant now = cluster.now().plusSeconds(ahead);
+    cluster.register(N1, told -> told.slurmdStartTime(started).madeAt(now));
+    assertEquals(JobState.RUNNING, state(id));
+    assertFalse(cluster.state().nodes().require(N1).registrationOwed());
+    cluster.register(N1, told -> told.slurmdStartTime(now).madeAt(now));
+    assertEquals(JobState.PENDING, state(id), "this one is new");
+  }
+
   @Test
   void whatNobodyKnowsIsAbortedOnEachNodeOnce() {
     RunningStep first = RunningStep.builder().jobId(JobId.of(77)).stepId(0).build();
