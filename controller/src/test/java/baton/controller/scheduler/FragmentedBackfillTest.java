@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateNodes;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.flag.TaskDistribution;
@@ -79,6 +81,31 @@ final class FragmentedBackfillTest {
     JobRequest.Builder request = Fixture.batch().minNodes(2).maxNodes(2).taskCount(3).minCpus(3);
     request.memoryMiB(300).memoryPerCpu(false).bitFlags(RequestFlag.MEMORY_GIVEN.bit());
     assertPlannedLast(cluster.accepted(request.timeLimitMinutes(60)));
+  }
+
+  /** The nodes become free in order. The last of a is n40, and the last of b is n39. */
+  @ParameterizedTest
+  @CsvSource({"[a|b], 4, 390", "a*4, 4, 400", "[a*1&b*4], 5, 390", "[a*4&b*1], 5, 400"})
+  void aJobIsPlannedWhenTheNodesOfItsFeaturesAreFree(String features, int nodes, long minutes) {
+    setFeature("n1,n2,n3,n40", "a");
+    setFeature("n4,n5,n6,n39", "b");
+    for (int node = 1; node <= NODES; node++) {
+      cluster.accepted(on(node).shareMode(ShareMode.ALONE).timeLimitMinutes(10L * node));
+    }
+    cluster.schedule();
+    JobRequest.Builder request = Fixture.batch().minNodes(nodes).maxNodes(nodes).minCpus(nodes);
+    assertPlanned(cluster.accepted(request.features(features).timeLimitMinutes(60)), minutes);
+  }
+
+  private void setFeature(String nodes, String feature) {
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(Stream.of(nodes.split(",")).map(NodeName::of).toList())
+            .features(feature)
+            .featuresActive(feature)
+            .build());
   }
 
   private void fragment() {

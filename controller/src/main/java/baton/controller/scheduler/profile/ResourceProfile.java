@@ -46,7 +46,7 @@ public final class ResourceProfile {
 
   private record Key(Region region, List<NodeDemand> resources) {}
 
-  private record GroupKey(Region region, NodeDemand need, long totalCores) {}
+  private record GroupKey(String grouping, Region region, NodeDemand need, long totalCores) {}
 
   public ResourceProfile(Slots slots, int nodeCount) {
     this.slots = slots;
@@ -125,12 +125,17 @@ public final class ResourceProfile {
   /**
    * When one group may have the needed nodes, with so many cores together.
    *
-   * @param groups must depend only on the region and the number of nodes
+   * @param grouping tells the ways to group one region apart
+   * @param groups must depend only on the grouping, the region and the number of nodes
    */
   public GroupSearch inOneOf(
-      Supplier<List<int[]>> groups, Region region, NodeDemand need, long totalCores) {
+      String grouping,
+      Supplier<List<int[]>> groups,
+      Region region,
+      NodeDemand need,
+      long totalCores) {
     return groupSearches.get(
-        new GroupKey(region, need, totalCores),
+        new GroupKey(grouping, region, need, totalCores),
         () ->
             new GroupSearch(nodes, slots.count(), region.nodes(), need, totalCores, groups.get()));
   }

@@ -19,13 +19,78 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Lets backfill skip the times at which enough nodes are free, but not the right ones. */
 final class GroupSearches {
   private GroupSearches() {}
 
-  /** Null if the job is bound neither to named nodes nor to one kind of group. */
-  static GroupSearch of(
+  /** The searches that must all succeed; none if the job's nodes may lie anywhere. */
+  static List<GroupSearch> of(
+      PlannedNodes nodes,
+      ResourceProfile profile,
+      JobRequest request,
+      Partition partition,
+      NodeDemand need) {
+    List<GroupSearch> searches = new ArrayList<>();
+    GroupSearch located = byLocation(nodes, profile, request, partition, need);
+    if (located != null) {
+      searches.add(located);
+    }
+    // named nodes need not have the features, and a reboot may change them
+    if (request.features() != null
+        && request.requiredNodes() == null
+        && nodes.snapshot().config().featureHelpers() == null) {
+      searches.addAll(byFeatures(nodes, profile, request, partition, need));
+    }
+    return searches;
+  }
+
+  /** One search for each counted feature, or one for all alternatives such as {@code [a|b]}. */
+  private static List<GroupSearch> byFeatures(
+      PlannedNodes nodes,
+      ResourceProfile profile,
+      JobRequest request,
+      Partition partition,
+      NodeDemand need) {
+    Constraints wanted = Constraints.of(request.features());
+    ResourceProfile.Region region = nodes.region(request, partition);
+    List<GroupSearch> searches = new ArrayList<>();
+    for (Constraints.Count count : wanted.counts()) {
+      Supplier<List<int[]>> group = () -> List.of(having(nodes, region, count::accepts));
+      String grouping = "count " + searches.size();
+      searches.add(profile.inOneOf(grouping, group, region, need.withNodes(count.nodes()), 0));
+    }
+    if (searches.isEmpty() && wanted.alternatives() > 0) {
+      Supplier<List<int[]>> groups =
+          () ->
+              IntStream.range(0, wanted.alternatives())
+                  .mapToObj(i -> having(nodes, region, features -> wanted.isOf(i, features)))
+                  .toList();
+      searches.add(profile.inOneOf("alternatives", groups, region, need, cores(nodes, request)));
+    }
+    return searches;
+  }
+
+  private static int[] having(
+      PlannedNodes nodes, ResourceProfile.Region region, Predicate<Set<String>> features) {
+    return region.nodes().stream()
+        .filter(place -> features.test(nodes.featuresOf(nodes.at(place))))
+        .toArray();
+  }
+
+  /** The least that all of a job's nodes have together; 0 if its CPUs do not tell. */
+  private static long cores(PlannedNodes nodes, JobRequest request) {
+    return !request.overcommit() && GresRequest.asksForNothing(request)
+        ? (request.minCpus() + nodes.cpusOfCore() - 1) / nodes.cpusOfCore()
+        : 0;
+  }
+
+  /** Null if the job is bound neither to named nodes nor to blocks. */
+  private static GroupSearch byLocation(
       PlannedNodes nodes,
       ResourceProfile profile,
       JobRequest request,
@@ -47,12 +112,14 @@ final class GroupSearches {
             Math.min(
                 Integer.MAX_VALUE, Math.max(need.nodes(), NodeCapacity.nodesForTasks(request)));
     int size = SegmentPlacement.segmentSize(request, count);
-    boolean countsCpus =
-        size == count && !request.overcommit() && GresRequest.asksForNothing(request);
-    long cores = countsCpus ? (request.minCpus() + nodes.cpusOfCore() - 1) / nodes.cpusOfCore() : 0;
+    long cores = size == count ? cores(nodes, request) : 0;
     ResourceProfile.Region region = nodes.region(request, partition);
     return profile.inOneOf(
-        () -> groups(placement, size, region.nodes()), region, need.withNodes(size), cores);
+        "blocks",
+        () -> groups(placement, size, region.nodes()),
+        region,
+        need.withNodes(size),
+        cores);
   }
 
   /**
@@ -77,7 +144,9 @@ final class GroupSearches {
     }
     NodeDemand need = NodeDemands.forStart(nodes, request, GresRequest.NONE, partition);
     GroupSearch groups =
-        mayDropSmallNodes(request, need) ? null : of(nodes, profile, request, partition, need);
+        mayDropSmallNodes(request, need)
+            ? null
+            : byLocation(nodes, profile, request, partition, need);
     if (groups == null) {
       return null;
     }

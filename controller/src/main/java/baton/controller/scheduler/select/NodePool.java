@@ -465,7 +465,7 @@ public final class NodePool {
         new StartSearch.Demand(
             need,
             NodeDemands.forTotal(nodes, request, gres, wanted.allowed(), need),
-            () -> inGroups ? GroupSearches.of(nodes, ahead, request, partition, need) : null,
+            () -> inGroups ? GroupSearches.of(nodes, ahead, request, partition, need) : List.of(),
             time);
     Instant latest = last.isAfter(bounds.lastStart()) ? bounds.lastStart() : last;
     return new StartSearch(nodes, absent, ahead, bounds.region(), demand)

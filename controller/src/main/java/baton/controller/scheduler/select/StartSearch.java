@@ -31,8 +31,8 @@ final class StartSearch {
   private final NodeDemand need;
   private final AvailabilitySearch availability;
 
-  /** Null until it is needed, and if the job's nodes may lie anywhere. */
-  private GroupSearch groups;
+  /** Null until the tables have suggested a slot. */
+  private List<GroupSearch> groups;
 
   /** Null until the tables, which round the need down, have suggested a slot in vain. */
   private TotalSearch exact;
@@ -41,10 +41,13 @@ final class StartSearch {
    * What a job needs, and for how long.
    *
    * @param largest what some of its nodes must have beyond {@code each}
-   * @param groups supplies null if the job's nodes may lie anywhere
+   * @param groups supplies none if the job's nodes may lie anywhere
    */
   record Demand(
-      NodeDemand each, List<NodeDemand> largest, Supplier<GroupSearch> groups, Duration time) {}
+      NodeDemand each,
+      List<NodeDemand> largest,
+      Supplier<List<GroupSearch>> groups,
+      Duration time) {}
 
   StartSearch(
       PlannedNodes nodes,
@@ -93,7 +96,10 @@ final class StartSearch {
       return open;
     }
     groups = groups == null ? demand.groups().get() : groups;
-    return groups == null ? slot : groups.next(slot, last, length);
+    for (int i = 0; i < groups.size() && open == slot; i++) {
+      open = groups.get(i).next(slot, last, length);
+    }
+    return open;
   }
 
   /** This moment if enough nodes may have room; otherwise a later one, before which they cannot. */
@@ -102,7 +108,7 @@ final class StartSearch {
     int slot = slots.at(moment);
     int until = slots.from(end);
     // where many nodes are idle, the first few decide
-    if ((groups != null || moment.equals(nodes.now()))
+    if ((!groups.isEmpty() || moment.equals(nodes.now()))
         && moment.equals(
             earliest(availability.firstFree(slot, until, need.nodes()), moment, end))) {
       return moment;
