@@ -38,6 +38,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.scheduler.queue.JobQueue;
+import baton.controller.scheduler.select.NodePool;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -47,11 +48,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plans and applies preemptions on two nodes, with partitions low, mid and high. */
 class PreemptionTest {
@@ -129,6 +132,47 @@ class PreemptionTest {
 
   private JobState stateOf(JobId id) {
     return cluster.job(id).state();
+  }
+
+  /** A claim lies on its victim's cores. Counted twice, they would hide the node's free ones. */
+  @Test
+  void backfillUsesTheCoresBesideAClaim() {
+    configure(PreemptMode.CANCEL.bit(), 600);
+    planned(job("high", 1).requiredNodes("n2"));
+    JobId victim = planned(job("low", 6).tasksPerNode(3));
+    planned(job("high", 6).tasksPerNode(3));
+    assertEquals(List.of(victim), preempted());
+    planned(job("high", 8));
+    JobId filler = planned(job("low", 1).timeLimitMinutes(5));
+    assertEquals(JobState.RUNNING, stateOf(filler));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+  void shortcutsChangeNoPlanWhileVictimsHaveGraceTime(long seed) {
+    Random random = new Random(seed);
+    for (int site = 0; site < 10; site++) {
+      cluster = Fixture.withNodes(2 + random.nextInt(2));
+      configure(PreemptMode.CANCEL.bit(), 600);
+      for (int i = 0; i < 9; i++) {
+        int nodes = 1 + random.nextInt(2);
+        int cpus = 1 + random.nextInt(3);
+        cluster.accepted(
+            job(random.nextBoolean() ? "low" : "high", nodes * cpus)
+                .minNodes(nodes)
+                .maxNodes(nodes)
+                .tasksPerNode(cpus)
+                .timeLimitMinutes(3 + random.nextInt(60)));
+        NodePool all = NodePool.exhaustive(cluster.state(), cluster.now());
+        Plan expected =
+            new SchedulingCycle(cluster.state(), cluster.now(), all).goOn(Budget.unlimited());
+        Plan plan = plan();
+        assertEquals(expected.starts(), plan.starts());
+        assertEquals(expected.waits(), plan.waits());
+        cluster.apply(plan.toCommand(cluster.now()));
+        cluster.pass(1);
+      }
+    }
   }
 
   @Test

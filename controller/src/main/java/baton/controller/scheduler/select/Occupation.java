@@ -34,6 +34,21 @@ record Occupation(
     return taken.cores().andNot(SharedCores.full(held, rows));
   }
 
+  /**
+   * How many rows of cores it takes beyond the others, without gang scheduling. A preemptor's claim
+   * lies on cores that its victims still hold.
+   */
+  int rowsAddedTo(List<Occupation> others, int rows) {
+    BitString cores = shares ? coresWithFreeRow(others, rows) : taken.cores();
+    boolean mayBeClaim = !isSlot && !from.equals(Instant.MIN);
+    for (Occupation other : mayBeClaim ? others : List.<Occupation>of()) {
+      if (!(shares && other.shares) && other.concerns(from, from, until)) {
+        cores = cores.andNot(other.taken.cores());
+      }
+    }
+    return (shares ? 1 : rows) * cores.cardinality();
+  }
+
   /** True if it is there at a moment, or at any time of a span. */
   boolean concerns(Instant moment, Instant start, Instant end) {
     return (until.isAfter(start) && from.isBefore(end))

@@ -511,10 +511,11 @@ final class PlannedNodes {
   private void take(ResourceProfile profile, Outlook outlook, int place, int index) {
     int rows = outlook.rows();
     Occupation by = occupations.get(place).get(index);
+    List<Occupation> earlier = occupations.get(place).subList(0, index);
     int cores =
-        by.shares() || Gang.isOn(snapshot)
-            ? by.coresWithFreeRow(occupations.get(place).subList(0, index), rows).cardinality()
-            : rows * by.taken().cores().cardinality();
+        Gang.isOn(snapshot)
+            ? by.coresWithFreeRow(earlier, rows).cardinality()
+            : by.rowsAddedTo(earlier, rows);
     profile.take(
         place,
         by.from(),
