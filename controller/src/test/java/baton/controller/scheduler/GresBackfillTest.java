@@ -10,6 +10,8 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -135,6 +137,39 @@ final class GresBackfillTest {
     JobId whole = cluster.accepted(on(1).shareMode(0));
     cluster.schedule();
     assertEquals(expected, cluster.job(whole).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tape:no_consume:8, RUNNING", "tape:8, PENDING"})
+  void onlyAConsumedResourceKeepsAnExclusiveJobAway(String configured, JobState expected) {
+    equip(configured, GresLine.builder().name("tape").count(8).build());
+    JobId first = cluster.accepted(on(1).tresPerNode("gres/tape:1"));
+    cluster.schedule();
+    cluster.apply(
+        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(first).build());
+
+    JobId whole = cluster.accepted(on(1).shareMode(0));
+    cluster.schedule();
+    assertEquals(expected, cluster.job(whole).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tape:no_consume:8, SUSPENDED, RUNNING", "tape:8, RUNNING, PENDING"})
+  void anExclusiveJobSuspendsNoJobThatConsumesAResource(
+      String configured, JobState ofLower, JobState ofHigher) {
+    equip(configured, GresLine.builder().name("tape").count(8).build());
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition high =
+        main.toBuilder().name(PartitionName.of("high")).flags(0).priorityTier(9).build();
+    cluster.configure(
+        config -> RandomSite.SUSPENDING.configure(config).partitions(List.of(main, high)));
+    JobId lower = cluster.accepted(on(1).tresPerNode("gres/tape:1"));
+    cluster.schedule();
+
+    JobId higher = cluster.accepted(on(1).shareMode(0).partitions(List.of(high.name())));
+    cluster.schedule();
+    assertEquals(ofLower, cluster.job(lower).state());
+    assertEquals(ofHigher, cluster.job(higher).state());
   }
 
   private void equip(String configured, GresLine reported) {

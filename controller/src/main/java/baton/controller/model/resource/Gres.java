@@ -25,6 +25,16 @@ public record Gres(Map<GresKind, GresAmount> amounts) {
     return amounts.isEmpty();
   }
 
+  /** False if its holder takes nothing from others, as with no_consume. */
+  public boolean isConsumed() {
+    for (GresAmount amount : amounts.values()) {
+      if (amount.consumed() > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public GresAmount of(GresKind kind) {
     return amounts.getOrDefault(kind, GresAmount.NONE);
   }

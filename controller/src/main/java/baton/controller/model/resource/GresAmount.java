@@ -43,7 +43,7 @@ public record GresAmount(long count, BitString devices, Longs perDevice) {
   }
 
   /** What is there at all: nobody has less of what is not counted. */
-  private long consumed() {
+  long consumed() {
     return isUncounted() ? 0 : count;
   }
 

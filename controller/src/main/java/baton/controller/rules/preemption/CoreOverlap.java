@@ -181,7 +181,7 @@ public final class CoreOverlap {
     return lendsCores(state, theirs)
         && !HetGroups.isComponent(other)
         && !JobLifecycle.isCompleting(other)
-        && !(needsAllGres && !held.held().gres().isNone())
+        && !(needsAllGres && held.held().gres().isConsumed())
         && !isExempt(other)
         && (!isExclusive(other, theirs) || policy.mayPreempt(job, partition, other, now));
   }

@@ -185,7 +185,7 @@ final class NodeOffers {
       Partition partition,
       boolean exclusive,
       boolean bothShare) {
-    if (exclusive && !other.held().gres().isNone()) {
+    if (exclusive && other.held().gres().isConsumed()) {
       return true;
     }
     if (bothShare && forceOverridesExclusive(pool) && !Gang.isOn(pool.nodes().snapshot())) {
