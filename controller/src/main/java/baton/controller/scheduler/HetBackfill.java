@@ -40,6 +40,7 @@ final class HetBackfill {
   private final PlannedStarts starts;
   private final PendingReport pendingReport;
   private final PendingReasons reasons;
+  private final PartitionFilter partitionFilter;
   private final UnplaceableJobs unplaceable;
 
   private final Set<JobId> hadTurn = new HashSet<>();
@@ -73,6 +74,7 @@ final class HetBackfill {
     this.starts = cycle.starts;
     this.pendingReport = cycle.pendingReport;
     this.reasons = cycle.reasons;
+    this.partitionFilter = cycle.partitionFilter;
     this.unplaceable = cycle.unplaceable;
   }
 
@@ -131,8 +133,7 @@ final class HetBackfill {
       if (limit != null) {
         heldTogether.put(demands(answer), exceeded(likely, limit));
         answer = answer.because(limit);
-      } else if (likely.isEmpty() && (!backfill || hasUnfitComponent(answer))) {
-        // Backfill starts the jobs behind one that only lacks nodes for all components together.
+      } else if (likely.isEmpty() && waitsInVain(answer, backfill)) {
         futile.add(component.hetJobId());
       } else if (limits.blocksPartition(component)) {
         blocked.block(answer);
@@ -184,9 +185,14 @@ final class HetBackfill {
     return limit;
   }
 
-  private boolean hasUnfitComponent(HetPlacement.Attempt answer) {
-    return answer.components().stream()
-        .anyMatch(job -> unplaceable.fitsNone(job, run.partitionsOf(job)));
+  /**
+   * For a job without places on idle nodes. If its components only fail together, backfill starts
+   * the jobs behind it. It may also fit when nodes return, as they do after powering down.
+   */
+  private boolean waitsInVain(HetPlacement.Attempt answer, boolean backfill) {
+    return (!backfill && answer.open().stream().noneMatch(partitionFilter::hasUnavailableNodes))
+        || answer.components().stream()
+            .anyMatch(job -> unplaceable.fitsNone(job, run.partitionsOf(job)));
   }
 
   /** slurmctld counts components by priority, and blames the first that exceeds a limit. */

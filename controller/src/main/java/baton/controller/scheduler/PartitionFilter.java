@@ -245,16 +245,23 @@ final class PartitionFilter {
     if (job.request().requiredNodes() != null && verdict(job, partition).isPresent()) {
       return feasibility.awaitsNamedNode(job, partition, now);
     }
-    List<NodeName> up = available.computeIfAbsent(partition.name(), name -> available(partition));
-    return up.size() < partition.members().size()
+    return hasUnavailableNodes(partition)
         && lacking.computeIfAbsent(
             RequestShape.of(job, partition),
             shape ->
-                feasibility.check(job.request(), partition, up) != null
+                feasibility.check(job.request(), partition, available(partition)) != null
                     && verdict(job, partition).isEmpty());
   }
 
+  boolean hasUnavailableNodes(Partition partition) {
+    return available(partition).size() < partition.members().size();
+  }
+
   private List<NodeName> available(Partition partition) {
+    return available.computeIfAbsent(partition.name(), name -> findAvailable(partition));
+  }
+
+  private List<NodeName> findAvailable(Partition partition) {
     return partition.members().stream()
         .filter(
             name ->

@@ -11,8 +11,11 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Heterogeneous jobs that no longer fit. Partition main has n1 to n3, and side n1 and n2. */
@@ -82,6 +86,17 @@ final class UnfitComponentsTest {
     scheduled(wholeNodeOfSide().timeLimitMinutes(10));
     components(wholeNodeOfSide(), wholeNodeOfSide());
     assertEquals(JobReason.PRIORITY, scheduled(wholeNodeOfSide().timeLimitMinutes(20)).reason());
+  }
+
+  /** Nodes that idle for a waiting job power down one by one, so it would lose its turn often. */
+  @ParameterizedTest
+  @CsvSource({"DRAIN, 1", "DRAIN, 2", "POWERING_DOWN, 1"})
+  void withoutBackfillComponentsThatWaitForAbsentNodesKeepTheirTurn(NodeFlag flag, int nodes) {
+    cluster.configure(config -> config.schedulerParameters("bf_interval=-1"));
+    components(wholeNodeOfSide().minNodes(nodes), nodes == 1 ? wholeNodeOfSide() : Fixture.batch());
+    Node node = cluster.state().nodes().get(NodeName.of("n2")).orElseThrow();
+    cluster.show(state -> state.with(node.toBuilder().flags(flag.bit()).build()));
+    assertEquals(JobState.PENDING, scheduled(wholeNodeOfSide()).state());
   }
 
   private void changeSide(UnaryOperator<Partition.Builder> change) {
