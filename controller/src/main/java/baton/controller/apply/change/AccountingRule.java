@@ -168,7 +168,10 @@ public enum AccountingRule implements FormatRule {
   LAST_PERIODS_ARE_CHARGED(Format.V5),
 
   /** Allocations and plans that were judged by the same state count for each other. */
-  CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS(Format.V5);
+  CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS(Format.V5),
+
+  /** An operator's node count passes no limit that the job exceeds alone; it passed all. */
+  TOO_WIDE_JOBS_KEEP_TO_LIMITS(Format.V5);
 
   private final Format since;
 

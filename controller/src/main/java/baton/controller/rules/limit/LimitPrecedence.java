@@ -79,7 +79,7 @@ final class LimitPrecedence {
    */
   static LimitPrecedence of(ClusterState state, LimitedJob limited, long nodes) {
     int lifted = limited.job().liftedLimits();
-    // apply asks too, and before format 5 it let such a job start
+    // apply asks too, so the format decides (AccountingRule.TOO_WIDE_JOBS_KEEP_TO_LIMITS)
     boolean isTooWide =
         (lifted & LiftedLimit.NODES) != 0
             && state.facts().format().atLeast(Format.V5)
