@@ -66,7 +66,10 @@ public final class TrialSize {
       return least;
     }
     JobRequest tried = takesMost ? request.toBuilder().minNodes(most).build() : request;
-    Predicate<NodeName> isOpen = available.get().orElse(node -> true);
+    // with the raised minimum, a list to choose from would read as nodes to add others to
+    RequiredNodes named = RequiredNodes.of(request);
+    Predicate<NodeName> isOpen =
+        available.get().orElse(node -> true).and(node -> named.allows(node.value()));
     List<NodeName> among = candidates(state, request, partition);
     long found =
         new Feasibility(state)

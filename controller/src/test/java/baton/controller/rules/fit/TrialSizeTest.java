@@ -102,6 +102,16 @@ final class TrialSizeTest {
   }
 
   @Test
+  void aRangeCountsOnlyTheListedNodesThatItMayChooseFrom() {
+    cluster.configure(config -> config.release("24.11"));
+    JobRequest.Builder listed = Fixture.batch().requiredNodes("n[2-3]");
+    assertEquals(2, cluster.job(cluster.accepted(listed.maxNodes(3))).trialNodes());
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    JobId id = cluster.accepted(listed.maxNodes(2));
+    assertEquals(1, cluster.job(id).trialNodes());
+  }
+
+  @Test
   void onlyBestFitLooksForANodeThatSufficesAlone() {
     assertEquals(1, shown(0x14, tasks(4)));
     assertEquals(2, shown(0x14 | SelectTypeParameter.CR_LLN.bit(), tasks(4)));
