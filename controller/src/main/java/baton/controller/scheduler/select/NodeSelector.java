@@ -268,7 +268,7 @@ public final class NodeSelector {
     answer = lacksCores ? resources : answer;
     ReservedNodes kept =
         selector.exclusive && !lacksCores ? selector.reserved : selector.reserved.withoutParts();
-    if (selector.findsBusyNodes(kept)) {
+    if (selector.findsBusyNodes(kept) || selector.passesLinearTrial(kept)) {
       return resources;
     }
     NodePool open = pool.idle().without(pool.closed());
@@ -292,6 +292,22 @@ public final class NodeSelector {
             .filter(
                 place -> Feasibility.isLargeEnough(request, pool.nodes().at(place).definition()))
             .anyMatch(place -> pool.isTakenNow(place, exclusive, request, partition));
+  }
+
+  /**
+   * True if the open nodes would do under select/linear, whose trial does not count memory.
+   * slurmctld takes a node without enough memory for a busy one.
+   */
+  private boolean passesLinearTrial(ReservedNodes kept) {
+    if (!linear) {
+      return false;
+    }
+    List<NodeName> open =
+        pool.nodes().members(partition).stream()
+            .filter(place -> isOpen(place, kept))
+            .mapToObj(place -> pool.nodes().at(place).name())
+            .toList();
+    return new Feasibility(pool.nodes().snapshot()).check(request, partition, open) == null;
   }
 
   private boolean isOpen(int place, ReservedNodes kept) {

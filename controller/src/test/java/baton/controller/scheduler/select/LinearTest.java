@@ -11,11 +11,13 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.Format;
 import baton.controller.model.GresGroup;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.query.JobView;
@@ -109,6 +111,17 @@ final class LinearTest extends SelectionScene {
   void memoryIsNotShared() {
     assertEquals("n1", nodesOf(in("force").memoryMiB(901)));
     assertEquals("", nodesOf(in("force").requiredNodes("n1")));
+  }
+
+  @Test
+  void aJobWithoutMemoryForAllCpusShowsResourcesBesideADrainedNode() {
+    cluster.setNode(NodeName.of("n4"), NodeFlag.DRAIN.bit());
+    JobRequest.Builder large = in("main").memoryPerCpu(true).memoryMiB(600);
+    JobId one = cluster.accepted(large);
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(one).reason());
+    assertNull(cluster.job(one).stateDescription());
+    assertEquals("n1", nodesOf(in("main")));
   }
 
   @Test
