@@ -76,9 +76,15 @@ final class PendingReasons {
   private final Set<JobId> restated = new HashSet<>();
 
   /** What may differ between the turns of one job, apart from the partition. */
-  private record Variant(JobId job, QosId qos, long minutes, String reservation) {}
+  private record Variant(JobId job, QosId qos, long minutes, String reservation) {
+    static Variant of(Job job) {
+      return new Variant(
+          job.id(), job.qosId(), job.timeLimitMinutes(), job.request().reservation());
+    }
+  }
 
   private final Map<Variant, Boolean> admittedEverywhere = new HashMap<>();
+  private final Map<Variant, Boolean> queuedEverywhere = new HashMap<>();
 
   private final Map<PartitionName, String> missingNodes = new HashMap<>();
   private final Map<PartitionName, Shown> notLeft = new HashMap<>();
@@ -121,7 +127,7 @@ final class PendingReasons {
     }
     boolean tooFew = request.minNodes() > blocked.nodesLeft(partition);
     // the check is costly, and a new job's selection finds the missing node anyway
-    if ((tooFew || !isNew(entry.job())) && awaitsNamedNodes(entry)) {
+    if ((tooFew || !isNew(entry.job())) && awaitsNamedNodes(entry) && keepsReason(entry.job())) {
       return Stage.SKIPPED;
     }
     return tooFew ? Stage.TOO_FEW_NODES : Stage.SELECTION;
@@ -324,6 +330,16 @@ final class PendingReasons {
     return isNew(job) && NodeSelector.misses(pool, entry.asked(), entry.partition());
   }
 
+  /** A partition that does not queue the job replaces its reason before each pass. */
+  private boolean keepsReason(Job job) {
+    return !PendingJob.hasSeveralPartitions(job)
+        || queuedEverywhere.computeIfAbsent(
+            Variant.of(job),
+            any ->
+                JobQueue.byTier(snapshot, job).stream()
+                    .allMatch(partition -> partitionFilter.isQueuedIn(job, partition)));
+  }
+
   private boolean namesReservedNode(JobQueue.Entry entry) {
     Job job = entry.asked();
     return hasReservations
@@ -383,7 +399,7 @@ final class PendingReasons {
 
   private boolean isAdmittedEverywhere(Job job) {
     return admittedEverywhere.computeIfAbsent(
-        new Variant(job.id(), job.qosId(), job.timeLimitMinutes(), job.request().reservation()),
+        Variant.of(job),
         any ->
             JobQueue.byTier(snapshot, job).stream()
                 .allMatch(partition -> partitionFilter.of(job, partition) == null));

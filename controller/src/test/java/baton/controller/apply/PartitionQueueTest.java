@@ -191,6 +191,18 @@ final class PartitionQueueTest {
   }
 
   @Test
+  void aPartitionThatBarsAJobErasesThatItMissesANamedNode() {
+    cluster.setNode(NodeName.of("n3"), NodeFlag.DRAIN.bit());
+    JobId queued = cluster.accepted(asking(5, "lazy", "main").minNodes(2).requiredNodes("n[2-3]"));
+    JobId barred = cluster.accepted(asking(20, "lazy", "tiny").minNodes(2).requiredNodes("n[2-3]"));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(queued).reason());
+      assertWaits(JobReason.RESOURCES, NODES_NOT_LEFT, barred);
+    }
+  }
+
+  @Test
   void aNewJobBehindOthersSaysThatItNeedsReservedNodes() {
     reserveLastNode();
     fill();
