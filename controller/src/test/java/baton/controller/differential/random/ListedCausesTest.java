@@ -112,6 +112,23 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aRequeuedComponentExcusesOnlyTheStartOfAnAdmittedJob() throws IOException {
+    String head = "JOBID|STATE|NODELIST|REASON;";
+    Results start =
+        new Results(
+            "24.11",
+            head + "{a}+0|PENDING||BeginTime;{a}+1|PENDING||uid 2001 not in group permitted",
+            head + "{a}+0|RUNNING|n2|None;{a}+1|RUNNING|n3|None");
+    String bar = "root scontrol update PartitionName=long AllowGroups=bob;";
+    String barred = bar + "a = alice sbatch -n1 : --partition=long x;";
+    String admitted = barred + "event reconfigure;";
+    assertTrue(start.passAfter(admitted));
+    assertFalse(start.passAfter(barred));
+    assertFalse(start.passAfter(admitted + bar));
+    assertFalse(start.passAfter("conf PartitionName=long AllowGroups=bob;" + admitted));
+  }
+
+  @Test
   void anOutdatedListOfGroupsExcusesOnlyTheStartOfAnAdmittedJob() throws IOException {
     String reason =
         "uid %d not in group permitted to use this partition (main). groups allowed: %s";
