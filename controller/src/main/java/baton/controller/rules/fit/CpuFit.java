@@ -109,6 +109,9 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
     NodeCapacity left = capacity;
     if (gres.isNone()) {
       left = wholeTasks ? capacity.forTasks(request) : capacity.forSockets(request);
+    } else if (request.coresPerSocket() != NoVal.NO_VAL16) {
+      // devices choose the cores, but not among those that --cores-per-socket rules out
+      left = capacity.forSockets(request.toBuilder().tasksPerSocket(NoVal.INFINITE16).build());
     }
     // a bound job needs the sockets of its devices, which may not be the first
     boolean bySocket =
