@@ -2,12 +2,16 @@ package baton.controller.rules.gres;
 
 import baton.controller.model.HeldGres;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeGres;
+import baton.controller.model.NodeResources;
 import baton.controller.model.NodeTotals;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresAmount;
 import baton.controller.model.resource.GresKind;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** How much of each generic resource somebody asks for, holds or has, over all nodes. */
@@ -36,6 +40,36 @@ public final class GresCounts {
       for (HeldGres one : here) {
         long count = one.count() == GresAmount.UNCOUNTED ? 0 : one.count();
         counts.merge(new GresKind(one.name(), one.type()), count, Long::sum);
+      }
+    }
+    return counts;
+  }
+
+  /**
+   * What a job counts for that has a node alone. Parts of GPUs and explicit resources count only if
+   * it holds some, and parts stand for their GPUs.
+   *
+   * @param node null if it is gone
+   */
+  public static Map<GresKind, Long> ofWholeNode(Node node, List<HeldGres> held) {
+    Map<GresKind, Long> counts = held(List.of(held));
+    if (node == null) {
+      return counts;
+    }
+    boolean holdsParts = held.stream().anyMatch(one -> GresKind.isShare(one.name()));
+    Map<GresKind, Long> offered = of(NodeResources.offeredBy(node).gres());
+    for (NodeGres one : node.gres()) {
+      String name = one.name();
+      boolean onlyAsked = GresKind.isShare(name) || GresFlag.EXPLICIT.isIn(one.flags());
+      boolean comes =
+          onlyAsked
+              ? held.stream().anyMatch(own -> own.name().equals(name))
+              : !(GresKind.isGpu(name) && holdsParts);
+      if (comes) {
+        counts.keySet().removeIf(kind -> kind.name().equals(name));
+        offered.entrySet().stream()
+            .filter(entry -> entry.getKey().name().equals(name))
+            .forEach(entry -> counts.put(entry.getKey(), entry.getValue()));
       }
     }
     return counts;

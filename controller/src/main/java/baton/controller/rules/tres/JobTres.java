@@ -128,10 +128,18 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
 
   /**
    * What limits judge of that before the start. A limit on one type of a generic resource does not
-   * hold back a job that asked for any type, unless it takes whole nodes.
+   * hold back a job that asked for any type, unless it takes whole nodes. Under select/linear, such
+   * a job counts for all devices of its nodes, though it holds only those that it asked for.
    */
   public static JobTres judged(
       ClusterState state, Job job, Partition partition, Allocation allocation) {
+    // JobRule.LINEAR_HAS_ITS_OWN_FIT
+    if (allocation.wholeNode() == 1
+        && SelectPlugin.isLinear(state.config())
+        && state.facts().format().atLeast(Format.V5)) {
+      OtherTres all = OtherTres.ofWholeNodes(state, allocation, job.request().licenses());
+      return billed(state, partition, held(state, allocation), all);
+    }
     JobTres given = of(state, job, partition, allocation);
     if (allocation.wholeNode() == 1 || !given.others().hasTypes()) {
       return given;

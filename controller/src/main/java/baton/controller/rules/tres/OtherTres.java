@@ -78,6 +78,19 @@ public record OtherTres(Map<TresKind, Long> amounts) {
         : NONE;
   }
 
+  /** The same with the generic resources that nobody else can use while it has the nodes. */
+  static OtherTres ofWholeNodes(ClusterState state, Allocation allocation, String licenses) {
+    if (!isCounted(state.accounting())) {
+      return NONE;
+    }
+    Map<GresKind, Long> gres = new LinkedHashMap<>();
+    for (NodeAllocation share : allocation.nodes()) {
+      GresCounts.ofWholeNode(state.nodes().get(share.node()).orElse(null), share.gres())
+          .forEach((kind, count) -> gres.merge(kind, count, Long::sum));
+    }
+    return of(state.accounting(), licenses(licenses), gres);
+  }
+
   /** What a step has of its job. */
   public static OtherTres of(Accounting accounting, Step step) {
     return isCounted(accounting)

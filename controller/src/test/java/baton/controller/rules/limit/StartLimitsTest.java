@@ -707,6 +707,33 @@ class StartLimitsTest {
   /** The job waited for ever, whatever other GPUs were free. */
   @Test
   void aLimitOnOneTypeOfGpuHoldsOnlyJobsThatAskForIt() {
+    addGpus(0);
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("1002=0")));
+    JobId any = cluster.accepted(Fixture.batch().tresPerNode("gres/gpu:1"));
+    JobId typed = cluster.accepted(Fixture.batch().tresPerNode("gres/gpu:a100:1"));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(any).state());
+    assertEquals(JobReason.ASSOC_MAX_GRES_PER_JOB, cluster.job(typed).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1003=1, false, ASSOC_MAX_GRES_PER_JOB",
+    "1002=1, false, ASSOC_MAX_GRES_PER_JOB",
+    "1003=2, false, NONE",
+    "1003=1, true, NONE"
+  })
+  void linearCountsAllGpusOfAJobsNodes(String limit, boolean explicit, JobReason reason) {
+    limited.configure(config -> config.selectType("select/linear"));
+    addGpus(explicit ? GresFlag.EXPLICIT.bit() : 0);
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of(limit)));
+    JobId id = cluster.accepted(Fixture.batch().requiredNodes("n1"));
+    cluster.schedule();
+    assertEquals(reason, cluster.job(id).reason());
+    assertEquals(reason == JobReason.NONE, cluster.job(id).state() == JobState.RUNNING);
+  }
+
+  private void addGpus(long flags) {
     Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
     limited.configure(config -> config.parameters(List.of(Fixture.SLURMDBD, types)));
     redefine("n1", node -> node.gres("gpu:a100:2"));
@@ -715,15 +742,9 @@ class StartLimitsTest {
             .name("gpu")
             .type("a100")
             .count(2)
-            .flags(GresFlag.HAS_FILE.bit() | GresFlag.HAS_TYPE.bit())
+            .flags(GresFlag.HAS_FILE.bit() | GresFlag.HAS_TYPE.bit() | flags)
             .build();
     cluster.register(NodeName.of("n1"), told -> told.gres(List.of(gpus)));
-    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("1002=0")));
-    JobId any = cluster.accepted(Fixture.batch().tresPerNode("gres/gpu:1"));
-    JobId typed = cluster.accepted(Fixture.batch().tresPerNode("gres/gpu:a100:1"));
-    cluster.schedule();
-    assertEquals(JobState.RUNNING, cluster.job(any).state());
-    assertEquals(JobReason.ASSOC_MAX_GRES_PER_JOB, cluster.job(typed).reason());
   }
 
   private void redefine(String name, UnaryOperator<NodeDefinition.Builder> changes) {
