@@ -10,6 +10,9 @@ import java.util.stream.Collectors;
  * thread.
  */
 public final class Calls {
+  /** The lock of the tests that count. They share one counter, so they must take turns. */
+  static final String COUNTER = "baton.controller.growth.Calls";
+
   /** Of so many calls one is looked at, if it is asked where they come from. */
   private static final int SAMPLE = 997;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Events}.
  */
 @Tag("computing")
+@ResourceLock(Calls.COUNTER)
 final class EventGrowthTest {
   private static final int SMALL = 200;
   private static final int LARGE = 10 * SMALL;

@@ -11,6 +11,7 @@ import baton.protocol.type.JobId;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * cost a pass over the nodes at each job's end.
  */
 @Tag("computing")
+@ResourceLock(Calls.COUNTER)
 final class FragmentedPlanCostTest {
   private static final int NODES = 200;
   private static final int JOBS = 20;

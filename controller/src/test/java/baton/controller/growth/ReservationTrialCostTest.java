@@ -15,12 +15,14 @@ import java.lang.reflect.Method;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * What a reservation's trial job costs beside a release that has none. {@link EventGrowthTest}
  * allows these events any fixed number of passes over the nodes.
  */
 @Tag("computing")
+@ResourceLock(Calls.COUNTER)
 final class ReservationTrialCostTest {
   private static final int NODES = 1000;
   private static final int JOBS = 20;
