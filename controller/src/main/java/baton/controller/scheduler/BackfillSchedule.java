@@ -39,8 +39,14 @@ import java.util.stream.Stream;
  * is free now starts. Lives within one planning.
  */
 final class BackfillSchedule {
-  /** After so many moments without a place, it pays to add up what all nodes have left. */
+  /** After fewer moments without a place, it never pays to add up what all nodes have left. */
   private static final int FAILURES_BEFORE_TOTALS = 2;
+
+  /** A selection spends about as long on one node as those totals spend on so many. */
+  private static final int TOTALS_PER_EXAMINED_NODE = 30;
+
+  /** What a selection costs beside its nodes, counted in examined nodes. */
+  private static final int SELECTION_OVERHEAD = 10;
 
   /** After so many moments without a place, it pays to ask whether any moment can have one. */
   private static final int FAILURES_BEFORE_DOUBT = 16;
@@ -300,13 +306,14 @@ final class BackfillSchedule {
     Duration time = RequestShape.time(job, partition);
     Instant moment = from;
     int failures = 0;
-    UnaryOperator<Instant> totals = UnaryOperator.identity();
+    long examinedBefore = pool.examined();
+    UnaryOperator<Instant> totals = null;
     while (moment != null && !moment.isAfter(last)) {
       moment = pool.next(job, partition, moment, last, time, changes);
       if (moment == null) {
         break;
       }
-      Instant enough = totals.apply(moment);
+      Instant enough = totals == null ? moment : totals.apply(moment);
       if (!moment.equals(enough)) {
         moment = changes.ceiling(enough);
         continue;
@@ -327,7 +334,8 @@ final class BackfillSchedule {
             preferred(job, partition, place.allocation(), start, start.plus(time)),
             start);
       }
-      if (++failures == FAILURES_BEFORE_TOTALS) {
+      failures++;
+      if (totals == null && totalsPay(partition, failures, pool.examined() - examinedBefore)) {
         totals = pool.whenTotalsFit(job, partition, moment, time);
       }
       if (failures == FAILURES_BEFORE_DOUBT
@@ -338,6 +346,15 @@ final class BackfillSchedule {
       moment = changes.higher(moment);
     }
     return null;
+  }
+
+  /**
+   * True once a job's failed selections have cost as much as a pass over the partition. Where few
+   * nodes of a large cluster are free, the job mostly finds its place sooner.
+   */
+  private static boolean totalsPay(Partition partition, int failures, long examined) {
+    long spent = (examined + (long) failures * SELECTION_OVERHEAD) * TOTALS_PER_EXAMINED_NODE;
+    return failures >= FAILURES_BEFORE_TOTALS && spent >= partition.members().size();
   }
 
   /**

@@ -11,21 +11,21 @@ import baton.protocol.type.JobId;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Backfill's tables round a need down to a power of two. A job that fits only when rounded must not
- * cost a pass over the nodes at each job's end.
- */
+/** What backfill spends on the times at which a job does not fit. */
 @Tag("computing")
 @ResourceLock(Calls.COUNTER)
 final class FragmentedPlanCostTest {
   private static final int NODES = 200;
+  private static final int MANY_NODES = 2000;
   private static final int JOBS = 20;
   private static final int LONG_MINUTES = 600;
 
+  /** The tables round a need down to a power of two, so these jobs seem to fit at each end. */
   @ParameterizedTest
   @CsvSource({"3, 100", "1, 900"})
   void aRoundedNeedCostsAtMostAFewTimesAWholeNode(int cpus, int memoryMiB)
@@ -58,6 +58,37 @@ final class FragmentedPlanCostTest {
     assertEquals(
         Duration.ofMinutes(LONG_MINUTES),
         Duration.between(cluster.now(), cluster.job(last).expectedStart()));
+    return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+  }
+
+  /** A job of 13 CPUs fails with one, two and three free nodes. One that asks for four does not. */
+  @Test
+  void aFewFailuresOnFewNodesCostNoPassOverAll() throws ReflectiveOperationException {
+    Method scene =
+        new CountingLoader()
+            .loadClass(FragmentedPlanCostTest.class.getName())
+            .getDeclaredMethod("planningOnFewNodes", int.class);
+    scene.setAccessible(true);
+    long direct = Calls.of((Runnable) scene.invoke(null, 4));
+    long failing = Calls.of((Runnable) scene.invoke(null, 1));
+    assertTrue(failing - direct < 5 * MANY_NODES, failing + " calls against " + direct);
+  }
+
+  static Runnable planningOnFewNodes(int minNodes) {
+    Fixture cluster = Events.cluster(MANY_NODES);
+    cluster.configure(config -> config.schedulerType("sched/backfill"));
+    int others = MANY_NODES - 4;
+    cluster.accepted(
+        job(4, 100).minNodes(others).minCpus(4L * others).timeLimitMinutes(LONG_MINUTES));
+    for (int minutes = 10; minutes <= 40; minutes += 10) {
+      cluster.accepted(job(4, 100).timeLimitMinutes(minutes));
+    }
+    cluster.schedule();
+    JobId id =
+        cluster.accepted(Fixture.batch().minNodes(minNodes).minCpus(13).timeLimitMinutes(60));
+    cluster.schedule();
+    assertEquals(
+        Duration.ofMinutes(40), Duration.between(cluster.now(), cluster.job(id).expectedStart()));
     return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
   }
 

@@ -348,7 +348,13 @@ public final class NodePool {
     if (!nodes.exhaustive && isNow() && followsGang()) {
       nodes.gangRoom.removeFull(rest, this, need);
     }
+    nodes.examined += rest.cardinality();
     return rest;
+  }
+
+  /** How many nodes the selections of this planning have examined, repeats included. */
+  public long examined() {
+    return nodes.examined;
   }
 
   /** True if nobody has any part of a node in this span of time. */

@@ -109,6 +109,9 @@ final class PlannedNodes {
   /** Whether every node is examined for every job, without caches and the profile. */
   final boolean exhaustive;
 
+  /** See {@link NodePool#examined}. */
+  long examined;
+
   final Rules rules;
   final PlacementPolicy placement;
   final BlockClaims claims;
