@@ -4,6 +4,7 @@ import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeGres;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.TresKind;
@@ -78,7 +79,7 @@ final class LimitAudit {
     LimitAudit audit = new LimitAudit(state, now, job, List.of());
     Stream<Budget> ofTres =
         state.accounting().tres().stream()
-            .filter(kind -> audit.amount(job, kind) > 0)
+            .filter(kind -> audit.held(job, kind) > 0)
             .flatMap(audit::budgets);
     return Stream.concat(audit.wallBudgets(), ofTres)
             .anyMatch(budget -> !budget.name().equals("root") && budget.used() >= budget.limit())
@@ -92,7 +93,7 @@ final class LimitAudit {
         firstQos(of(kind, Qos::maxTresMinutesPerJob))
             .map(qos -> qos.maxTresMinutesPerJob().of(kind.id(), UNSET))
             .orElse(own().maxTresMinutesPerJob().of(kind.id(), UNSET));
-    return limit != UNSET && minutes * amount(job, kind) >= limit;
+    return limit != UNSET && minutes * held(job, kind) >= limit;
   }
 
   private void checkSubmissions() {
@@ -254,7 +255,22 @@ final class LimitAudit {
     return one -> limits.apply(one).of(kind.id(), UNSET);
   }
 
+  /** Under select/linear, the starting job counts for all GRES of the nodes that it has alone. */
   private long amount(Job one, TresKind kind) {
+    if (!one.id().equals(job.id())
+        || !kind.type().equals("gres")
+        || !"select/linear".equals(state.config().selectType())
+        || one.allocation().get(0).wholeNode() != 1) {
+      return held(one, kind);
+    }
+    return one.allocation().get(0).nodes().stream()
+        .flatMap(share -> state.nodes().require(share.node()).gres().stream())
+        .filter(gres -> gres.name().equals(kind.name()))
+        .mapToLong(NodeGres::count)
+        .sum();
+  }
+
+  private long held(Job one, TresKind kind) {
     return (long) JobTres.held(state, one).of(kind.id());
   }
 
