@@ -111,15 +111,9 @@ public final class ResourceProfile {
     return amount == all ? all : Long.highestOneBit(amount);
   }
 
-  /** Those of the nodes that have the exact need in all these slots. An outlook rounds it down. */
-  public BitSet withRoom(BitSet among, int from, int until, NodeDemand need) {
-    BitSet found = new BitSet();
-    for (int node = among.nextSetBit(0); node >= 0; node = among.nextSetBit(node + 1)) {
-      if (nodes[node].hasThroughout(from, until, need)) {
-        found.set(node);
-      }
-    }
-    return found;
+  /** True if the node has the exact need in all these slots. An outlook rounds it down. */
+  public boolean hasRoom(int node, int from, int until, NodeDemand need) {
+    return nodes[node].hasThroughout(from, until, need);
   }
 
   /**

@@ -113,8 +113,7 @@ final class StartSearch {
             earliest(availability.firstFree(slot, until, need.nodes()), moment, end))) {
       return moment;
     }
-    BitSet roomy = profile.withRoom(availability.free(slot, until), slot, until, need);
-    Instant free = earliest(roomy, moment, end);
+    Instant free = earliest(availability.free(slot, until), moment, end);
     Instant nextSlot = slots.begin(slot + 1);
     if (free != null) {
       return free.isAfter(nextSlot) ? nextSlot : free;
@@ -131,8 +130,13 @@ final class StartSearch {
   /** When enough of these nodes may be free, were no others to become so; null for never. */
   private Instant earliest(BitSet open, Instant from, Instant until) {
     List<Instant> later = new ArrayList<>();
+    int firstSlot = slots.at(from);
+    int endSlot = slots.from(until);
     int found = 0;
     for (int place = open.nextSetBit(0); place >= 0; place = open.nextSetBit(place + 1)) {
+      if (!profile.hasRoom(place, firstSlot, endSlot, need)) {
+        continue;
+      }
       Instant free = nodes.earliest(place, need, from, until, absent);
       if (!free.isAfter(from)) {
         found++;
