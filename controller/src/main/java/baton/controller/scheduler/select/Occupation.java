@@ -41,9 +41,11 @@ record Occupation(
   int rowsAddedTo(List<Occupation> others, int rows) {
     BitString cores = shares ? coresWithFreeRow(others, rows) : taken.cores();
     boolean mayBeClaim = !isSlot && !from.equals(Instant.MIN);
-    for (Occupation other : mayBeClaim ? others : List.<Occupation>of()) {
-      if (!(shares && other.shares) && other.concerns(from, from, until)) {
-        cores = cores.andNot(other.taken.cores());
+    if (mayBeClaim) {
+      for (Occupation other : others) {
+        if (!(shares && other.shares) && other.concerns(from, from, until)) {
+          cores = cores.andNot(other.taken.cores());
+        }
       }
     }
     return (shares ? 1 : rows) * cores.cardinality();
