@@ -3,6 +3,7 @@ package baton.controller.growth;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.util.Set;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -25,6 +26,15 @@ final class CountingLoader extends ClassLoader {
 
   CountingLoader() {
     super(CountingLoader.class.getClassLoader());
+  }
+
+  /** A static method of a test, in a new copy of its class whose calls are counted. */
+  static Method countedMethod(Class<?> test, String name, Class<?>... parameters)
+      throws ReflectiveOperationException {
+    Method method =
+        new CountingLoader().loadClass(test.getName()).getDeclaredMethod(name, parameters);
+    method.setAccessible(true);
+    return method;
   }
 
   @Override

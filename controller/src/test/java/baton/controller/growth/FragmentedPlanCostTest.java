@@ -31,10 +31,8 @@ final class FragmentedPlanCostTest {
   void aRoundedNeedCostsAtMostAFewTimesAWholeNode(int cpus, int memoryMiB)
       throws ReflectiveOperationException {
     Method scene =
-        new CountingLoader()
-            .loadClass(FragmentedPlanCostTest.class.getName())
-            .getDeclaredMethod("planning", int.class, int.class);
-    scene.setAccessible(true);
+        CountingLoader.countedMethod(
+            FragmentedPlanCostTest.class, "planning", int.class, int.class);
     long whole = Calls.of((Runnable) scene.invoke(null, 4, 100));
     long rounded = Calls.of((Runnable) scene.invoke(null, cpus, memoryMiB));
     assertTrue(rounded < 4 * whole, rounded + " calls against " + whole);
@@ -65,10 +63,7 @@ final class FragmentedPlanCostTest {
   @Test
   void aFewFailuresOnFewNodesCostNoPassOverAll() throws ReflectiveOperationException {
     Method scene =
-        new CountingLoader()
-            .loadClass(FragmentedPlanCostTest.class.getName())
-            .getDeclaredMethod("planningOnFewNodes", int.class);
-    scene.setAccessible(true);
+        CountingLoader.countedMethod(FragmentedPlanCostTest.class, "planningOnFewNodes", int.class);
     long direct = Calls.of((Runnable) scene.invoke(null, 4));
     long failing = Calls.of((Runnable) scene.invoke(null, 1));
     assertTrue(failing - direct < 5 * MANY_NODES, failing + " calls against " + direct);

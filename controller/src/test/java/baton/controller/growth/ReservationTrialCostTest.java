@@ -40,10 +40,7 @@ final class ReservationTrialCostTest {
   private static void assertCostsAtMost(int times, String scene, String plainRelease)
       throws ReflectiveOperationException {
     Method method =
-        new CountingLoader()
-            .loadClass(ReservationTrialCostTest.class.getName())
-            .getDeclaredMethod(scene, String.class);
-    method.setAccessible(true);
+        CountingLoader.countedMethod(ReservationTrialCostTest.class, scene, String.class);
     long plain = Calls.of((Runnable) method.invoke(null, plainRelease));
     long tried = Calls.of((Runnable) method.invoke(null, "24.11"));
     assertTrue(tried < times * plain, tried + " calls against " + plain);
