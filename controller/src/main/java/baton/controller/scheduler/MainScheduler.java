@@ -515,10 +515,16 @@ final class MainScheduler {
       return;
     }
     Stage stage = enter(entry);
+    boolean selects =
+        stage == Stage.SELECTION
+            && (limit != JobReason.LICENSES
+                || Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(config)));
+    if (selects && partitionFilter.isHeldDespiteLimits(entry)) {
+      showImpossible(entry);
+      return;
+    }
     stayInLine(entry, limit, waiting.showUnconfirmed(entry, stage, limit));
-    if (stage == Stage.SELECTION
-        && (limit != JobReason.LICENSES
-            || Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(config)))) {
+    if (selects) {
       keepNamedNodes(entry);
     }
   }

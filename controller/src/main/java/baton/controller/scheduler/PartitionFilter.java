@@ -8,6 +8,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.limit.StartLimits;
@@ -224,6 +225,20 @@ final class PartitionFilter {
         && (alone || verdict.nowhere())
         && !(found == JobReason.NODE_NOT_AVAILABLE
             && feasibility.awaitsNamedNode(entry.job(), entry.partition(), now));
+  }
+
+  /**
+   * True if no node suits the job, or it names one that does not. slurmctld holds it before it
+   * counts TRES and licenses. Another partition or a reservation spares it.
+   */
+  boolean isHeldDespiteLimits(JobQueue.Entry entry) {
+    Job job = entry.job();
+    return !entry.prefers()
+        && job.request().partitions().size() == 1
+        && job.request().reservation() == null
+        && neverFits(job, entry.partition())
+        && (suitsNoNode(job, entry.partition())
+            || NodeTrial.namesWrongNode(snapshot, job.request(), entry.partition()));
   }
 
   /** True if the nodes that match its --extra could not run the job, even if they were idle. */

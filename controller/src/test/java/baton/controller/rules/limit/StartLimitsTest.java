@@ -12,11 +12,13 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.Caller;
 import baton.controller.command.JobChanges;
+import baton.controller.command.PartitionChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.command.TopJobs;
 import baton.controller.command.UpdateJob;
+import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.Association;
 import baton.controller.model.CountedFor;
@@ -894,6 +896,47 @@ class StartLimitsTest {
     limited.qos(one -> one.maxWallMinutesPerJob(20));
     cluster.schedule();
     assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(job).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000000, 2, BAD_CONSTRAINTS", "0, 6, QOS_MAX_CPU_PER_JOB"})
+  void aLimitOnTresSparesAnUnfitJobOnlyIfSomeNodeSuitsIt(long diskMiB, int tasks, JobReason shown) {
+    limited.qos(one -> one.maxTresPerJob(ONE));
+    JobId job = cluster.accepted(Fixture.batch().maxNodes(1).taskCount(2).minCpus(2));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_CPU_PER_JOB, cluster.job(job).reason());
+    update(Fixture.ROOT, job, JobChanges.builder().minTmpDiskMiB(diskMiB).taskCount(tasks));
+    assertEquals(tasks, cluster.job(job).request().taskCount());
+    cluster.schedule();
+    assertEquals(shown, cluster.job(job).reason());
+    assertEquals(shown == JobReason.BAD_CONSTRAINTS, cluster.job(job).priority() == 0);
+  }
+
+  @Test
+  void aLimitOnTresDoesNotSpareAJobThatNamesAWrongNode() {
+    limited.qos(one -> one.maxTresPerJob(ONE));
+    JobId job = cluster.accepted(Fixture.batch().minCpus(2).requiredNodes("n2"));
+    cluster.apply(
+        UpdatePartition.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .changes(
+                PartitionChanges.builder().name(cluster.job(job).partition()).nodes("n1").build())
+            .build());
+    cluster.schedule();
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(job).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, LICENSES", "24.11, BAD_CONSTRAINTS"})
+  void licensesSpareAJobThatNoNodeSuitsOnlyInOldReleases(String release, JobReason shown) {
+    cluster.configure(config -> config.release(release));
+    cluster.accepted(Fixture.batch().licenses("a:9"));
+    JobId job = cluster.accepted(Fixture.batch().licenses("a"));
+    cluster.schedule();
+    update(Fixture.ROOT, job, JobChanges.builder().minTmpDiskMiB(1_000_000));
+    cluster.schedule();
+    assertEquals(shown, cluster.job(job).reason());
   }
 
   @Test
