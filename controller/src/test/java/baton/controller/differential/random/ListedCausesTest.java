@@ -1376,6 +1376,53 @@ final class ListedCausesTest {
     assertFalse(reason.passAfter(steps.formatted("--time=10")));
   }
 
+  @Test
+  void onlyTooFewTasksExcuseARefusedGpuJob() throws IOException {
+    String refused =
+        "stderr: sbatch: error: Batch job submission failed: Requested node configuration is not"
+            + " available;exit code 1";
+    String accepted = "Submitted batch job {a};exit code 0";
+    Results refusal = new Results("26.05", refused, accepted);
+    String steps = "a = bob sbatch --ntasks=%d --ntasks-per-node=%d --gres=gpu:1 x";
+    assertTrue(refusal.passAfter(steps.formatted(1, 2)));
+    assertTrue(refusal.passAfter(steps.formatted(3, 5)));
+    assertFalse(refusal.passAfter(steps.formatted(2, 2)));
+    assertFalse(refusal.passAfter(steps.formatted(4, 4)));
+    assertFalse(refusal.passAfter(steps.formatted(3, 2)));
+    assertFalse(new Results("24.11", refused, accepted).passAfter(steps.formatted(3, 5)));
+  }
+
+  @Test
+  void onlyAReservedComponentExcusesAnAllocationThatOvertakesIt() throws IOException {
+    Results start =
+        new Results(
+            "26.05",
+            "salloc: error: Unable to allocate resources: Immediate execution impossible,"
+                + " insufficient priority;exit code 1",
+            "salloc: Granted job allocation {b};salloc: Nodes n1 are ready for job;exit code 0");
+    String steps =
+        "root scontrol create ReservationName=one Nodes=ALL;a = bob sbatch -n1 : -n1 x;"
+            + "b = bob salloc --no-shell --immediate";
+    String queue = "JOBID|STATE|NODELIST|REASON;{a}+0|PENDING||";
+    assertTrue(start.passAfter(steps, queue + "ReqNodeNotAvail, Reserved for maintenance"));
+    assertFalse(start.passAfter(steps, queue + "Resources"));
+  }
+
+  @Test
+  void anUpdateExcusesOnlyTheOrderOfAPendingJobsPartitions() throws IOException {
+    String record = "JobID|State|Partition;{a}|PENDING|";
+    String written = record + "main,long,short";
+    String steps =
+        "conf PartitionName=short PriorityTier=5;a = bob sbatch x;"
+            + "root scontrol update JobId={a} %s;root sacct";
+    Results sorted = new Results("26.05", written, record + "short,long,main");
+    assertTrue(sorted.passAfter(steps.formatted("Comment=x")));
+    assertFalse(sorted.passAfter(steps.formatted("TimeLimit=20")));
+    assertFalse(
+        new Results("26.05", written, record + "short,long,extra")
+            .passAfter(steps.formatted("Comment=x")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
