@@ -309,7 +309,11 @@ final class BackfillSchedule {
     long examinedBefore = pool.examined();
     UnaryOperator<Instant> totals = null;
     while (moment != null && !moment.isAfter(last)) {
-      moment = pool.next(job, partition, moment, last, time, changes);
+      // like the totals, the search by features costs a pass over the nodes
+      moment =
+          totals == null
+              ? pool.next(job, partition, moment, last, time, changes)
+              : pool.nextWithFeatures(job, partition, moment, last, time, changes);
       if (moment == null) {
         break;
       }

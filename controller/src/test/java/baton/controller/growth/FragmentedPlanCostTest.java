@@ -5,16 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What backfill spends on the times at which a job does not fit. */
 @Tag("computing")
@@ -72,6 +76,54 @@ final class FragmentedPlanCostTest {
   static Runnable planningOnFewNodes(int minNodes) {
     Fixture cluster = Events.cluster(MANY_NODES);
     cluster.configure(config -> config.schedulerType("sched/backfill"));
+    fillAllButFourForLong(cluster);
+    JobId id =
+        cluster.accepted(Fixture.batch().minNodes(minNodes).minCpus(13).timeLimitMinutes(60));
+    cluster.schedule();
+    assertEquals(
+        Duration.ofMinutes(40), Duration.between(cluster.now(), cluster.job(id).expectedStart()));
+    return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+  }
+
+  /** Each job asks for other memory, so no two share a search. None has a failed selection. */
+  @ParameterizedTest
+  @ValueSource(strings = {"[a|b]", "b*1"})
+  void featuresCostNoPassOverAllNodes(String features) throws ReflectiveOperationException {
+    long perJob = callsPerJob(features);
+    long plain = callsPerJob("b");
+    assertTrue(perJob - plain < MANY_NODES, perJob + " calls against " + plain);
+  }
+
+  private static long callsPerJob(String features) throws ReflectiveOperationException {
+    Method scene =
+        CountingLoader.countedMethod(
+            FragmentedPlanCostTest.class, "planningOnTheLastNodes", String.class, int.class);
+    long few = Calls.of((Runnable) scene.invoke(null, features, JOBS));
+    long more = Calls.of((Runnable) scene.invoke(null, features, 2 * JOBS));
+    return (more - few) / JOBS;
+  }
+
+  /** Half of the nodes have a, and half have b. Only the last four become free soon. */
+  static Runnable planningOnTheLastNodes(String features, int jobs) {
+    Fixture cluster = Events.cluster(MANY_NODES);
+    List<NodeDefinition> nodes = new ArrayList<>();
+    for (NodeDefinition node : cluster.state().config().nodes()) {
+      nodes.add(node.toBuilder().features(nodes.size() < MANY_NODES / 2 ? "a" : "b").build());
+    }
+    cluster.configure(config -> config.schedulerType("sched/backfill").nodes(nodes));
+    fillAllButFourForLong(cluster);
+    JobId last = null;
+    for (int i = 0; i < jobs; i++) {
+      last = cluster.accepted(job(4, 130 + i).features(features).timeLimitMinutes(10 + i));
+    }
+    cluster.schedule();
+    Duration wait = Duration.between(cluster.now(), cluster.job(last).expectedStart());
+    assertTrue(wait.toMinutes() < LONG_MINUTES, wait.toString());
+    return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+  }
+
+  /** The four become free after 10, 20, 30 and 40 minutes. */
+  private static void fillAllButFourForLong(Fixture cluster) {
     int others = MANY_NODES - 4;
     cluster.accepted(
         job(4, 100).minNodes(others).minCpus(4L * others).timeLimitMinutes(LONG_MINUTES));
@@ -79,12 +131,6 @@ final class FragmentedPlanCostTest {
       cluster.accepted(job(4, 100).timeLimitMinutes(minutes));
     }
     cluster.schedule();
-    JobId id =
-        cluster.accepted(Fixture.batch().minNodes(minNodes).minCpus(13).timeLimitMinutes(60));
-    cluster.schedule();
-    assertEquals(
-        Duration.ofMinutes(40), Duration.between(cluster.now(), cluster.job(id).expectedStart()));
-    return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
   }
 
   private static JobRequest.Builder job(int cpus, int memoryMiB) {

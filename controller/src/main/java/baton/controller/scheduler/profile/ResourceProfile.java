@@ -30,6 +30,7 @@ public final class ResourceProfile {
 
   private final LruCache<Key, AvailabilitySearch> outlooks = new LruCache<>(MAX_SEARCHES);
   private final LruCache<GroupKey, GroupSearch> groupSearches = new LruCache<>(MAX_SEARCHES);
+  private final LruCache<Grouping, List<int[]>> groupings = new LruCache<>(MAX_SEARCHES);
 
   /** Nodes among which some jobs may choose; each is another one, whatever nodes it has. */
   public static final class Region {
@@ -46,7 +47,9 @@ public final class ResourceProfile {
 
   private record Key(Region region, List<NodeDemand> resources) {}
 
-  private record GroupKey(String grouping, Region region, NodeDemand need, long totalCores) {}
+  private record Grouping(String name, Region region, int nodes) {}
+
+  private record GroupKey(Grouping grouping, NodeDemand need, long totalCores) {}
 
   public ResourceProfile(Slots slots, int nodeCount) {
     this.slots = slots;
@@ -128,10 +131,17 @@ public final class ResourceProfile {
       Region region,
       NodeDemand need,
       long totalCores) {
+    Grouping key = new Grouping(grouping, region, need.nodes());
     return groupSearches.get(
-        new GroupKey(grouping, region, need, totalCores),
+        new GroupKey(key, need, totalCores),
         () ->
-            new GroupSearch(nodes, slots.count(), region.nodes(), need, totalCores, groups.get()));
+            new GroupSearch(
+                nodes,
+                slots.count(),
+                region.nodes(),
+                need,
+                totalCores,
+                groupings.get(key, groups)));
   }
 
   /** When each of these nodes may have what is needed. */

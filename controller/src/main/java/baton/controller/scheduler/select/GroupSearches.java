@@ -26,6 +26,13 @@ import java.util.stream.IntStream;
 
 /** Lets backfill skip the times at which enough nodes are free, but not the right ones. */
 final class GroupSearches {
+  /** Which groups a search knows. */
+  enum Scope {
+    NONE,
+    LOCATIONS,
+    LOCATIONS_AND_FEATURES
+  }
+
   private GroupSearches() {}
 
   /** The searches that must all succeed; none if the job's nodes may lie anywhere. */
@@ -34,14 +41,17 @@ final class GroupSearches {
       ResourceProfile profile,
       JobRequest request,
       Partition partition,
-      NodeDemand need) {
+      NodeDemand need,
+      Scope scope) {
     List<GroupSearch> searches = new ArrayList<>();
-    GroupSearch located = byLocation(nodes, profile, request, partition, need);
+    GroupSearch located =
+        scope == Scope.NONE ? null : byLocation(nodes, profile, request, partition, need);
     if (located != null) {
       searches.add(located);
     }
     // named nodes need not have the features, and a reboot may change them
-    if (request.features() != null
+    if (scope == Scope.LOCATIONS_AND_FEATURES
+        && request.features() != null
         && request.requiredNodes() == null
         && nodes.snapshot().config().featureHelpers() == null) {
       searches.addAll(byFeatures(nodes, profile, request, partition, need));

@@ -31,6 +31,7 @@ import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.Slots;
 import baton.controller.scheduler.profile.TotalDemand;
+import baton.controller.scheduler.select.GroupSearches.Scope;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -423,7 +424,18 @@ public final class NodePool {
       Instant last,
       Duration time,
       NavigableSet<Instant> changes) {
-    return search(job, partition, first, last, time, changes, true);
+    return search(job, partition, first, last, time, changes, Scope.LOCATIONS);
+  }
+
+  /** The same, if the job's features must have enough nodes too. It may cost a pass over them. */
+  public Instant nextWithFeatures(
+      Job job,
+      Partition partition,
+      Instant first,
+      Instant last,
+      Duration time,
+      NavigableSet<Instant> changes) {
+    return search(job, partition, first, last, time, changes, Scope.LOCATIONS_AND_FEATURES);
   }
 
   /** The same by amounts alone, for a job that stands for several which may lie apart. */
@@ -434,7 +446,7 @@ public final class NodePool {
       Instant last,
       Duration time,
       NavigableSet<Instant> changes) {
-    return search(job, partition, first, last, time, changes, false);
+    return search(job, partition, first, last, time, changes, Scope.NONE);
   }
 
   /** A job's request with a partition's defaults, and its generic resources, read once. */
@@ -456,7 +468,7 @@ public final class NodePool {
       Instant last,
       Duration time,
       NavigableSet<Instant> changes,
-      boolean inGroups) {
+      Scope scope) {
     // the profile does not know which cores gang scheduling lets a job overlap now
     if (nodes.exhaustive || (first.equals(nodes.now()) && Gang.isOn(nodes.snapshot()))) {
       return first.isAfter(last) ? null : first;
@@ -471,7 +483,7 @@ public final class NodePool {
         new StartSearch.Demand(
             need,
             NodeDemands.forTotal(nodes, request, gres, wanted.allowed(), need),
-            () -> inGroups ? GroupSearches.of(nodes, ahead, request, partition, need) : List.of(),
+            () -> GroupSearches.of(nodes, ahead, request, partition, need, scope),
             time);
     Instant latest = last.isAfter(bounds.lastStart()) ? bounds.lastStart() : last;
     return new StartSearch(nodes, absent, ahead, bounds.region(), demand)
