@@ -112,6 +112,10 @@ final class GresFit {
     // each GPU of a whole node brings its CPUs and memory; before format 5 only those asked for did
     boolean whole =
         format.atLeast(Format.V5) && NodeCapacity.areWholeNodes(config, request, partition);
+    if (system != null && !whole) {
+      NodeCapacity left = unrestricted.withCores(BitString.of(idle.cores().size(), cores));
+      cores = CpuFit.forDevices(left, request).free().cores().toBitSet();
+    }
     if (offer == null || !offer.limit(request, usable, memoryMiB, cores, whole)) {
       return 0;
     }
