@@ -18,13 +18,14 @@ public final class ClusterClock {
   /** A time that was ahead of the clock, and when that was noticed. */
   private record Slew(Instant from, long sinceNanos) {
     Instant at(long nanos) {
-      return from.plusNanos((nanos - sinceNanos) / 2).truncatedTo(ChronoUnit.SECONDS);
+      long passed = nanos - sinceNanos;
+      return from.plusNanos(passed > 0 ? passed / 2 : passed).truncatedTo(ChronoUnit.SECONDS);
     }
   }
 
   private final TimeSource source;
 
-  /** Null while the time follows the clock. */
+  /** The last slew, or null. It is kept after its end, for {@link #timeBefore}. */
   private volatile Slew slew;
 
   public ClusterClock(TimeSource source) {
@@ -44,8 +45,6 @@ public final class ClusterClock {
       Instant slewed = current.at(source.monotonicNanos());
       if (slewed.isAfter(now)) {
         now = slewed;
-      } else {
-        slew = null;
       }
     }
     Instant last = state.facts().now();
@@ -56,6 +55,20 @@ public final class ClusterClock {
       slew = new Slew(last, source.monotonicNanos());
     }
     return last;
+  }
+
+  /** Returns what the cluster's time was so long before {@code now}, a time for a command. */
+  public Instant timeBefore(Instant now, Duration ago) {
+    Instant steady = now.minus(ago);
+    Slew last = slew;
+    if (last == null) {
+      return steady;
+    }
+    Instant slewed = last.at(source.monotonicNanos() - ago.toNanos());
+    if (slewed.isAfter(now)) {
+      return now;
+    }
+    return slewed.isAfter(steady) ? slewed : steady;
   }
 
   /** Returns how far the cluster's time is ahead of the clock, in whole seconds. */

@@ -417,7 +417,10 @@ public final class Controller implements AutoCloseable {
       throws IOException {
     HandlerTable.Builder table = HandlerTable.builder();
     new SlurmdHandlers(
-            log, () -> configuration.conf().messageTimeout(), configuration::nodeLineReader)
+            log,
+            log.clock(),
+            () -> configuration.conf().messageTimeout(),
+            configuration::nodeLineReader)
         .register(table);
     ClientCommands commands =
         new ClientCommands(replicator, log, () -> configuration.conf().messageTimeout());

@@ -11,6 +11,7 @@ import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
 import baton.controller.conf.NodeLineReader;
+import baton.controller.dispatch.TwoClocks;
 import baton.controller.dispatch.credential.AddressCredentials;
 import baton.controller.dispatch.credential.PromptIdentities;
 import baton.controller.dispatch.credential.StepCredentials;
@@ -83,6 +84,8 @@ final class RpcFixture implements ClusterLog {
 
   private static final long WITHIN_SECONDS = 60;
 
+  private final TwoClocks machine = new TwoClocks();
+  private final ClusterClock clock = new ClusterClock(machine);
   private final HandlerTable table;
   private final StatisticsHandlers statistics;
   private ClusterState state = ClusterState.empty();
@@ -133,7 +136,8 @@ final class RpcFixture implements ClusterLog {
       apply(NodeRegistered.builder().time(START).registration(said).build());
     }
     HandlerTable.Builder builder = HandlerTable.builder();
-    new SlurmdHandlers(this, () -> Duration.ZERO, () -> Fixture.NODE_LINES).register(builder);
+    new SlurmdHandlers(this, clock, () -> Duration.ZERO, () -> Fixture.NODE_LINES)
+        .register(builder);
     Quarantine quarantine = new Quarantine(new NoFaults(), System::nanoTime);
     RpcContext context =
         new RpcContext(
@@ -298,6 +302,12 @@ final class RpcFixture implements ClusterLog {
   @Override
   public Instant now() {
     return now;
+  }
+
+  /** Lets real time pass. If the state is ahead of the clock, the cluster's time slews. */
+  void passOnTheClock(Duration time) {
+    machine.pass(time);
+    now = clock.timeAfter(state);
   }
 
   void advance(Duration time) {

@@ -101,7 +101,8 @@ final class ControllerLife
     this.agents = new Agents(this, world.plant().log(this), followers::add);
     agents.start();
     HandlerTable.Builder table = HandlerTable.builder();
-    new SlurmdHandlers(this, () -> PATIENCE, () -> Fixture.NODE_LINES).register(table);
+    new SlurmdHandlers(this, clusterClock, () -> PATIENCE, () -> Fixture.NODE_LINES)
+        .register(table);
     this.handlers = table.build(this::pass, quarantine);
     this.starting = false;
     feed(() -> followers.forEach(follower -> follower.loaded(published)));

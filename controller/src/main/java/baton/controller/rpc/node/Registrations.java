@@ -53,9 +53,9 @@ final class Registrations {
   /**
    * What a slurmd said.
    *
-   * @param now from which its uptime counts back
+   * @param boot when the node booted, as computed from its uptime
    */
-  static NodeRegistration of(NodeRegistrationStatus said, Release release, Instant now) {
+  static NodeRegistration of(NodeRegistrationStatus said, Release release, Instant boot) {
     List<RunningStep> steps = new ArrayList<>();
     for (StepId step : said.steps()) {
       if (step.jobId().value() >= FIRST_WITHOUT_ALLOCATION) {
@@ -84,7 +84,7 @@ final class Registrations {
         .tmpDiskMiB(said.tmpDiskMib())
         .cpuLoad(said.cpuLoad())
         .freeMemoryMiB(said.freeMemoryMib())
-        .bootTime(now.minusSeconds(said.uptimeSeconds()))
+        .bootTime(boot)
         .slurmdStartTime(WireTimes.instant(said.slurmdStartTime()))
         .status(said.status())
         .featuresAvailable(said.featuresAvailable())

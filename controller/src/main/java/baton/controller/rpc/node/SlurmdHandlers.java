@@ -12,6 +12,7 @@ import baton.controller.command.PrologCompleted;
 import baton.controller.command.RelayStepRecord;
 import baton.controller.command.StepCompleted;
 import baton.controller.conf.NodeLineReader;
+import baton.controller.journal.ClusterClock;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.Format;
 import baton.controller.model.Node;
@@ -29,6 +30,7 @@ import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.accounting.StepUsages;
 import baton.controller.rules.job.LateLaunch;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.CompleteBatchScript;
 import baton.protocol.message.CompleteProlog;
@@ -70,6 +72,7 @@ public final class SlurmdHandlers {
   private static final int DYNAMIC_NORMAL = 2;
 
   private final ClusterLog log;
+  private final ClusterClock clock;
   private final Supplier<NodeLineReader> nodeLines;
   private final Supplier<Duration> patience;
   private final GatheredReports<CommitOutcome<Reply>> prologs =
@@ -81,9 +84,13 @@ public final class SlurmdHandlers {
    * @param patience how long what a node says may wait for a leader
    */
   public SlurmdHandlers(
-      ClusterLog log, Supplier<Duration> patience, Supplier<NodeLineReader> nodeLines) {
+      ClusterLog log,
+      ClusterClock clock,
+      Supplier<Duration> patience,
+      Supplier<NodeLineReader> nodeLines) {
     this.nodeLines = nodeLines;
     this.log = log;
+    this.clock = clock;
     this.patience = patience;
   }
 
@@ -138,7 +145,7 @@ public final class SlurmdHandlers {
     NodeRegistered command =
         NodeRegistered.builder()
             .time(now)
-            .registration(Registrations.of(said, request.release(), now))
+            .registration(Registrations.of(said, request.release(), bootTime(said, now)))
             .address(request.peer().getAddress().getHostAddress())
             .topology(Registrations.topology(said))
             .description(Registrations.description(said))
@@ -162,6 +169,18 @@ public final class SlurmdHandlers {
         });
   }
 
+  /**
+   * An expected boot is compared with its order, so it needs the cluster's time, which may have run
+   * at half speed since. For any other boot, BootTimes must get the uptime back by subtraction.
+   */
+  private Instant bootTime(NodeRegistrationStatus said, Instant now) {
+    Duration uptime = Duration.ofSeconds(said.uptimeSeconds());
+    Optional<Node> node = log.state().nodes().get(NodeName.of(said.nodeName()));
+    return node.filter(NodeLifecycle::isBootExpected).isPresent()
+        ? clock.timeBefore(now, uptime)
+        : now.minus(uptime);
+  }
+
   /** Returns null if the line of slurmd -Z does not define exactly its own node. */
   private NodeDefinition dynamicNode(NodeRegistrationStatus said) {
     List<NodeDefinition> nodes = nodeLines.get().read(said.dynamicConfig());
@@ -179,7 +198,7 @@ public final class SlurmdHandlers {
     ClaimFutureNode command =
         ClaimFutureNode.builder()
             .time(log.now())
-            .registration(Registrations.of(said, request.release(), log.now()))
+            .registration(Registrations.of(said, request.release(), bootTime(said, log.now())))
             .address(request.peer().getAddress().getHostAddress())
             .feature(said.dynamicFeature())
             .description(Registrations.description(said))

@@ -6,6 +6,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.OptionalInt;
@@ -16,6 +17,9 @@ import java.util.Set;
  * mean for the work that it may get.
  */
 public final class NodeLifecycle {
+  /** How far two controllers may disagree on a boot, as each computes it from the node's uptime. */
+  public static final Duration BOOT_DRIFT = Duration.ofSeconds(15);
+
   private static final long NO_NEW_WORK =
       NodeFlag.DRAIN.bit()
           | NodeFlag.FAIL.bit()
@@ -104,6 +108,11 @@ public final class NodeLifecycle {
   /** True if nothing runs there that could be ended: a job may have got it before it is up. */
   public static boolean isOff(Node node) {
     return hasAny(node, NodeFlag.POWERED_DOWN, NodeFlag.POWERING_UP);
+  }
+
+  /** Whether the node is off or has been told to reboot. */
+  public static boolean isBootExpected(Node node) {
+    return isOff(node) || has(node, NodeFlag.REBOOT_ISSUED);
   }
 
   /** The protocol version that its slurmd spoke last; empty if nobody has heard it yet. */
