@@ -9,13 +9,13 @@ import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.setting.Settings;
 import baton.controller.rules.topology.Topologies;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -41,9 +41,6 @@ final class NodeFacts {
 
   /** Where such a node is slurmctld takes from node_state, and of all others from slurm.conf. */
   private static final long SAVES_ITS_ADDRESS = KIND | NodeFlag.DYNAMIC_FUTURE.bit();
-
-  /** How much later than Baton a starting slurmctld may compute a node's boot. */
-  private static final Duration BOOT_DRIFT = Duration.ofSeconds(15);
 
   private static final FactTable<SavedNode, SavedNode.Builder, Node, Node.Builder> TABLE =
       new FactTable<SavedNode, SavedNode.Builder, Node, Node.Builder>()
@@ -279,9 +276,7 @@ final class NodeFacts {
       saved.nodeState(saved.nodeState() | NodeFlag.NO_RESPOND.bit());
     }
     now.registration().forEach(told -> saved.protocolVersion(told.protocolVersion()));
-    if (use.held()) {
-      now.registration().forEach(told -> hearAfterBoot(told, saved));
-    }
+    now.registration().forEach(told -> hearAfterBoot(told, saved));
     long base = saved.nodeState() & NodeFlag.BASE_STATE;
     boolean held = base == NodeState.ALLOCATED.value() || base == NodeState.MIXED.value();
     if (now.baseState() == NodeState.IDLE && held != use.held()) {
@@ -296,12 +291,12 @@ final class NodeFacts {
   }
 
   /**
-   * slurmctld ends a node's jobs if its boot seems later than its last answer. Baton counts no
-   * launch as an answer, so the last one may be from the second in which {@code slurmd -b} started.
+   * slurmctld sets a node down if its boot seems later than its last answer. Baton counts no launch
+   * as an answer, so the last one may be from the second in which {@code slurmd -b} started.
    */
   private static void hearAfterBoot(NodeRegistration told, SavedNode.Builder saved) {
     if (told.bootTime() != null) {
-      long safe = Conversion.TIME.write(told.bootTime().plus(BOOT_DRIFT));
+      long safe = Conversion.TIME.write(told.bootTime().plus(NodeLifecycle.BOOT_DRIFT));
       saved.lastResponse(Math.max(saved.lastResponse(), safe));
     }
   }

@@ -159,10 +159,10 @@ class DynamicNodesTest {
         nodes.get(nodes.size() - 1).nodeState());
   }
 
-  /** slurmctld ends the jobs of a node whose boot it computes to be after its last answer. */
+  /** slurmctld sets a node down if it computes its boot to be after its last answer. */
   @ParameterizedTest
-  @CsvSource({"true, 0, 15", "true, 100, 100", "false, 0, 0"})
-  void aBusyNodeIsHandedBackAsHeardWellAfterItsBoot(boolean busy, long heard, long saved) {
+  @CsvSource({"true, 0, 15", "true, 100, 100", "false, 0, 15"})
+  void aNodeIsHandedBackAsHeardWellAfterItsBoot(boolean busy, long heard, long saved) {
     SavedNode was = dynamic("d1");
     Node node = NodeFacts.take(was, cluster().config());
     NodeRegistration said = NodeRegistration.builder().node(node.name()).bootTime(NOW).build();

@@ -155,7 +155,7 @@ public enum NodeRule implements FormatRule {
   /** A late registration, or one whose uptime is rounded down, does not count as a reboot. */
   ONLY_REBOOTS_ADVANCE_BOOT_TIMES(Format.V5),
 
-  /** A slurmd does not count as newer than a launch because its node's clock is ahead. */
+  /** The start of a slurmd is compared with a launch on the cluster's clock, not on the node's. */
   FAST_CLOCKS_RESTART_NO_SLURMD(Format.V5),
 
   /** A node remembers the address that it registered from. */

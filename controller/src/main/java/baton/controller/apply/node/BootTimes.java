@@ -9,7 +9,6 @@ import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
-import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -33,30 +32,37 @@ final class BootTimes {
   static NodeRegistered corrected(Change change, NodeRegistered command) {
     NodeRegistration said = command.registration();
     Node node = change.node(said.node());
+    // An expected boot may set the node's clock back, or be feigned by the same slurmd.
     if (node == null
-        || isBootExpected(node)
-        || !change.follows(NodeRule.ONLY_REBOOTS_ADVANCE_BOOT_TIMES)) {
+        || said.bootTime() == null
+        || NodeLifecycle.isBootExpected(node)
+        || !change.follows(NodeRule.ONLY_REBOOTS_ADVANCE_BOOT_TIMES)
+        || !isSameBoot(change, node, command)) {
       return command;
     }
+    Instant boot = earlier(said.bootTime(), node.lastResponse());
     for (NodeRegistration last : node.registration()) {
-      if (ReportedWork.isAfter(said.bootTime(), last.bootTime())
-          && (isSameSlurmd(said, last) || wasUpAt(last.madeAt(), said, command.time()))) {
-        return bootedAt(last.bootTime(), command);
-      }
+      boot = earlier(boot, last.bootTime());
     }
-    // after a takeover, the last registration is missing or out of date
-    if (node.registrationOwed()
-        && ReportedWork.isAfter(said.bootTime(), node.lastResponse())
-        && runsOlderJob(change, said)) {
-      return bootedAt(node.lastResponse(), command);
-    }
-    return command;
+    return command.toBuilder().registration(said.toBuilder().bootTime(boot).build()).build();
   }
 
-  private static NodeRegistered bootedAt(Instant boot, NodeRegistered command) {
-    return command.toBuilder()
-        .registration(command.registration().toBuilder().bootTime(boot).build())
-        .build();
+  private static Instant earlier(Instant time, Instant other) {
+    return ReportedWork.isAfter(time, other) ? other : time;
+  }
+
+  private static boolean isSameBoot(Change change, Node node, NodeRegistered command) {
+    NodeRegistration said = command.registration();
+    if (!node.registration().isEmpty()) {
+      NodeRegistration last = node.registration().get(0);
+      return isSameSlurmd(said, last) || wasUpAt(last.madeAt(), said, command.time());
+    }
+    // After a takeover, only the last answer is known, and only by slurmctld's clock.
+    Instant heard = node.lastResponse();
+    return heard != null
+        && (!said.bootTime().isAfter(heard.plus(NodeLifecycle.BOOT_DRIFT))
+            || wasUpAt(heard, said, command.time())
+            || runsOlderJob(change, said));
   }
 
   private static boolean runsOlderJob(Change change, NodeRegistration said) {
@@ -65,11 +71,6 @@ final class BootTimes {
         .map(Holding::jobId)
         .filter(alive::contains)
         .anyMatch(id -> ReportedWork.isAfter(said.bootTime(), change.job(id).startTime()));
-  }
-
-  /** That boot may set the node's clock back, and must still be noticed. */
-  private static boolean isBootExpected(Node node) {
-    return NodeLifecycle.isOff(node) || NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED);
   }
 
   private static boolean isSameSlurmd(NodeRegistration said, NodeRegistration last) {

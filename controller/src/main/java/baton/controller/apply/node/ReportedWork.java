@@ -23,6 +23,7 @@ import baton.controller.model.resource.Counts;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnseenScript;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,7 +108,7 @@ final class ReportedWork {
               }
               missed.add(job.id());
             } else {
-              boolean rebooted = isAfter(said.bootTime(), job.launchAnswerTime());
+              boolean rebooted = bootedSinceLaunch(change, said, job);
               // what ran there before is lost, and did not end
               Requeueing.lost(change, rebooted ? job.toBuilder().unseen(false).build() : job);
             }
@@ -156,7 +157,7 @@ final class ReportedWork {
     return change.follows(JobRule.SCRIPTS_ARE_MISSED_TWICE)
         && isLaunchedOn(job, said.node())
         && said.slurmdStartTime() != null
-        && !slurmdStart(change, said).isBefore(job.launchAnswerTime());
+        && !latestSlurmdStart(change, said).isBefore(job.launchAnswerTime());
   }
 
   /** The node has it: if it is the script, its launch is answered with that. */
@@ -212,18 +213,35 @@ final class ReportedWork {
 
   /** Whether this slurmd was started since the job's launch was taken. */
   private static boolean isNewer(Change change, NodeRegistration said, Job job) {
-    return isAfter(slurmdStart(change, said), job.launchAnswerTime())
-        || isAfter(said.bootTime(), job.launchAnswerTime());
+    return isAfter(earliestSlurmdStart(change, said), job.launchAnswerTime())
+        || bootedSinceLaunch(change, said, job);
   }
 
-  /** When slurmd started. A node's clock that is ahead must not move that past a launch. */
-  private static Instant slurmdStart(Change change, NodeRegistration said) {
+  /** slurmctld may have launched the job in the second of a boot that Baton computes as later. */
+  private static boolean bootedSinceLaunch(Change change, NodeRegistration said, Job job) {
+    Instant boot = said.bootTime();
+    boolean lenient = boot != null && change.follows(NodeRule.ONLY_REBOOTS_ADVANCE_BOOT_TIMES);
+    return isAfter(lenient ? boot.minus(NodeLifecycle.BOOT_DRIFT) : boot, job.launchAnswerTime());
+  }
+
+  /**
+   * When slurmd started at the earliest. A node's clock that is ahead must not move that past a
+   * launch, and its lead is known only to a second.
+   */
+  private static Instant earliestSlurmdStart(Change change, NodeRegistration said) {
     Instant start = said.slurmdStartTime();
     return start != null
             && isAfter(said.madeAt(), change.now())
             && change.follows(NodeRule.FAST_CLOCKS_RESTART_NO_SLURMD)
-        ? start.minus(Duration.between(change.now(), said.madeAt()))
+        ? latestSlurmdStart(change, said).minusSeconds(1)
         : start;
+  }
+
+  /** The same at the latest: the registration may be late, or the node's clock may be behind. */
+  private static Instant latestSlurmdStart(Change change, NodeRegistration said) {
+    return said.madeAt() != null && change.follows(NodeRule.FAST_CLOCKS_RESTART_NO_SLURMD)
+        ? said.slurmdStartTime().plus(Duration.between(said.madeAt(), change.now()))
+        : said.slurmdStartTime();
   }
 
   static boolean isAfter(Instant time, Instant other) {

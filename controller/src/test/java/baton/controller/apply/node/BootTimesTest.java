@@ -3,14 +3,20 @@ package baton.controller.apply.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.Configure;
+import baton.controller.command.NodeResponse;
+import baton.controller.command.NodesResponded;
 import baton.controller.command.RebootNodes;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Format;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.RunningStep;
+import baton.controller.model.job.LaunchState;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.List;
@@ -32,12 +38,16 @@ final class BootTimesTest {
 
     /** The node's clock is ahead of the controller's by {@code skew} seconds. */
     Site(Format format, long skew) {
+      this(format, skew, Fixture.batch());
+    }
+
+    Site(Format format, long skew, JobRequest.Builder request) {
       this.cluster = Fixture.withNodes(1, format);
       this.boot = cluster.now();
       this.skew = skew;
       cluster.configure(config -> config.returnToService(1));
       register(0, 0, 0);
-      this.job = cluster.accepted(Fixture.batch().requeue(false));
+      this.job = cluster.accepted(request.requeue(false));
       cluster.schedule();
       cluster.pass(ELAPSED);
     }
@@ -50,6 +60,26 @@ final class BootTimesTest {
               said.slurmdStartTime(boot.plusSeconds(skew + started))
                   .madeAt(boot.plusSeconds(skew + reported))
                   .bootTime(cluster.now().minusSeconds(uptime)));
+    }
+
+    void answer(Instant time) {
+      NodeResponse response = NodeResponse.builder().node(N1).build();
+      cluster.apply(NodesResponded.builder().time(time).nodes(List.of(response)).build());
+    }
+
+    /** slurmctld saves a node's last answer, but not its registration. */
+    void takeOver() {
+      Node imported = node().toBuilder().registration(List.of()).registrationOwed(true).build();
+      cluster.show(state -> state.with(imported));
+    }
+
+    void launchedAtBoot() {
+      Job launched =
+          cluster.job(job).toBuilder()
+              .launchState(LaunchState.ACCEPTED)
+              .launchAnswerTime(boot)
+              .build();
+      cluster.show(state -> state.with(launched));
     }
 
     Node node() {
@@ -93,16 +123,87 @@ final class BootTimesTest {
     assertEquals(JobState.NODE_FAIL, site.jobState());
   }
 
+  /** The answer was stamped before the registration, but entered the log after it. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void norDoesAnAnswerThatIsDatedBeforeTheBoot(int late) {
+    Site site = new Site(Format.newest(), 0);
+    site.answer(site.boot.minusSeconds(1));
+    site.register(0, ELAPSED, ELAPSED - late);
+    assertEquals(JobState.RUNNING, site.jobState());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a rounded uptime, 0, 0, 120, 119, RUNNING",
+    "the same from a node whose clock is ahead, 60, 0, 120, 119, RUNNING",
+    "a registration that waited for a controller, 0, 0, 60, 60, RUNNING",
+    "a real reboot, 0, 110, 120, 104, NODE_FAIL",
+    "the same on a node whose clock is ahead, 60, 110, 120, 104, NODE_FAIL"
+  })
+  void afterATakeoverOnlyARealRebootEndsAnAllocationWithoutSteps(
+      String kind, long skew, long started, long reported, long uptime, JobState expected) {
+    Site site = new Site(Format.newest(), skew, Fixture.batch().batch(false).script(null));
+    site.takeOver();
+    site.cluster.pass(100);
+    site.register(started, reported, uptime);
+    assertEquals(expected, site.jobState());
+    assertEquals(expected == JobState.NODE_FAIL, site.node().baseState() == NodeState.DOWN);
+  }
+
+  /** slurmctld's clock may have been far behind. */
   @ParameterizedTest
   @CsvSource({"true, RUNNING", "false, NODE_FAIL"})
   void afterATakeoverASurvivingJobShowsTheSameBoot(boolean survives, JobState expected) {
     Site site = new Site(Format.newest(), 0);
-    Node imported = site.node().toBuilder().registration(List.of()).registrationOwed(true).build();
-    site.cluster.show(state -> state.with(imported));
+    site.takeOver();
     List<RunningStep> steps =
         survives ? List.of(RunningStep.builder().jobId(site.job).stepId(0).build()) : List.of();
-    site.cluster.register(N1, said -> said.bootTime(site.boot.plusSeconds(1)).runningSteps(steps));
+    site.cluster.register(
+        N1, said -> said.bootTime(site.boot.plusSeconds(ELAPSED)).runningSteps(steps));
     assertEquals(expected, site.jobState());
+  }
+
+  @Test
+  void afterATakeoverARoundedUptimeEndsNoScriptInItsProlog() {
+    Site site = new Site(Format.newest(), 0);
+    site.cluster.configure(config -> config.hasProlog(true));
+    site.launchedAtBoot();
+    site.cluster.pass(100);
+    site.answer(site.cluster.now());
+    site.takeOver();
+    site.register(0, 120, 119);
+    assertEquals(JobState.RUNNING, site.jobState());
+  }
+
+  /** The node's times look like those of a late registration, so the reboot itself is missed. */
+  @Test
+  void aRebootThatSetsTheClockBackStillEndsItsScript() {
+    Site site = new Site(Format.newest(), 0);
+    site.launchedAtBoot();
+    site.register(-60, -60, 5);
+    for (int passed = 10; passed < 200 && site.node().registrationOwed(); passed += 10) {
+      site.cluster.pass(10);
+      site.register(-60, passed - 60, passed + 5);
+    }
+    assertEquals(JobState.NODE_FAIL, site.jobState());
+  }
+
+  /** A start of the controller counts as an answer of every node. */
+  @Test
+  void soDoesARebootWhileNoControllerRan() {
+    Site site = new Site(Format.newest(), 0);
+    site.launchedAtBoot();
+    site.cluster.pass(100);
+    site.cluster.apply(
+        Configure.builder()
+            .time(site.cluster.now())
+            .config(site.cluster.state().config())
+            .start(true)
+            .build());
+    site.register(60, 120, 70);
+    assertEquals(JobState.NODE_FAIL, site.jobState());
+    assertEquals(NodeState.IDLE, site.node().baseState());
   }
 
   @ParameterizedTest

@@ -162,6 +162,17 @@ final class MissingScriptTest {
   }
 
   @Test
+  void norDoesTheRoundingOfItsLead() {
+    cluster.configure(config -> config.hasProlog(true));
+    Instant started = cluster.now().plusSeconds(3);
+    JobId id = launched();
+    cluster.pass(GRACE_SECONDS + 1);
+    Instant now = cluster.now().plusSeconds(2);
+    cluster.register(N1, told -> told.slurmdStartTime(started).madeAt(now));
+    assertEquals(JobState.RUNNING, state(id));
+  }
+
+  @Test
   void whatNobodyKnowsIsAbortedOnEachNodeOnce() {
     RunningStep first = RunningStep.builder().jobId(JobId.of(77)).stepId(0).build();
     RunningStep second = first.toBuilder().stepId(1).build();
