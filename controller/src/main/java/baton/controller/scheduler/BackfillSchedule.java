@@ -190,26 +190,36 @@ final class BackfillSchedule {
     Instant last = later ? now.plus(window) : now;
     List<Job> needs = new ArrayList<>(components);
     needs.addAll(run.leastTogether(components));
+    TrialTimes times = trialTimes(components.get(0));
     Instant moment = now;
     int failures = 0;
     while (moment != null && !moment.isAfter(last)) {
       Instant first = firstForEach(run, needs, moment, last);
       if (moment.equals(first)) {
-        List<HetPlacement.ComponentStart> places =
-            run.places(components, (job, where) -> find(job, where, first, new BitSet()));
-        if (!places.isEmpty()) {
-          return new Together(places, first);
+        Together found = togetherAt(run, components, moment);
+        if (found != null) {
+          return times.earliest(found, start -> togetherAt(run, components, start));
         }
         if (++failures == FAILURES_BEFORE_DOUBT
             && isReservedForGood(chooser -> !run.places(components, chooser).isEmpty())) {
           break;
         }
-        moment = changes.higher(moment);
+        moment = times.after(moment, last);
       } else {
         moment = first;
       }
     }
     return null;
+  }
+
+  private Together togetherAt(HetPlacement run, List<Job> components, Instant start) {
+    List<HetPlacement.ComponentStart> places =
+        run.places(components, (job, where) -> find(job, where, start, new BitSet()));
+    return places.isEmpty() ? null : new Together(places, start);
+  }
+
+  private TrialTimes trialTimes(Job job) {
+    return new TrialTimes(changes, job.expectedStart(), pool.isExhaustive());
   }
 
   /** Before this moment one of these jobs finds nothing; null if one never does. */
@@ -286,24 +296,18 @@ final class BackfillSchedule {
    */
   PlannedStart placeBeyondWindow(Job job, Partition partition) {
     List<Instant> ends = List.copyOf(changes.tailSet(now.plus(window), false));
-    PlannedStart earliest = null;
-    int low = 0;
-    int high = ends.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      Allocation allocation = find(job, partition, ends.get(middle), new BitSet());
-      if (allocation == null) {
-        low = middle + 1;
-      } else {
-        earliest = new PlannedStart(partition, allocation, ends.get(middle));
-        high = middle;
-      }
-    }
+    PlannedStart earliest = TrialTimes.bisect(ends, end -> placeAt(job, partition, end));
     return earliest == null ? null : afterBurst(job, earliest, changes.last());
+  }
+
+  private PlannedStart placeAt(Job job, Partition partition, Instant start) {
+    Allocation allocation = find(job, partition, start, new BitSet());
+    return allocation == null ? null : new PlannedStart(partition, allocation, start);
   }
 
   private PlannedStart search(Job job, Partition partition, Instant from, Instant last) {
     Duration time = RequestShape.time(job, partition);
+    TrialTimes times = trialTimes(job);
     Instant moment = from;
     int failures = 0;
     long examinedBefore = pool.examined();
@@ -331,7 +335,9 @@ final class BackfillSchedule {
       Instant end = moment.plus(time);
       Allocation allocation = NodeSelector.find(pool.during(moment, end), job, partition);
       if (allocation != null) {
-        PlannedStart place = afterBurst(job, new PlannedStart(partition, allocation, moment), last);
+        PlannedStart found = new PlannedStart(partition, allocation, moment);
+        PlannedStart earliest = times.earliest(found, skipped -> placeAt(job, partition, skipped));
+        PlannedStart place = afterBurst(job, earliest, last);
         Instant start = place.start();
         return new PlannedStart(
             partition,
@@ -347,7 +353,7 @@ final class BackfillSchedule {
               || isReservedForGood(chooser -> chooser.find(job, partition) != null))) {
         break;
       }
-      moment = changes.higher(moment);
+      moment = times.after(moment, last);
     }
     return null;
   }

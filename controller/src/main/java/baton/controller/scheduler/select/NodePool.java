@@ -112,6 +112,10 @@ public final class NodePool {
         AbsentJobs.NONE);
   }
 
+  public boolean isExhaustive() {
+    return nodes.exhaustive;
+  }
+
   private NodePool(
       PlannedNodes nodes,
       Instant from,

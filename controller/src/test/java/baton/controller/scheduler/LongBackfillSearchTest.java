@@ -1,0 +1,112 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateReservation;
+import baton.controller.model.JobRequest;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.scheduler.select.NodePool;
+import baton.protocol.type.JobId;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Jobs for which hundreds of job ends look promising, and are not. The odd nodes become free first,
+ * so no two free nodes are neighbours until n2 is free.
+ */
+final class LongBackfillSearchTest {
+  private static final int NODES = 600;
+  private static final long N2_IS_FREE_MINUTES = 702;
+  private static final long JOB_MINUTES = 60;
+  private static final int MOST_SELECTIONS = 70;
+
+  private final Fixture cluster = Fixture.withNodes(NODES);
+
+  @BeforeEach
+  void fillTheNodes() {
+    cluster.configure(config -> config.schedulerType("sched/backfill"));
+    for (int node = 1; node <= NODES; node++) {
+      long minutes = node % 2 == 1 ? node : N2_IS_FREE_MINUTES - 2 + node;
+      cluster.accepted(wholeNodes(1).requiredNodes("n" + node).timeLimitMinutes(minutes));
+    }
+    assertEquals(NODES, cluster.schedule().starts().size());
+  }
+
+  /** A run of three nodes is free with n2, one of five with n4, and so on. */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5, 41, 301, 599})
+  void fewSelectionsFindTheEarliestSlot(int nodes) {
+    JobId id = cluster.accepted(wholeNodes(nodes).contiguous(true));
+    Plan plan = cluster.schedule();
+    assertEquals(N2_IS_FREE_MINUTES + nodes - 3, minutesUntil(id));
+    assertTrue(plan.tried() <= MOST_SELECTIONS, plan.tried() + " selections");
+  }
+
+  @Test
+  void theSameHoldsForAHeterogeneousJob() {
+    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
+    List<SubmitJob> both =
+        List.of(
+            one.request(wholeNodes(3).contiguous(true).build()).build(),
+            one.request(wholeNodes(1).batch(false).script(null).build()).build());
+    Reply reply =
+        cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(both).build()).reply();
+    Plan plan = cluster.schedule();
+    JobId id = assertInstanceOf(Reply.JobAccepted.class, reply).jobId();
+    assertEquals(N2_IS_FREE_MINUTES, minutesUntil(id));
+    assertTrue(plan.tried() <= 3 * MOST_SELECTIONS, plan.tried() + " selections");
+  }
+
+  @Test
+  void aJobKeepsANarrowGapThatAnEarlierPlanHasFound() {
+    reserveAllNodesAfter(N2_IS_FREE_MINUTES + JOB_MINUTES + 1);
+    JobId id = cluster.accepted(wholeNodes(3).contiguous(true));
+    NodePool exhaustive = NodePool.exhaustive(cluster.state(), cluster.now());
+    Plan exact =
+        new SchedulingCycle(cluster.state(), cluster.now(), exhaustive).goOn(Budget.unlimited());
+    cluster.apply(exact.toCommand(cluster.now()));
+    assertEquals(N2_IS_FREE_MINUTES, minutesUntil(id));
+
+    cluster.schedule();
+    assertEquals(N2_IS_FREE_MINUTES, minutesUntil(id));
+  }
+
+  private void reserveAllNodesAfter(long minutes) {
+    ReservationChanges maintenance =
+        ReservationChanges.builder()
+            .name("maintenance")
+            .users("root")
+            .nodes("n[1-" + NODES + "]")
+            .start(cluster.now().plus(Duration.ofMinutes(minutes)))
+            .durationMinutes(60)
+            .flags(ReservationFlag.MAINTENANCE.bit() | ReservationFlag.IGNORE_JOBS.bit())
+            .build();
+    UpdateReservation.Builder create = UpdateReservation.builder().create(true);
+    cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(maintenance).build());
+    assertEquals(1, cluster.state().reservations().size());
+  }
+
+  private static JobRequest.Builder wholeNodes(int count) {
+    return Fixture.batch()
+        .minNodes(count)
+        .maxNodes(count)
+        .minCpusPerNode(4)
+        .minCpus(4L * count)
+        .timeLimitMinutes(JOB_MINUTES);
+  }
+
+  private long minutesUntil(JobId id) {
+    return Duration.between(cluster.now(), cluster.job(id).expectedStart()).toMinutes();
+  }
+}
