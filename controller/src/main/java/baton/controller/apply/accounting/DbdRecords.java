@@ -6,6 +6,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
+import baton.controller.model.Ownership;
 import baton.controller.model.Reservation;
 import baton.controller.rules.AccountingSettings;
 import java.util.List;
@@ -38,11 +39,13 @@ public final class DbdRecords {
         new TreeSet<>(change.changedReservations()),
         name -> name,
         nodes::reservationChanged);
-    change.each(
-        OF_RESERVATION,
-        new TreeSet<>(change.changedReservations()),
-        name -> name,
-        reservations::changed);
+    if (!endsImport(change)) {
+      change.each(
+          OF_RESERVATION,
+          new TreeSet<>(change.changedReservations()),
+          name -> name,
+          reservations::changed);
+    }
     if (AccountingSettings.recordsJobs(change.config()) && !restores(change)) {
       change.each(OF_JOB, change.transitions(), one -> one.to().id(), records::became);
       change.each(OF_JOB, new TreeSet<>(change.changedJobs()), id -> id, records::changed);
@@ -54,6 +57,16 @@ public final class DbdRecords {
           key -> key,
           key -> StepStarts.changed(change, key));
     }
+  }
+
+  /**
+   * slurmctld has told of the reservations that an import brings. A second message would overwrite
+   * a record from its start, with nodes that have replaced others since.
+   */
+  private static boolean endsImport(Change change) {
+    Ownership before = change.before().facts().ownership();
+    return (before == Ownership.IMPORTING || before == Ownership.STANDBY)
+        && change.follows(AccountingRule.IMPORTS_KEEP_RESERVATION_RECORDS);
   }
 
   /** What a restore changes of jobs and steps is older news than their records. */
@@ -85,9 +98,20 @@ public final class DbdRecords {
 
   /**
    * Tells of the imported jobs that slurmctld had no record for. Before 24.11 it asks for records
-   * every five seconds, also for jobs that have started or ended meanwhile.
+   * every five seconds, also for jobs that have started or ended meanwhile. A slurmctld that died
+   * has lost its queue, so slurmdbd may lack its reservations too.
    */
   public static void imported(Change change) {
+    if (endsImport(change)
+        && change.facts().unsavedAt() != null
+        && AccountingSettings.isOn(change.config())) {
+      ReservationRecords reservations = new ReservationRecords(change);
+      change.each(
+          OF_RESERVATION,
+          change.reservations().values(),
+          Reservation::name,
+          reservations::tellAnew);
+    }
     if (!change.follows(AccountingRule.IMPORTED_JOBS_GET_RECORDS)
         || !AccountingSettings.recordsJobs(change.config())) {
       return;

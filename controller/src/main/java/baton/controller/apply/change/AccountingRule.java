@@ -96,6 +96,9 @@ public enum AccountingRule implements FormatRule {
   /** slurmdbd is told of each imported job that has no record; it heard only of the last part's. */
   IMPORTED_JOBS_GET_RECORDS(Format.V5),
 
+  /** An import leaves the records of reservations as slurmctld made them; it rewrote them. */
+  IMPORTS_KEEP_RESERVATION_RECORDS(Format.V5),
+
   /** Each time of a repeating reservation has a record; before, one was stretched to the next. */
   REPEATED_RESERVATIONS_GET_RECORDS(Format.V5),
 

@@ -37,6 +37,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepUsage;
 import baton.controller.model.TresKind;
@@ -273,6 +275,36 @@ class DbdRecordsTest {
     assertEquals(
         expected, String.join(" ", ends.stream().map(end -> end.jobId().toString()).toList()));
     ends.forEach(end -> assertNull(end.allocatedTres()));
+  }
+
+  /** A second DBD_ADD_RESV overwrites the nodes of the record that slurmctld has made. */
+  @ParameterizedTest
+  @CsvSource({"true, 2", "false, 0"})
+  void importedReservationsAreToldOnlyAfterADeath(boolean died, int messages) {
+    Reservation first =
+        Reservation.builder()
+            .name(ReservationName.of("first"))
+            .id(1)
+            .users("root")
+            .nodes(List.of(NodeName.of("n1")))
+            .start(cluster.now())
+            .end(cluster.now().plusSeconds(600))
+            .build();
+    Reservation second = first.toBuilder().name(ReservationName.of("second")).id(2).build();
+    cluster.apply(
+        ImportState.builder()
+            .time(cluster.now())
+            .reservations(List.of(first))
+            .reservationBatch(1)
+            .build());
+    take(
+        ImportState.builder()
+            .part(1)
+            .reservations(List.of(second))
+            .reservationBatch(2)
+            .unsaved(died));
+    assertEquals(2, cluster.state().reservations().size());
+    assertEquals(messages, queued(DbdReservation.class).size());
   }
 
   private void take(ImportState.Builder part, Job.Builder... jobs) {
