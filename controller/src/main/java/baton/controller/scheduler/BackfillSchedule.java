@@ -13,6 +13,7 @@ import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.Fragmentation;
+import baton.controller.scheduler.profile.TrialTimes;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;

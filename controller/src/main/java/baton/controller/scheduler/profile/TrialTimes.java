@@ -1,4 +1,4 @@
-package baton.controller.scheduler;
+package baton.controller.scheduler.profile;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.function.Function;
  * ends, and no table can rule them out for every kind of job. So the steps grow once many
  * selections have failed, and the search bisects its last step (ADR 0053).
  */
-final class TrialTimes {
+public final class TrialTimes {
   /** So many failures are followed by the very next change. */
   private static final int SINGLE_STEPS = 32;
 
@@ -35,14 +35,14 @@ final class TrialTimes {
    * @param changes the times at which resources become free
    * @param expectedStart what the previous plan found for the job; null for nothing
    */
-  TrialTimes(NavigableSet<Instant> changes, Instant expectedStart, boolean triesAll) {
+  public TrialTimes(NavigableSet<Instant> changes, Instant expectedStart, boolean triesAll) {
     this.changes = changes;
     this.triesAll = triesAll;
     this.expected = expectedStart == null ? null : changes.floor(expectedStart);
   }
 
   /** The time to try after a failure; null if no change is left until {@code last}. */
-  Instant after(Instant failed, Instant last) {
+  public Instant after(Instant failed, Instant last) {
     if (expected != null && !failed.isBefore(expected)) {
       // the slot may only have moved a little
       expected = null;
@@ -61,7 +61,7 @@ final class TrialTimes {
   }
 
   /** A success at a time that the last step skipped, or else {@code found}. */
-  <T> T earliest(T found, Function<Instant, T> trial) {
+  public <T> T earliest(T found, Function<Instant, T> trial) {
     T earlier = bisect(skipped, trial);
     return earlier == null ? found : earlier;
   }
@@ -71,7 +71,7 @@ final class TrialTimes {
    *
    * @param trial returns null if it fails
    */
-  static <T> T bisect(List<Instant> times, Function<Instant, T> trial) {
+  public static <T> T bisect(List<Instant> times, Function<Instant, T> trial) {
     T earliest = null;
     int low = 0;
     int high = times.size();
