@@ -175,7 +175,7 @@ public record Feasibility(ClusterState state) {
       if (sinceV5 && isTooLarge(config, request, partition, node.definition())) {
         continue;
       }
-      int usable = gres.cpus(node, partition, gres.idleCpus(node, partition, memory));
+      int usable = gres.cpus(node, partition, memory);
       if (usable > 0 && ArbitraryLayout.fits(request, listed.get(name), usable)) {
         fit.add(node, usable, state.order().indexOf(name));
         near.add(state.order().indexOf(name), usable);
@@ -327,6 +327,7 @@ public record Feasibility(ClusterState state) {
     FeatureRequest features = FeatureRequest.of(config, request);
     GresFit gres = new GresFit(config, request, state.facts().format(), Long.MAX_VALUE);
     long least = leastNodes(request, partition);
+    boolean memory = allocatesMemory(partition);
     long missingCpus = request.overcommit() ? 0 : request.minCpus();
     long count = 0;
     for (List<NodeName> names :
@@ -344,8 +345,7 @@ public record Feasibility(ClusterState state) {
             || !skipped.add(name.value())) {
           continue;
         }
-        int usable =
-            gres.cpus(node, partition, gres.idleCpus(node, partition, allocatesMemory(partition)));
+        int usable = gres.cpus(node, partition, memory);
         count += usable > 0 ? 1 : 0;
         missingCpus -= usable;
         if (count >= least && missingCpus <= 0 && gres.suffices()) {

@@ -79,7 +79,8 @@ final class FeatureFit {
       cpusSoFar = new LargestSum(mostCounted);
     }
     cpusSoFar.add(cpus);
-    candidates.add(new Candidate(node, NodeLifecycle.activeFeatures(node), cpus, order));
+    Set<String> features = wanted.isNone() ? Set.of() : NodeLifecycle.activeFeatures(node);
+    candidates.add(new Candidate(node, features, cpus, order));
   }
 
   boolean isEmpty() {

@@ -109,7 +109,8 @@ public final class FeatureRequest {
 
   /** True if the node suits the job as it is, or after a reboot. */
   public boolean accepts(Node node) {
-    return wanted.accepts(NodeLifecycle.activeFeatures(node))
+    return wanted.isNone()
+        || wanted.accepts(NodeLifecycle.activeFeatures(node))
         || (mayReboot() && firstCombination(List.of(node)).isPresent());
   }
 

@@ -59,8 +59,7 @@ final class GresFit {
     if (system == null) {
       return idle.cpus(request);
     }
-    // JobRule.LINEAR_HAS_ITS_OWN_FIT
-    if (LinearFit.applies(config, asked)) {
+    if (isLinear()) {
       return LinearFit.cpus(request, node.definition());
     }
     NodeCapacity open = open(idle, partition);
@@ -71,6 +70,11 @@ final class GresFit {
     // JobRule.ONLY_WHOLE_TASKS_FIT, ClusterRule.MEMORY_LIMITS_SINGLE_THREADS
     return cpuFit.cpus(
         open, request, asked, partition, SelectPlugin.parameters(config, partition), whole);
+  }
+
+  /** JobRule.LINEAR_HAS_ITS_OWN_FIT. */
+  private boolean isLinear() {
+    return system != null && LinearFit.applies(config, asked);
   }
 
   /** Without the system's cores, and within JobRule.SOCKETS_KEEP_TO_THE_PARTITION. */
@@ -91,12 +95,17 @@ final class GresFit {
   }
 
   /** CPUs that the job can use of a node beside its devices; 0 if the node lacks some. */
-  int cpus(Node node, Partition partition, int usable) {
+  int cpus(Node node, Partition partition, boolean memory) {
+    // a partition may have thousands of nodes without devices in front of those with some
+    if (!asked.isNone() && node.gres().isEmpty() && !isLinear()) {
+      return 0;
+    }
+    int usable = idleCpus(node, partition, memory);
     if (asked.isNone() || usable == 0) {
       return usable;
     }
     Resources idle = NodeResources.offeredBy(node);
-    if (system != null && LinearFit.applies(config, asked)) {
+    if (isLinear()) {
       return LinearFit.gres(asked, idle.gres()) == null ? 0 : usable;
     }
     NodeCapacity unrestricted =
@@ -138,10 +147,7 @@ final class GresFit {
       Stream<Node> nodes) {
     GresFit gres = new GresFit(state.config(), request, state.facts().format(), mostNodes);
     boolean memory = SelectPlugin.allocatesMemory(state.config(), partition);
-    return nodes.anyMatch(
-        node ->
-            gres.cpus(node, partition, gres.idleCpus(node, partition, memory)) > 0
-                && gres.suffices());
+    return nodes.anyMatch(node -> gres.cpus(node, partition, memory) > 0 && gres.suffices());
   }
 
   /** True if the nodes so far have what is asked for as a whole. */
