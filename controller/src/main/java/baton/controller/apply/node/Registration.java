@@ -66,7 +66,8 @@ public final class Registration {
     }
     node = FeatureReboots.end(change, node);
     String misplaced = TopologyUpdates.registered(change, node, command);
-    boolean askedAgain = ReportedWork.compare(change, node, said);
+    boolean askedAgain =
+        ReportedWork.compare(change, node, said, received.registration().bootTime());
     Node.Builder next =
         change.node(node.name()).toBuilder()
             .registration(List.of(said))

@@ -47,9 +47,10 @@ final class ReportedWork {
   /**
    * Compares what runs there with what should; nothing is killed that Slurm would have kept.
    *
+   * @param rawBoot as computed from the uptime, before {@link BootTimes} has corrected it
    * @return whether the node is to be asked again, as a script was missed for the first time
    */
-  static boolean compare(Change change, Node node, NodeRegistration said) {
+  static boolean compare(Change change, Node node, NodeRegistration said, Instant rawBoot) {
     Instant seen = seen(change, said);
     Set<JobId> alive = new HashSet<>();
     Set<JobId> scripts = new HashSet<>();
@@ -108,7 +109,7 @@ final class ReportedWork {
               }
               missed.add(job.id());
             } else {
-              boolean rebooted = bootedSinceLaunch(change, said, job);
+              boolean rebooted = isLostToReboot(change, said, rawBoot, job);
               // what ran there before is lost, and did not end
               Requeueing.lost(change, rebooted ? job.toBuilder().unseen(false).build() : job);
             }
@@ -215,6 +216,17 @@ final class ReportedWork {
   private static boolean isNewer(Change change, NodeRegistration said, Job job) {
     return isAfter(earliestSlurmdStart(change, said), job.launchAnswerTime())
         || bootedSinceLaunch(change, said, job);
+  }
+
+  /**
+   * A doubt must not run an unseen script twice. If slurmctld ended in good order, the script runs
+   * again as unsent unless its node has rebooted. If slurmctld died, only a reboot requeues it.
+   */
+  private static boolean isLostToReboot(
+      Change change, NodeRegistration said, Instant rawBoot, Job job) {
+    return change.facts().unsavedAt() == null
+        ? isAfter(rawBoot, job.launchAnswerTime())
+        : bootedSinceLaunch(change, said, job);
   }
 
   /** slurmctld may have launched the job in the second of a boot that Baton computes as later. */

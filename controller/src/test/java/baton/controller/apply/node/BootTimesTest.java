@@ -176,6 +176,48 @@ final class BootTimesTest {
     assertEquals(JobState.RUNNING, site.jobState());
   }
 
+  /** slurmctld launched it just before the takeover, and its user wants no second run. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "no reboot: it was never sent, 0, -100, PENDING",
+    "a reboot soon after the launch, 0, 8, NODE_FAIL",
+    "a later one on a node whose clock is behind, -60, 40, NODE_FAIL"
+  })
+  void afterATakeoverAScriptThatARebootMayHaveEndedDoesNotRunAgain(
+      String kind, long skew, long booted, JobState expected) {
+    Site site = new Site(Format.newest(), skew);
+    site.launchedAtBoot();
+    Job imported = site.cluster.job(site.job).toBuilder().unseen(true).build();
+    site.cluster.show(state -> state.with(imported));
+    site.takeOver();
+    site.cluster.pass(100);
+    for (int now = 120; now < 200 && site.node().registrationOwed(); now += 10) {
+      site.register(booted + 5, now, now - booted);
+      site.cluster.pass(10);
+    }
+    assertEquals(expected, site.jobState());
+  }
+
+  /** A slurmctld that died may have heard of its end. Only a sure reboot requeues it. */
+  @ParameterizedTest
+  @CsvSource({"1, NODE_FAIL", "40, PENDING"})
+  void norDoesOneThatMayHaveEndedIfItsNodesUptimeIsRounded(long booted, JobState expected) {
+    Site site = new Site(Format.newest(), 0);
+    site.launchedAtBoot();
+    Job job = site.cluster.job(site.job);
+    JobRequest request = job.request().toBuilder().requeue(true).build();
+    Job imported = job.toBuilder().unseen(true).request(request).build();
+    site.cluster.show(
+        state -> state.with(imported).with(state.facts().toBuilder().unsavedAt(site.boot).build()));
+    site.takeOver();
+    site.cluster.pass(100);
+    for (int now = 120; now < 200 && site.node().registrationOwed(); now += 10) {
+      site.register(booted - 1, now, now - booted);
+      site.cluster.pass(10);
+    }
+    assertEquals(expected, site.jobState());
+  }
+
   /** The node's times look like those of a late registration, so the reboot itself is missed. */
   @Test
   void aRebootThatSetsTheClockBackStillEndsItsScript() {
