@@ -37,9 +37,12 @@ import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.error.SlurmError;
+import baton.protocol.message.DbdJobComplete;
+import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -378,6 +381,48 @@ class HetJobTest {
     cluster.setNode(node, NodeState.DOWN.value());
     assertEquals(node, cluster.job(second).failedNode());
     assertEquals(1, cluster.job(second).restartCount());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLostScriptIsANodeFailureInEachRecord(boolean isReported) {
+    cluster.accounted();
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.sendLaunch(leader);
+    NodeName node = cluster.job(leader).batchHost();
+    if (isReported) {
+      cluster.apply(
+          BatchScriptCompleted.builder()
+              .time(cluster.now())
+              .caller(Fixture.ROOT)
+              .jobId(leader)
+              .node(node)
+              .slurmReturnCode(SlurmError.SLURM_ERROR.number())
+              .waitStatus(1)
+              .build());
+    } else {
+      Job running =
+          cluster.job(leader).toBuilder()
+              .launchState(LaunchState.ACCEPTED)
+              .launchAnswerTime(cluster.now())
+              .build();
+      cluster.show(state -> state.with(running));
+      for (int i = 0; i < 2; i++) {
+        cluster.pass(60);
+        cluster.register(node);
+      }
+    }
+    List<Long> ends =
+        cluster.state().dbdMessages().values().stream()
+            .map(one -> PersistentMessage.decode(one.message(), Release.V22_05).body())
+            .filter(DbdJobComplete.class::isInstance)
+            .map(end -> ((DbdJobComplete) end).jobState() & JobFlag.BASE_STATE)
+            .toList();
+    assertEquals(List.of(JobState.NODE_FAIL.value(), JobState.NODE_FAIL.value()), ends);
+    cluster.state().jobs().values().forEach(job -> assertEquals(1, job.batchFailures()));
+    cleanUp();
+    assertAllRunAgain();
   }
 
   @Test

@@ -133,6 +133,16 @@ public final class Requeueing {
   /** The same for a script that was lost or could not end; held when that happens too often. */
   static void afterScriptFault(Change change, Job job) {
     afterNodeFault(change, withFailure(change, job).build());
+    if (HetGroups.isLeader(job) && change.follows(JobRule.COMPONENTS_FAIL_TOGETHER)) {
+      // the leader names no failed node, so they would follow it as in a plain requeue
+      change.each(
+          "requeueing heterogeneous job component",
+          HetGroups.components(change.state(), job).stream()
+              .filter(JobLifecycle::isActive)
+              .toList(),
+          Job::id,
+          one -> afterNodeFault(change, withFailure(change, one).exitCode(job.exitCode()).build()));
+    }
   }
 
   /** Counts a run against MaxBatchRequeue, and holds the job at that limit. */
