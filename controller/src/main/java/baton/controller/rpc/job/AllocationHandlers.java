@@ -154,10 +154,20 @@ public final class AllocationHandlers {
     boolean up = !JobFlag.POWER_UP_NODE.isIn(job.stateFlags());
     bits |= holds ? JOB_READY | (up ? NODE_READY : 0) : 0;
     MessageType type =
-        job.reason() == JobReason.PROLOG
+        job.reason() == JobReason.PROLOG || awaitsCancellation(job)
             ? MessageType.RESPONSE_PROLOG_EXECUTING
             : MessageType.RESPONSE_JOB_READY;
     return Answer.of(type, ReturnCode.builder().returnCode(bits).build());
+  }
+
+  /**
+   * True from a failed prolog until its node cancels the allocation, three messages later. Baton
+   * commits each, so a client that was told "ready" would often start its command in between.
+   */
+  private static boolean awaitsCancellation(Job job) {
+    return JobLifecycle.isActive(job)
+        && !job.request().batch()
+        && job.exitCode() == SlurmError.ESLURMD_PROLOG_FAILED.number();
   }
 
   private Answer described(Request request, boolean asList) {
