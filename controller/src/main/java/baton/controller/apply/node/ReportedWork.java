@@ -109,12 +109,12 @@ final class ReportedWork {
               }
               missed.add(job.id());
             } else {
-              boolean rebooted = isLostToReboot(change, said, rawBoot, job);
-              // what ran there before is lost, and did not end
-              Requeueing.lost(change, rebooted ? job.toBuilder().unseen(false).build() : job);
+              lose(change, said, rawBoot, job);
             }
           } else if (isInDoubt(change, job, said, seen)) {
             missed.add(job.id());
+          } else if (mayHaveRunBeforeReboot(change, node, rawBoot, job)) {
+            change.put(job.toBuilder().unseen(true).mayBeUnsent(true));
           }
         });
     compareSteps(change, node, said, alive);
@@ -222,11 +222,28 @@ final class ReportedWork {
    * A doubt must not run an unseen script twice. If slurmctld ended in good order, the script runs
    * again as unsent unless its node has rebooted. If slurmctld died, only a reboot requeues it.
    */
-  private static boolean isLostToReboot(
-      Change change, NodeRegistration said, Instant rawBoot, Job job) {
-    return change.facts().unsavedAt() == null
-        ? isAfter(rawBoot, job.launchAnswerTime())
-        : bootedSinceLaunch(change, said, job);
+  private static void lose(Change change, NodeRegistration said, Instant rawBoot, Job job) {
+    boolean rebooted =
+        change.facts().unsavedAt() == null
+            ? isAfter(rawBoot, job.launchAnswerTime())
+            : bootedSinceLaunch(change, said, job);
+    // what ran there before is lost, and did not end
+    Requeueing.lost(change, rebooted ? job.toBuilder().unseen(false).build() : job);
+  }
+
+  /**
+   * Whether a launch that the import doubts must be held if its script is not found. A reboot that
+   * leaves the node in service would otherwise make it look unsent.
+   */
+  private static boolean mayHaveRunBeforeReboot(
+      Change change, Node node, Instant rawBoot, Job job) {
+    return change.follows(ClusterRule.AWAITED_SCRIPTS_MAY_HAVE_RUN)
+        && job.launchState() == LaunchState.SENDING
+        && !job.request().requeue()
+        && node.name().equals(job.batchHost())
+        && !NodeLifecycle.isBootExpected(node)
+        && isAfter(rawBoot, job.launchAnswerTime())
+        && isAfter(rawBoot, node.lastResponse());
   }
 
   /** slurmctld may have launched the job in the second of a boot that Baton computes as later. */

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.Configure;
+import baton.controller.command.LaunchLost;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodesResponded;
 import baton.controller.command.RebootNodes;
 import baton.controller.command.TimePassed;
+import baton.controller.model.Effect;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -216,6 +218,23 @@ final class BootTimesTest {
       site.cluster.pass(10);
     }
     assertEquals(expected, site.jobState());
+  }
+
+  /** PrologSlurmctld ended just before the takeover, so the import doubts the launch. */
+  @ParameterizedTest
+  @CsvSource({"-100, false", "8, true"})
+  void aDoubtedScriptIsHeldIfARebootMayHaveEndedIt(long booted, boolean held) {
+    Site site = new Site(Format.newest(), 0);
+    site.launchedAtBoot();
+    Job imported = site.cluster.job(site.job).toBuilder().launchState(LaunchState.SENDING).build();
+    site.cluster.show(state -> state.with(imported));
+    site.takeOver();
+    site.register(booted + 5, ELAPSED, ELAPSED - booted);
+    assertEquals(JobState.RUNNING, site.jobState());
+    Effect launch = site.cluster.state().effects().values().iterator().next();
+    site.cluster.apply(LaunchLost.builder().time(site.cluster.now()).effectId(launch.id()).build());
+    assertEquals(JobState.PENDING, site.jobState());
+    assertEquals(held, site.cluster.job(site.job).priority() == 0);
   }
 
   /** The node's times look like those of a late registration, so the reboot itself is missed. */
