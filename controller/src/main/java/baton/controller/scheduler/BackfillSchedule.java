@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -72,6 +73,8 @@ final class BackfillSchedule {
   /** When what is held now, or promised, becomes free. */
   private final NavigableSet<Instant> changes;
 
+  private final NavigableSet<Instant> reservationStarts;
+
   /** No job of the shape can begin before this. */
   private final Map<RequestShape, Instant> notBefore = new HashMap<>();
 
@@ -100,9 +103,11 @@ final class BackfillSchedule {
         Behaviour.BACKFILL_PREFERS_FREE_NODES.in(EmulatedRelease.of(snapshot.config()));
     this.groupsEnds = !SelectPlugin.isLinear(snapshot.config());
     this.changes = pool.ends();
+    this.reservationStarts = new TreeSet<>();
     for (Reservation reservation : snapshot.reservations().values()) {
       Reservations.Span span = Reservations.span(reservation, now);
       Stream.of(span.start(), span.end()).filter(now::isBefore).forEach(changes::add);
+      reservationStarts.add(span.start());
     }
     if (!snapshot.index().fences().isEmpty()) {
       changes.add(now.plusSeconds(1));
@@ -117,6 +122,7 @@ final class BackfillSchedule {
     this.freeNodesFirst = whole.freeNodesFirst;
     this.groupsEnds = whole.groupsEnds;
     this.changes = whole.changes;
+    this.reservationStarts = whole.reservationStarts;
     this.licenses = whole.licenses;
     this.qosStops = whole.qosStops;
     this.fragmentation = whole.fragmentation;
@@ -191,7 +197,11 @@ final class BackfillSchedule {
     Instant last = later ? now.plus(window) : now;
     List<Job> needs = new ArrayList<>(components);
     needs.addAll(run.leastTogether(components));
-    TrialTimes times = trialTimes(components.get(0));
+    List<Duration> lengths = new ArrayList<>();
+    for (Job job : components) {
+      run.partitionsOf(job).forEach(where -> lengths.add(RequestShape.time(job, where)));
+    }
+    TrialTimes times = trialTimes(components.get(0), lengths);
     Instant moment = now;
     int failures = 0;
     while (moment != null && !moment.isAfter(last)) {
@@ -219,8 +229,9 @@ final class BackfillSchedule {
     return places.isEmpty() ? null : new Together(places, start);
   }
 
-  private TrialTimes trialTimes(Job job) {
-    return new TrialTimes(changes, job.expectedStart(), pool.isExhaustive());
+  private TrialTimes trialTimes(Job job, List<Duration> lengths) {
+    return new TrialTimes(
+        changes, reservationStarts, lengths, job.expectedStart(), pool.isExhaustive());
   }
 
   /** Before this moment one of these jobs finds nothing; null if one never does. */
@@ -308,7 +319,7 @@ final class BackfillSchedule {
 
   private PlannedStart search(Job job, Partition partition, Instant from, Instant last) {
     Duration time = RequestShape.time(job, partition);
-    TrialTimes times = trialTimes(job);
+    TrialTimes times = trialTimes(job, List.of(time));
     Instant moment = from;
     int failures = 0;
     long examinedBefore = pool.examined();

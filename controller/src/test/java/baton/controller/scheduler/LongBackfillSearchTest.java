@@ -2,6 +2,7 @@ package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
@@ -19,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -55,23 +57,49 @@ final class LongBackfillSearchTest {
 
   @Test
   void theSameHoldsForAHeterogeneousJob() {
-    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
-    List<SubmitJob> both =
-        List.of(
-            one.request(wholeNodes(3).contiguous(true).build()).build(),
-            one.request(wholeNodes(1).batch(false).script(null).build()).build());
-    Reply reply =
-        cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(both).build()).reply();
+    JobId id = heterogeneousJob(JOB_MINUTES);
     Plan plan = cluster.schedule();
-    JobId id = assertInstanceOf(Reply.JobAccepted.class, reply).jobId();
     assertEquals(N2_IS_FREE_MINUTES, minutesUntil(id));
     assertTrue(plan.tried() <= 3 * MOST_SELECTIONS, plan.tried() + " selections");
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 60", "1, 60", "9, 60", "0, 2000", "9, 2000"})
+  void aJobFindsTheGapBeforeAReservation(int spareMinutes, int reservedMinutes) {
+    reserveAllNodes(N2_IS_FREE_MINUTES + JOB_MINUTES + spareMinutes, reservedMinutes);
+    JobId id = cluster.accepted(wholeNodes(3).contiguous(true));
+    Plan plan = cluster.schedule();
+    assertNotNull(cluster.job(id).expectedStart());
+    assertEquals(N2_IS_FREE_MINUTES, minutesUntil(id));
+    assertTrue(plan.tried() <= MOST_SELECTIONS, plan.tried() + " selections");
+  }
+
+  @Test
+  void aJobBehindDoesNotTakeTheNodesOfThatGap() {
+    reserveAllNodes(N2_IS_FREE_MINUTES + JOB_MINUTES, 2000);
+    cluster.accepted(wholeNodes(3).contiguous(true));
+    cluster.accepted(wholeNodes(1).timeLimitMinutes(N2_IS_FREE_MINUTES + JOB_MINUTES / 2));
+    cluster.pass(60);
+    cluster.end(JobId.of(1), 0);
+    assertEquals(List.of(), cluster.schedule().starts());
+  }
+
+  @Test
+  void aHeterogeneousJobFindsTheGapForItsLongestComponent() {
+    reserveAllNodes(N2_IS_FREE_MINUTES + 2 * JOB_MINUTES, 60);
+    JobId id = heterogeneousJob(2 * JOB_MINUTES);
+    cluster.schedule();
+    assertEquals(N2_IS_FREE_MINUTES, minutesUntil(id));
+  }
+
+  /** The job in front takes all nodes as soon as the last one is free. */
   @Test
   void aJobKeepsANarrowGapThatAnEarlierPlanHasFound() {
-    reserveAllNodesAfter(N2_IS_FREE_MINUTES + JOB_MINUTES + 1);
-    JobId id = cluster.accepted(wholeNodes(3).contiguous(true));
+    cluster.accepted(wholeNodes(NODES));
+    long allAreFree = N2_IS_FREE_MINUTES - 2 + NODES;
+    JobId id =
+        cluster.accepted(
+            wholeNodes(3).contiguous(true).timeLimitMinutes(allAreFree - N2_IS_FREE_MINUTES - 1));
     NodePool exhaustive = NodePool.exhaustive(cluster.state(), cluster.now());
     Plan exact =
         new SchedulingCycle(cluster.state(), cluster.now(), exhaustive).goOn(Budget.unlimited());
@@ -82,14 +110,26 @@ final class LongBackfillSearchTest {
     assertEquals(N2_IS_FREE_MINUTES, minutesUntil(id));
   }
 
-  private void reserveAllNodesAfter(long minutes) {
+  private JobId heterogeneousJob(long secondMinutes) {
+    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
+    JobRequest.Builder second = wholeNodes(1).batch(false).script(null);
+    List<SubmitJob> both =
+        List.of(
+            one.request(wholeNodes(3).contiguous(true).build()).build(),
+            one.request(second.timeLimitMinutes(secondMinutes).build()).build());
+    Reply reply =
+        cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(both).build()).reply();
+    return assertInstanceOf(Reply.JobAccepted.class, reply).jobId();
+  }
+
+  private void reserveAllNodes(long afterMinutes, int minutes) {
     ReservationChanges maintenance =
         ReservationChanges.builder()
             .name("maintenance")
             .users("root")
             .nodes("n[1-" + NODES + "]")
-            .start(cluster.now().plus(Duration.ofMinutes(minutes)))
-            .durationMinutes(60)
+            .start(cluster.now().plus(Duration.ofMinutes(afterMinutes)))
+            .durationMinutes(minutes)
             .flags(ReservationFlag.MAINTENANCE.bit() | ReservationFlag.IGNORE_JOBS.bit())
             .build();
     UpdateReservation.Builder create = UpdateReservation.builder().create(true);

@@ -1,5 +1,6 @@
 package baton.controller.scheduler.profile;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,8 @@ public final class TrialTimes {
   private static final int STEPS_PER_DISTANCE = 8;
 
   private final NavigableSet<Instant> changes;
+  private final NavigableSet<Instant> reservationStarts;
+  private final List<Duration> lengths;
   private final boolean triesAll;
   private final List<Instant> skipped = new ArrayList<>();
 
@@ -33,10 +36,18 @@ public final class TrialTimes {
 
   /**
    * @param changes the times at which resources become free
+   * @param lengths how long the job may run, or each of its components
    * @param expectedStart what the previous plan found for the job; null for nothing
    */
-  public TrialTimes(NavigableSet<Instant> changes, Instant expectedStart, boolean triesAll) {
+  public TrialTimes(
+      NavigableSet<Instant> changes,
+      NavigableSet<Instant> reservationStarts,
+      List<Duration> lengths,
+      Instant expectedStart,
+      boolean triesAll) {
     this.changes = changes;
+    this.reservationStarts = reservationStarts;
+    this.lengths = lengths;
     this.triesAll = triesAll;
     this.expected = expectedStart == null ? null : changes.floor(expectedStart);
   }
@@ -49,15 +60,32 @@ public final class TrialTimes {
       distance = 0;
     }
     int step = triesAll || distance < SINGLE_STEPS ? 1 : distance / STEPS_PER_DISTANCE;
-    distance += step;
     skipped.clear();
-    for (Instant change : changes.subSet(failed, false, last, true)) {
+    Instant until = step == 1 ? last : endOfGap(failed, last);
+    for (Instant change : changes.subSet(failed, false, until, true)) {
+      distance++;
       if (skipped.size() == step - 1 || change.equals(expected)) {
         return change;
       }
       skipped.add(change);
     }
     return skipped.isEmpty() ? null : skipped.remove(skipped.size() - 1);
+  }
+
+  /**
+   * The last start that avoids the reservations which the next change avoids. A step must end
+   * there, or it could pass over the whole gap before a reservation.
+   */
+  private Instant endOfGap(Instant failed, Instant last) {
+    Instant next = changes.higher(failed);
+    Instant end = last;
+    for (Duration length : lengths) {
+      Instant reserved = next == null ? null : reservationStarts.ceiling(next.plus(length));
+      if (reserved != null && reserved.minus(length).isBefore(end)) {
+        end = reserved.minus(length);
+      }
+    }
+    return end;
   }
 
   /** A success at a time that the last step skipped, or else {@code found}. */
