@@ -117,8 +117,8 @@ final class MissingScripts {
         move.say("slurmctld has checked, and requeues the jobs that did not start");
         if (!onlyOnce.isEmpty()) {
           move.say(
-              "jobs with --no-requeue are not requeued: if job %s is NODE_FAIL now, it"
-                  + " never ran; submit it again",
+              "jobs with --no-requeue are not requeued: if job %s is NODE_FAIL now and"
+                  + " has no output, submit it again",
               String.join(", ", onlyOnce));
         }
         return;
