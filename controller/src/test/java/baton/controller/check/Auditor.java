@@ -11,6 +11,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.license.ClusterLicenses;
 import baton.controller.snapshot.LogPosition;
 import baton.protocol.type.NoVal;
@@ -289,6 +290,9 @@ public final class Auditor {
     if (job.timeLimitMinutes() != NoVal.INFINITE && job.timeLimitMinutes() != NoVal.NO_VAL) {
       book.limitSeconds = job.timeLimitMinutes() * 60;
     }
+    book.mayRunAgain = job.request().requeue();
+    // whoever releases it takes the risk
+    book.hasStarted &= !DoubtfulHolds.isOn(job);
     book.state = job.state();
     book.restartCount = job.restartCount();
   }
@@ -348,6 +352,10 @@ public final class Auditor {
     if (job.starts.merge(restartCount, 1, Integer::sum) > 1) {
       found("I2", "the script of " + job + ", run " + restartCount + ", is started again");
     }
+    if (job.hasStarted && !job.mayRunAgain) {
+      found("I2", "the script of " + job + " starts again despite --no-requeue");
+    }
+    job.hasStarted = true;
     // a node that was given up with a launch in hand may be out of reach: nobody can keep it back
     boolean orphan = restartCount < job.restartCount && book(node).hasGivenUp(id);
     for (NodeBook other : nodes.values()) {

@@ -20,6 +20,12 @@ final class JobBook {
   /** A node of its present run was down while it ran. */
   boolean nodeFailed;
 
+  /** False with {@code --no-requeue}. */
+  boolean mayRunAgain;
+
+  /** Its script has started since the job was last held as one that may have run. */
+  boolean hasStarted;
+
   /** How often the script of each run was started. */
   final Map<Integer, Integer> starts = new HashMap<>();
 

@@ -125,13 +125,17 @@ public abstract class DispatcherScene {
 
   /** A job that has its node, and whose launch is owed. */
   public JobId startJob() {
+    return startJob(true);
+  }
+
+  public JobId startJob(boolean mayRequeue) {
     JobRequest request =
         JobRequest.builder()
             .name("job")
             .userId(Uid.of(2001))
             .groupId(Gid.of(2001))
             .batch(true)
-            .requeue(true)
+            .requeue(mayRequeue)
             .memoryMiB(100)
             .script(SCRIPT)
             .environment(ENVIRONMENT)

@@ -22,6 +22,7 @@ final class Moments {
   private final Cluster cluster;
   private final Trouble trouble;
   private final Chance chance;
+  private final Chance power;
   private final int perMille;
   private final Moment chosen;
   private int left;
@@ -30,6 +31,7 @@ final class Moments {
     this.cluster = cluster;
     this.trouble = cluster.trouble();
     this.chance = chance;
+    this.power = chance.of("power");
     this.perMille = chance.pick(List.of(100, 300, 900));
     this.chosen = chance.pick(List.of(Moment.values()));
     this.left = chance.pick(List.of(0, 1, 1, 2, 4));
@@ -84,10 +86,25 @@ final class Moments {
       }
       trouble.later(chance.between(0, MIDWAY), () -> midway(kind, machine, node));
     }
+    if (power.perMille(250)) {
+      powerFails(machine, cluster.nodes().get(node));
+    }
     if (chance.perMille(200)) {
       long after = chance.between(0, 15) * Timeline.SECOND;
       trouble.later(after, () -> cluster.users().requeue(job));
     }
+  }
+
+  /** A rack loses its power when the script has begun, and the node's answer is in no log. */
+  private void powerFails(ControllerMachine machine, Slurmd node) {
+    trouble.depose(machine, 2);
+    trouble.sicken(machine, Disk.Health.STALLED, Disk.Health.WELL, 2 * Timeline.SECOND);
+    trouble.later(
+        power.between(0, Timeline.SECOND),
+        () -> {
+          trouble.kill(machine, true, power.between(1, 30));
+          trouble.powerOff(node, power.between(5, 20));
+        });
   }
 
   private void midway(int kind, ControllerMachine machine, int number) {

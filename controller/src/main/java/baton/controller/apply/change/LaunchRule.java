@@ -8,7 +8,10 @@ public enum LaunchRule implements FormatRule {
   LATE_KILLS_ARE_JUDGED_BY_THE_NAMED_JOB(Format.V5),
 
   /** A node's report that may be about an earlier run holds, fails or ends no starting run. */
-  STARTING_RUNS_OUTLIVE_LATE_REPORTS(Format.V5);
+  STARTING_RUNS_OUTLIVE_LATE_REPORTS(Format.V5),
+
+  /** A --no-requeue job is held if its launch is unanswered and its node has restarted since. */
+  INTERRUPTED_LAUNCHES_MAY_HAVE_RUN(Format.V5);
 
   private final Format since;
 

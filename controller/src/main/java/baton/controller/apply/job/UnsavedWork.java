@@ -175,14 +175,15 @@ public final class UnsavedWork {
    * @return false if there is no such doubt
    */
   static boolean holdIfUnsent(Change change, Job job) {
-    if (!job.unseen() || !job.mayBeUnsent() || Cron.isOf(job)) {
+    boolean isOpen = job.unseen() || job.launchState() == LaunchState.SENDING;
+    if (!isOpen || !job.mayBeUnsent() || Cron.isOf(job)) {
       return false;
     }
     Job.Builder held =
         NextRun.again(change, job)
             .priority(0)
             .reason(JobReason.HELD_BY_USER)
-            .stateDescription(DoubtfulHolds.UNSENT)
+            .stateDescription(job.unseen() ? DoubtfulHolds.UNSENT : DoubtfulHolds.INTERRUPTED)
             .accrueTime(null);
     JobEnd.requeue(change, held.build(), JobState.NODE_FAIL);
     return true;

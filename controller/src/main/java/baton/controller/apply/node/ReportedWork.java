@@ -3,6 +3,7 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.job.FailedLaunch;
 import baton.controller.apply.job.Requeueing;
@@ -117,8 +118,36 @@ final class ReportedWork {
             change.put(job.toBuilder().unseen(true).mayBeUnsent(true));
           }
         });
+    doubtInterruptedLaunches(change, said);
     compareSteps(change, node, said, alive);
     return !missed.isEmpty();
+  }
+
+  /**
+   * A missing script normally proves that its launch never arrived. It does not if slurmd has
+   * restarted since, because the script may have died with it.
+   */
+  private static void doubtInterruptedLaunches(Change change, NodeRegistration said) {
+    if (said.slurmdStartTime() == null
+        || !change.follows(LaunchRule.INTERRUPTED_LAUNCHES_MAY_HAVE_RUN)) {
+      return;
+    }
+    Instant started = latestSlurmdStart(change, said);
+    change.each(
+        "checking a node's report of job",
+        List.copyOf(change.holdingsOn(said.node())),
+        Holding::jobId,
+        holding -> {
+          Job job = change.job(holding.jobId());
+          // an imported launch has an answer time, and a takeover may restart every slurmd
+          if (job.launchState() == LaunchState.SENDING
+              && job.launchAnswerTime() == null
+              && !job.request().requeue()
+              && said.node().equals(job.batchHost())
+              && !isAfter(job.launchTime(), started)) {
+            change.put(job.toBuilder().mayBeUnsent(true));
+          }
+        });
   }
 
   private static void compareSteps(

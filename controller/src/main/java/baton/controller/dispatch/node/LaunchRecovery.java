@@ -39,6 +39,7 @@ final class LaunchRecovery {
     private boolean doubtIsShort;
     private long doubtNanos;
     private ScriptSearch search;
+    private JobGoneCheck confirmation;
     private long toldNanos;
     private long nextNanos;
 
@@ -118,7 +119,8 @@ final class LaunchRecovery {
         inquiry.search = new ScriptSearch(launch, channel, targets, submitter, time, slow);
       }
       inquiry.nextNanos = now + JobGoneCheck.LOOK_NANOS;
-      return inquiry.search.look(state, now);
+      Evidence found = inquiry.search.look(state, now);
+      return found == Evidence.NOWHERE && !mayGiveUp(state, launch, now) ? Evidence.OPEN : found;
     }
     if (!nothingLate
         && (inquiry.slow || senders.hasEnded(launch.sender, now))
@@ -141,5 +143,20 @@ final class LaunchRecovery {
     boolean isOver = inquiry.doubt.isOver(state, now);
     inquiry.doubtNanos = inquiry.doubt.nextNanos();
     return isOver ? Evidence.NOWHERE : Evidence.OPEN;
+  }
+
+  /**
+   * A job that must not run twice waits for its node's registration. Only that shows whether the
+   * node has restarted, and so may have lost the script.
+   */
+  private boolean mayGiveUp(ClusterState state, Launch launch, long now) {
+    if (state.jobs().require(launch.jobId).request().requeue()) {
+      return true;
+    }
+    Inquiry inquiry = launch.inquiry;
+    if (inquiry.confirmation == null) {
+      inquiry.confirmation = JobGoneCheck.ofScript(launch.jobId, launch.node, askNode);
+    }
+    return inquiry.confirmation.isTold(state, now);
   }
 }

@@ -10,7 +10,10 @@ public final class DoubtfulHolds {
   public static final String UNSENT =
       "slurmctld may have run it before it ended; release it if it has not";
 
-  private static final Set<String> ALL = Set.of(BEGUN, UNSENT, BackedUpRuns.IN_DOUBT);
+  public static final String INTERRUPTED =
+      "it may have run before its node restarted; release it if it has not";
+
+  private static final Set<String> ALL = Set.of(BEGUN, UNSENT, INTERRUPTED, BackedUpRuns.IN_DOUBT);
 
   private DoubtfulHolds() {}
 

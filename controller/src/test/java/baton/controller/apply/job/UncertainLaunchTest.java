@@ -16,12 +16,15 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.RunningStep;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A launch that was sent, perhaps, and of which no sign has come. */
 final class UncertainLaunchTest {
@@ -110,6 +113,45 @@ final class UncertainLaunchTest {
     cluster.end(id, 9);
     assertEquals(JobState.NODE_FAIL, cluster.job(id).state());
     assertTrue(cluster.schedule().starts().isEmpty());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the same slurmd, false, -100, 0, false",
+    "the same slurmd with a fast clock, false, -100, 600, false",
+    "a new slurmd, false, 20, 0, true",
+    "a new slurmd with a slow clock, false, 20, -600, true",
+    "a job that may run again, true, 20, 0, false"
+  })
+  void aScriptThatMayHaveDiedWithItsNodeIsNotRepeatedAgainstItsUsersWill(
+      String kind, boolean requeue, long slurmdStart, long skew, boolean held) {
+    JobId id = sent(Fixture.batch().requeue(requeue));
+    registerAfter(slurmdStart, skew);
+    giveUpLaunch();
+    Job job = cluster.job(id);
+    assertEquals(JobState.PENDING, job.state());
+    assertEquals(held, DoubtfulHolds.isOn(job));
+    assertEquals(held ? DoubtfulHolds.INTERRUPTED : null, job.stateDescription());
+    assertEquals(EffectKind.TERMINATE_JOB, only().kind());
+  }
+
+  @Test
+  void onceItsScriptHasBeenSeenItsLossIsANodeFailure() {
+    JobId id = sent(Fixture.batch().requeue(false));
+    registerAfter(20, 0);
+    register(cluster.now(), id, BATCH_STEP);
+    registerAfter(20, 0);
+    assertEquals(JobState.NODE_FAIL, cluster.job(id).state());
+  }
+
+  /** The node registers half a minute from now. Its slurmd started so many seconds from now. */
+  private void registerAfter(long slurmdStart, long skew) {
+    Instant ofNode = cluster.now().plusSeconds(skew);
+    cluster.pass(30);
+    cluster.register(
+        N1,
+        told ->
+            told.slurmdStartTime(ofNode.plusSeconds(slurmdStart)).madeAt(ofNode.plusSeconds(30)));
   }
 
   /** While a plan was made, the job's last run may have been ended on the node. */

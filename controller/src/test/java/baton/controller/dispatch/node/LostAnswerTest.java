@@ -31,7 +31,11 @@ final class LostAnswerTest extends DispatcherScene {
 
   /** A launch is on its way when its sender is killed, and another process leads. */
   private JobId launchAndFail() {
-    JobId id = startJob();
+    return launchAndFail(true);
+  }
+
+  private JobId launchAndFail(boolean mayRequeue) {
+    JobId id = startJob(mayRequeue);
     work();
     assertEquals(1, launches().size());
     log.end(log.self()::equals);
@@ -99,6 +103,19 @@ final class LostAnswerTest extends DispatcherScene {
     assertFalse(JobLifecycle.isCompleting(job(id)), "it does not keep its cores");
     assertEquals(log.now().plusSeconds(4), job(id).request().beginTime());
     assertEquals(1, launches().size());
+  }
+
+  /** A node that has rebooted answers in the same way, and may not have registered yet. */
+  @Test
+  void aJobThatMustNotRunTwiceIsFencedOnlyAfterARegistration() {
+    JobId id = launchAndFail(false);
+    ping().answer(0);
+    findNothing();
+    pass(3);
+    assertEquals(JobState.RUNNING, job(id).state());
+    register();
+    millis(200);
+    assertEquals(JobState.PENDING, job(id).state());
   }
 
   @Test
