@@ -1,5 +1,6 @@
 package baton.controller.apply.accounting;
 
+import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
@@ -74,6 +75,7 @@ public final class AccountingLists {
     }
     if (!command.associations().isEmpty() || !command.qos().isEmpty()) {
       DerivedTimeLimits.adjust(change);
+      AgeAccrual.limitsChanged(change);
     }
     if (command.licensesTold()) {
       change.put(

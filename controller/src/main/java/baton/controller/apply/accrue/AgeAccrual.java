@@ -94,8 +94,30 @@ public final class AgeAccrual {
     }
   }
 
+  /** A job that was deferred before it had a limit would take the place of one that can start. */
+  public static void limitsChanged(Change change) {
+    if (!change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS) || !areLimited(change.state())) {
+      return;
+    }
+    AccrueLimits limits = new AccrueLimits(change::state);
+    change.each(
+        TASK,
+        change.state().index().subsets().pending().values(),
+        Job::id,
+        job -> {
+          if (ages(job)
+              && job.accrueTime().isAfter(change.now())
+              && limits.room(job) != Long.MAX_VALUE) {
+            change.put(job.toBuilder().accrueTime(null));
+          }
+        });
+  }
+
   /** When limits are no longer enforced, the jobs that waited age from their eligible times. */
   public static void reconfigured(Change change) {
+    if (!areLimited(change.before())) {
+      limitsChanged(change);
+    }
     if (change.follows(JobRule.FREE_ACCRUE_ROOM_IS_REUSED)
         && AccountingSettings.enforcesLimits(change.before().config())
         && !AccountingSettings.enforcesLimits(change.config())) {

@@ -100,6 +100,42 @@ class AccrueTimeTest {
   }
 
   @Test
+  void aDeferredJobDoesNotCountAgainstALaterLimit() {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    JobId deferred = cluster.accepted(onAllNodes().beginTime(cluster.now().plusSeconds(600)));
+    limited.account(one -> one.groupJobsAccrue(1));
+    JobId ready = cluster.accepted(Fixture.batch());
+    assertEquals(cluster.now(), cluster.job(ready).accrueTime());
+    cluster.schedule();
+    cluster.pass(601);
+    tick(cluster);
+    assertEquals(cluster.now(), cluster.job(deferred).accrueTime());
+  }
+
+  @Test
+  void aDeferredJobDoesNotCountOnceLimitsAreEnforced() {
+    Fixture cluster = new LimitedCluster().qos(one -> one.groupJobsAccrue(1)).cluster;
+    int enforced = cluster.state().config().accountingStorageEnforce();
+    cluster.configure(config -> config.accountingStorageEnforce(0));
+    cluster.accepted(Fixture.batch().beginTime(cluster.now().plusSeconds(600)));
+    cluster.configure(config -> config.accountingStorageEnforce(enforced));
+    JobId ready = cluster.accepted(Fixture.batch());
+    assertEquals(cluster.now(), cluster.job(ready).accrueTime());
+  }
+
+  @Test
+  void aNewAccrueLimitLeavesJobsTheirAge() {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    JobId job = cluster.accepted(Fixture.batch().beginTime(cluster.now().plusSeconds(60)));
+    Instant begin = cluster.now().plusSeconds(60);
+    cluster.pass(600);
+    limited.alice(one -> one.maxJobsAccrue(1));
+    assertEquals(begin, cluster.job(job).accrueTime());
+  }
+
+  @Test
   void underLimitsAJobThatMayBeginNowAgesAnewAtOnce() {
     Fixture cluster = new LimitedCluster().cluster;
     JobId job = cluster.accepted(Fixture.batch());
