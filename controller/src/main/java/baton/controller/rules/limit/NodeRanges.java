@@ -12,6 +12,7 @@ import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import java.util.function.ToLongFunction;
 
 /**
@@ -35,6 +36,24 @@ public final class NodeRanges {
             && new Feasibility(state).fitsMaxNodes(job.request(), capped)
         ? capped
         : partition;
+  }
+
+  /**
+   * The partition in which a job's nodes are selected. A limit of one node also counts for a job
+   * that could take no more anyway, because it makes the selection first fit.
+   */
+  public static Partition forSelection(ClusterState state, Job job, Partition partition) {
+    Partition allowed = within(state, job, partition);
+    JobRequest request = job.request();
+    boolean isSingle =
+        AccountingSettings.enforcesLimits(state.config())
+            && Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(EmulatedRelease.of(state.config()))
+            && allowed.maxNodes() > 1
+            && request.maxNodes() == 0
+            && Math.max(request.minNodes(), partition.minNodes()) <= 1
+            && spread(state, request, partition) <= 1
+            && new NodeCeiling(state, job, partition).atSubmission() == 1;
+    return isSingle ? allowed.toBuilder().maxNodes(1).build() : allowed;
   }
 
   /**

@@ -119,7 +119,7 @@ public final class NodeSelector {
   record Asked(JobRequest request, Partition partition) {}
 
   static Asked asked(NodePool pool, Job job, Partition partition) {
-    Partition allowed = NodeRanges.within(pool.nodes().snapshot(), job, partition);
+    Partition allowed = NodeRanges.forSelection(pool.nodes().snapshot(), job, partition);
     return new Asked(requestIn(pool, job, allowed), allowed);
   }
 

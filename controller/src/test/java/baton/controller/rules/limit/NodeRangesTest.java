@@ -159,6 +159,15 @@ class NodeRangesTest {
     assertNull(limits.of(job, job.partition()));
   }
 
+  @ParameterizedTest
+  @CsvSource({"26.05, 1, n1", "26.05, 2, n2", "24.11, 1, n2"})
+  void aLimitOfOneNodeGivesAJobOfOneCpuTheFirstThatFits(String release, int limit, String node) {
+    limited.configure(config -> config.release(release));
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("4=" + limit)));
+    assertEquals(List.of("n2"), nodesOf(scheduled(tasks(3).requiredNodes("n2"))));
+    assertEquals(List.of(node), nodesOf(scheduled(tasks(1).taskCount(0))));
+  }
+
   private JobId widenedByRoot() {
     JobId id = cluster.accepted(tasks(2).maxNodes(1));
     resizeAsRoot(id, 2);
