@@ -581,6 +581,19 @@ final class JudgeTest {
   }
 
   @Test
+  void aRefusedUpdateByNameMakesARowApply() throws IOException {
+    List<String> lines = new ArrayList<>(SESSION.lines());
+    lines.add(lines.size() - 1, "root scontrol update JobName=stay TimeLimit=20");
+    ScriptedSide theirs = new ScriptedSide(side -> "Named=1");
+    ScriptedSide ours = new ScriptedSide(side -> "Named=2");
+    assertEquals(1, player(theirs, ours).play(SESSION, Player.Pace.FAST).findings().size());
+
+    Stream.of(theirs, ours).forEach(each -> each.answer("JobName", side -> "exit code 1"));
+    assertEquals(
+        List.of(), player(theirs, ours).play(Session.parse(lines), Player.Pace.FAST).findings());
+  }
+
+  @Test
   void jobStatesAreComparedAfterARefusedRelease() throws IOException {
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
@@ -759,6 +772,7 @@ final class JudgeTest {
         | all | `*State=DOWN` | `Down=` | needs a command that succeeds |
         | all | `*release * (refused)` | `Trace=` | needs a command that fails |
         | all | `note refused reservation update` | `Undone=` | needs an update that fails |
+        | all | `*JobName=*` | `Named=` | needs an update, which may fail |
         | all | `*--tmp=1*` | `Tried=` | needs an option of this job |
         | all | `*Partition=?,*` | `Listing=` | needs a list in this word |
         """);

@@ -14,6 +14,9 @@ import org.junit.jupiter.api.Test;
 /** The rows of differences.md accept a result only with its cause. Semicolons separate lines. */
 final class ListedCausesTest {
   private static final String STATES = "JOBID|STATE|NODELIST|REASON;{a}|";
+  private static final String GRANTED = "salloc: Granted job allocation {a};exit code 0";
+  private static final String BEYOND_LIMIT =
+      "salloc: error: Job submit/allocate failed: Job violates accounting/QOS policy;exit code 1";
 
   @Test
   void onlyAClosedPartitionExcusesAStartBeyondTheNodeLimit() throws IOException {
@@ -1421,6 +1424,31 @@ final class ListedCausesTest {
     assertFalse(
         new Results("26.05", written, record + "short,long,extra")
             .passAfter(steps.formatted("Comment=x")));
+  }
+
+  @Test
+  void onlyAJobWhoseMaxTimeFitsExcusesAStartBeyondALimitOnMinutes() throws IOException {
+    Results start = new Results("26.05", BEYOND_LIMIT, GRANTED);
+    String steps =
+        "conf NodeName=n1 ThreadsPerCore=%d;conf PartitionName=main MaxTime=30 Default=YES;"
+            + "root sacctmgr -i modify qos normal set MaxTRESRunMinsPerUser=cpu=100;"
+            + "a = bob salloc --immediate --ntasks=%d 2>&1";
+    assertTrue(start.passAfter(steps.formatted(1, 3)));
+    assertFalse(start.passAfter(steps.formatted(1, 4)));
+    assertFalse(start.passAfter(steps.formatted(2, 3)));
+  }
+
+  @Test
+  void onlyAYearFromBackfillExcusesARefusalUnderSafe() throws IOException {
+    Results refusal = new Results("26.05", GRANTED, BEYOND_LIMIT);
+    String steps =
+        "conf AccountingStorageEnforce=safe;conf %s;b = bob sbatch x;"
+            + "root sacctmgr -i modify account arts set GrpTRESMins=cpu=5000000;"
+            + "a = bob salloc --immediate --time=20";
+    String queue = "JOBID|STATE|NODELIST|REASON;{b}|RUNNING|n1|None";
+    assertTrue(refusal.passAfter(steps.formatted("PartitionName=main"), queue));
+    assertFalse(refusal.passAfter(steps.formatted("PartitionName=main MaxTime=30"), queue));
+    assertFalse(refusal.passAfter(steps.formatted("SchedulerType=sched/builtin"), queue));
   }
 
   private static String refused(String field, String error) {

@@ -222,7 +222,7 @@ final class Player {
       compare(played, outputs).ifPresent(this::found);
       boolean succeeded = outputs.expected().contains(SUCCESS);
       unnamedJobs += succeeded && step.leavesUnnamedJob() ? 1 : 0;
-      if (succeeded || !step.isAboutNoJob()) {
+      if (succeeded || !step.isAboutNoJob() || step.updatesJobsByName()) {
         effective.add(step);
         if (!succeeded) {
           effective.add(step.refusedWith(outputs.expected()));

@@ -99,6 +99,11 @@ record Step(String text) {
     return command().startsWith("scontrol suspend ");
   }
 
+  /** Such an update fails if the name also has finished jobs, but still changes the others. */
+  boolean updatesJobsByName() {
+    return command().startsWith("scontrol update JobName=");
+  }
+
   boolean updatesReservation() {
     return command().startsWith("scontrol update ReservationName=");
   }
