@@ -11,6 +11,7 @@ import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.CreateStep;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.LaunchLost;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.ScriptEnded;
@@ -20,6 +21,7 @@ import baton.controller.command.SubmitJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
+import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -422,6 +424,25 @@ class HetJobTest {
     assertEquals(List.of(JobState.NODE_FAIL.value(), JobState.NODE_FAIL.value()), ends);
     cluster.state().jobs().values().forEach(job -> assertEquals(1, job.batchFailures()));
     cleanUp();
+    assertAllRunAgain();
+  }
+
+  @Test
+  void allWaitForTheReleaseOfAScriptThatMayHaveDiedWithItsNode() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    Job job = cluster.job(leader);
+    JobRequest once = job.request().toBuilder().requeue(false).build();
+    cluster.show(state -> state.with(job.toBuilder().request(once).build()));
+    cluster.sendLaunch(leader);
+    cluster.pass(30);
+    cluster.register(job.batchHost(), said -> said.slurmdStartTime(cluster.now()));
+    EffectId launch = cluster.state().effectsOf(leader).get(0).id();
+    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    cleanUp();
+    cluster.pass(200);
+    assertTrue(cluster.schedule().starts().isEmpty());
+    cluster.update(leader, JobChanges.builder().priority(NoVal.INFINITE));
     assertAllRunAgain();
   }
 

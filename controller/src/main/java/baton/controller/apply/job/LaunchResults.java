@@ -43,7 +43,11 @@ public final class LaunchResults {
           Effect effect = change.effect(id);
           Job job = effect == null ? null : change.job(effect.jobId());
           if (job != null && job.launchState() == LaunchState.OWED) {
-            change.put(job.toBuilder().launchState(LaunchState.SENDING));
+            Job.Builder sent = job.toBuilder().launchState(LaunchState.SENDING);
+            if (change.follows(LaunchRule.INTERRUPTED_LAUNCHES_MAY_HAVE_RUN)) {
+              sent.launchAnswerTime(null); // an import's time would mark it as slurmctld's launch
+            }
+            change.put(sent);
             if (command.sender() != null) {
               change.put(effect.toBuilder().sender(command.sender()).build());
             }

@@ -3,7 +3,6 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
-import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.job.FailedLaunch;
 import baton.controller.apply.job.Requeueing;
@@ -89,18 +88,7 @@ final class ReportedWork {
           // its external step may be there, and its script never have been sent
           boolean isToShow = job.unseen() && node.name().equals(job.batchHost());
           if ((isToShow ? scripts : alive).contains(job.id())) {
-            if (job.launchGivenUpTime() != null
-                || job.missedTime() != null
-                || isToShow
-                || job.restored()) {
-              change.put(
-                  job.toBuilder()
-                      .launchGivenUpTime(null)
-                      .missedTime(null)
-                      .restored(false)
-                      .unseen(job.unseen() && !isToShow)
-                      .mayBeUnsent(job.mayBeUnsent() && !isToShow));
-            }
+            endDoubts(change, job, isToShow);
           } else if (FailedLaunch.isConfirmed(change, job, said, seen)) {
             FailedLaunch.confirmed(change, job, said);
           } else if (isMissing(job, node.name(), seen, graceSeconds(change, job, node, said))) {
@@ -114,40 +102,26 @@ final class ReportedWork {
             }
           } else if (isInDoubt(change, job, said, seen)) {
             missed.add(job.id());
-          } else if (mayHaveRunBeforeReboot(change, node, rawBoot, job)) {
+          } else if (InterruptedLaunches.mayHaveRunBeforeReboot(change, node, rawBoot, job)) {
             change.put(job.toBuilder().unseen(true).mayBeUnsent(true));
           }
         });
-    doubtInterruptedLaunches(change, said);
+    InterruptedLaunches.doubt(change, node, said);
     compareSteps(change, node, said, alive);
     return !missed.isEmpty();
   }
 
-  /**
-   * A missing script normally proves that its launch never arrived. It does not if slurmd has
-   * restarted since, because the script may have died with it.
-   */
-  private static void doubtInterruptedLaunches(Change change, NodeRegistration said) {
-    if (said.slurmdStartTime() == null
-        || !change.follows(LaunchRule.INTERRUPTED_LAUNCHES_MAY_HAVE_RUN)) {
-      return;
+  /** The node has shown the job. */
+  private static void endDoubts(Change change, Job job, boolean isToShow) {
+    if (job.launchGivenUpTime() != null || job.missedTime() != null || isToShow || job.restored()) {
+      change.put(
+          job.toBuilder()
+              .launchGivenUpTime(null)
+              .missedTime(null)
+              .restored(false)
+              .unseen(job.unseen() && !isToShow)
+              .mayBeUnsent(job.mayBeUnsent() && !isToShow));
     }
-    Instant started = latestSlurmdStart(change, said);
-    change.each(
-        "checking a node's report of job",
-        List.copyOf(change.holdingsOn(said.node())),
-        Holding::jobId,
-        holding -> {
-          Job job = change.job(holding.jobId());
-          // an imported launch has an answer time, and a takeover may restart every slurmd
-          if (job.launchState() == LaunchState.SENDING
-              && job.launchAnswerTime() == null
-              && !job.request().requeue()
-              && said.node().equals(job.batchHost())
-              && !isAfter(job.launchTime(), started)) {
-            change.put(job.toBuilder().mayBeUnsent(true));
-          }
-        });
   }
 
   private static void compareSteps(
@@ -260,21 +234,6 @@ final class ReportedWork {
     Requeueing.lost(change, rebooted ? job.toBuilder().unseen(false).build() : job);
   }
 
-  /**
-   * Whether a launch that the import doubts must be held if its script is not found. A reboot that
-   * leaves the node in service would otherwise make it look unsent.
-   */
-  private static boolean mayHaveRunBeforeReboot(
-      Change change, Node node, Instant rawBoot, Job job) {
-    return change.follows(ClusterRule.AWAITED_SCRIPTS_MAY_HAVE_RUN)
-        && job.launchState() == LaunchState.SENDING
-        && !job.request().requeue()
-        && node.name().equals(job.batchHost())
-        && !NodeLifecycle.isBootExpected(node)
-        && isAfter(rawBoot, job.launchAnswerTime())
-        && isAfter(rawBoot, node.lastResponse());
-  }
-
   /** slurmctld may have launched the job in the second of a boot that Baton computes as later. */
   private static boolean bootedSinceLaunch(Change change, NodeRegistration said, Job job) {
     Instant boot = said.bootTime();
@@ -296,7 +255,7 @@ final class ReportedWork {
   }
 
   /** The same at the latest: the registration may be late, or the node's clock may be behind. */
-  private static Instant latestSlurmdStart(Change change, NodeRegistration said) {
+  static Instant latestSlurmdStart(Change change, NodeRegistration said) {
     return said.madeAt() != null && change.follows(NodeRule.FAST_CLOCKS_RESTART_NO_SLURMD)
         ? said.slurmdStartTime().plus(Duration.between(said.madeAt(), change.now()))
         : said.slurmdStartTime();

@@ -1,15 +1,17 @@
 package baton.controller.apply.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.Configure;
 import baton.controller.command.LaunchLost;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodesResponded;
 import baton.controller.command.RebootNodes;
 import baton.controller.command.TimePassed;
-import baton.controller.model.Effect;
+import baton.controller.model.EffectId;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -19,6 +21,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.RunningStep;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.List;
@@ -82,6 +85,25 @@ final class BootTimesTest {
               .launchAnswerTime(boot)
               .build();
       cluster.show(state -> state.with(launched));
+    }
+
+    void imported(LaunchState launch) {
+      launchedAtBoot();
+      Job imported = cluster.job(job).toBuilder().launchState(launch).build();
+      cluster.show(state -> state.with(imported));
+      takeOver();
+    }
+
+    EffectId launch() {
+      return cluster.state().effects().values().iterator().next().id();
+    }
+
+    /** Gives the launch up, and returns whether the job is held for that. */
+    boolean isHeldOnceLost() {
+      assertEquals(JobState.RUNNING, jobState());
+      cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch()).build());
+      assertEquals(JobState.PENDING, jobState());
+      return DoubtfulHolds.isOn(cluster.job(job));
     }
 
     Node node() {
@@ -225,16 +247,57 @@ final class BootTimesTest {
   @CsvSource({"-100, false", "8, true"})
   void aDoubtedScriptIsHeldIfARebootMayHaveEndedIt(long booted, boolean held) {
     Site site = new Site(Format.newest(), 0);
-    site.launchedAtBoot();
-    Job imported = site.cluster.job(site.job).toBuilder().launchState(LaunchState.SENDING).build();
-    site.cluster.show(state -> state.with(imported));
-    site.takeOver();
+    site.imported(LaunchState.SENDING);
     site.register(booted + 5, ELAPSED, ELAPSED - booted);
-    assertEquals(JobState.RUNNING, site.jobState());
-    Effect launch = site.cluster.state().effects().values().iterator().next();
-    site.cluster.apply(LaunchLost.builder().time(site.cluster.now()).effectId(launch.id()).build());
-    assertEquals(JobState.PENDING, site.jobState());
-    assertEquals(held, site.cluster.job(site.job).priority() == 0);
+    assertEquals(held, site.isHeldOnceLost());
+  }
+
+  /** An answer to a ping, or a start of the controller, is then younger than the boot. */
+  @Test
+  void soIsOneWhoseNodeAnswersBeforeItRegisters() {
+    Site site = new Site(Format.newest(), 0);
+    site.imported(LaunchState.SENDING);
+    site.answer(site.cluster.now());
+    site.register(13, ELAPSED, ELAPSED - 8);
+    assertTrue(site.isHeldOnceLost());
+  }
+
+  /** The script is found after all, and is gone before a registration has shown it. */
+  @Test
+  void aDoubtedScriptThatWasFoundDoesNotRunAgain() {
+    Site site = new Site(Format.newest(), 0);
+    site.imported(LaunchState.SENDING);
+    site.register(5, ELAPSED, ELAPSED - 1);
+    site.cluster.apply(
+        BatchLaunchAnswered.builder().time(site.cluster.now()).effectId(site.launch()).build());
+    for (int now = ELAPSED + 30; now < 200 && site.jobState() == JobState.RUNNING; now += 30) {
+      site.cluster.pass(30);
+      site.register(5, now, now - 1);
+    }
+    assertTrue(DoubtfulHolds.isOn(site.cluster.job(site.job)));
+  }
+
+  /** slurmctld held the script back for prologs, so Baton sends it. */
+  @ParameterizedTest
+  @CsvSource({"-50, false", "40, true"})
+  void anImportedLaunchThatBatonSendsIsHeldLikeItsOwn(long started, boolean held) {
+    Site site = new Site(Format.newest(), 0);
+    site.imported(LaunchState.OWED);
+    site.cluster.sendLaunch(site.job);
+    site.cluster.pass(30);
+    site.register(started, ELAPSED + 30, 150);
+    assertEquals(held, site.isHeldOnceLost());
+  }
+
+  /** The node boots with its clock an hour behind, and NTP steps it after slurmd has started. */
+  @Test
+  void aSteppedClockHidesNoRestartDuringALaunch() {
+    Site site = new Site(Format.newest(), 0);
+    site.cluster.configure(config -> config.returnToService(2));
+    site.cluster.sendLaunch(site.job);
+    site.cluster.pass(60);
+    site.register(50 - 3600, ELAPSED + 60, 35);
+    assertTrue(site.isHeldOnceLost());
   }
 
   /** The node's times look like those of a late registration, so the reboot itself is missed. */
