@@ -1,7 +1,6 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -17,47 +16,51 @@ final class InterruptedLaunches {
   private InterruptedLaunches() {}
 
   /**
-   * A missing script normally proves that its launch never arrived. It does not if slurmd has
-   * restarted since, because the script may have died with it.
+   * A missing script normally proves that its launch never arrived. It does not if the script may
+   * have died with its node. Other steps of the job prove nothing: a repeated prolog starts a new
+   * external step.
+   *
+   * @param rawBoot as computed from the uptime, before {@link BootTimes} has corrected it
    */
-  static void doubt(Change change, Node before, NodeRegistration said) {
-    if (said.slurmdStartTime() == null
-        || !change.follows(LaunchRule.INTERRUPTED_LAUNCHES_MAY_HAVE_RUN)) {
+  static void doubt(Change change, Node before, NodeRegistration said, Instant rawBoot) {
+    if (!change.follows(LaunchRule.INTERRUPTED_LAUNCHES_MAY_HAVE_RUN)) {
       return;
     }
-    Instant started = ReportedWork.latestSlurmdStart(change, said);
-    // a clock that was stepped since can date the start before the launch
-    boolean isAnother =
-        before.registration().stream()
-            .map(NodeRegistration::slurmdStartTime)
-            .anyMatch(last -> last != null && !last.equals(said.slurmdStartTime()));
     change.each(
         "checking a node's report of job",
         List.copyOf(change.holdingsOn(said.node())),
         Holding::jobId,
         holding -> {
           Job job = change.job(holding.jobId());
-          // slurmctld's launch has an answer time, and a takeover may restart every slurmd
-          if (job.launchState() == LaunchState.SENDING
-              && job.launchAnswerTime() == null
-              && !job.request().requeue()
-              && said.node().equals(job.batchHost())
-              && (isAnother || !ReportedWork.isAfter(job.launchTime(), started))) {
-            change.put(job.toBuilder().mayBeUnsent(true));
+          if (job.launchState() != LaunchState.SENDING
+              || job.request().requeue()
+              || !said.node().equals(job.batchHost())) {
+            return;
+          }
+          // Only slurmctld's launch has an answer time. It takes a reboot to doubt that one,
+          // because a takeover may restart every slurmd.
+          if (job.launchAnswerTime() == null) {
+            if (hasRestarted(change, before, said, job)) {
+              change.put(job.toBuilder().mayBeUnsent(true));
+            }
+          } else if (!NodeLifecycle.isBootExpected(before)
+              && ReportedWork.isAfter(rawBoot, job.launchAnswerTime())) {
+            change.put(job.toBuilder().unseen(true).mayBeUnsent(true));
           }
         });
   }
 
-  /**
-   * Whether a launch that the import doubts must be held if its script is not found. A reboot that
-   * leaves the node in service would otherwise make it look unsent.
-   */
-  static boolean mayHaveRunBeforeReboot(Change change, Node node, Instant rawBoot, Job job) {
-    return change.follows(ClusterRule.AWAITED_SCRIPTS_MAY_HAVE_RUN)
-        && job.launchState() == LaunchState.SENDING
-        && !job.request().requeue()
-        && node.name().equals(job.batchHost())
-        && !NodeLifecycle.isBootExpected(node)
-        && ReportedWork.isAfter(rawBoot, job.launchAnswerTime());
+  /** Whether this slurmd may have started after the job's launch. */
+  private static boolean hasRestarted(Change change, Node before, NodeRegistration said, Job job) {
+    if (said.slurmdStartTime() == null) {
+      return false;
+    }
+    // a clock that was stepped since can date the start before the launch
+    boolean isAnother =
+        before.registration().stream()
+            .map(NodeRegistration::slurmdStartTime)
+            .anyMatch(last -> last != null && !last.equals(said.slurmdStartTime()));
+    return isAnother
+        || !ReportedWork.isAfter(job.launchTime(), ReportedWork.latestSlurmdStart(change, said));
   }
 }

@@ -102,11 +102,9 @@ final class ReportedWork {
             }
           } else if (isInDoubt(change, job, said, seen)) {
             missed.add(job.id());
-          } else if (InterruptedLaunches.mayHaveRunBeforeReboot(change, node, rawBoot, job)) {
-            change.put(job.toBuilder().unseen(true).mayBeUnsent(true));
           }
         });
-    InterruptedLaunches.doubt(change, node, said);
+    InterruptedLaunches.doubt(change, node, said, rawBoot);
     compareSteps(change, node, said, alive);
     return !missed.isEmpty();
   }

@@ -23,6 +23,7 @@ import baton.controller.model.RunningStep;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.protocol.type.JobId;
+import baton.protocol.type.StepId;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -260,6 +261,19 @@ final class BootTimesTest {
     site.answer(site.cluster.now());
     site.register(13, ELAPSED, ELAPSED - 8);
     assertTrue(site.isHeldOnceLost());
+  }
+
+  /** The takeover has repeated the prolog, which starts an external step on the rebooted node. */
+  @ParameterizedTest
+  @CsvSource({"-100, false", "8, true"})
+  void soIsOneWhoseNodeShowsOnlyItsExternalStep(long booted, boolean held) {
+    Site site = new Site(Format.newest(), 0);
+    site.imported(LaunchState.SENDING);
+    RunningStep extern =
+        RunningStep.builder().jobId(site.job).stepId(StepId.EXTERN.value()).build();
+    site.cluster.register(
+        N1, said -> said.bootTime(site.boot.plusSeconds(booted)).runningSteps(List.of(extern)));
+    assertEquals(held, site.isHeldOnceLost());
   }
 
   /** The script is found after all, and is gone before a registration has shown it. */
