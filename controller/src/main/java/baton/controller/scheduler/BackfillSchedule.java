@@ -10,6 +10,7 @@ import baton.controller.model.Reservation;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.reservation.LastStarts;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.Fragmentation;
@@ -30,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -59,6 +60,7 @@ final class BackfillSchedule {
   /** Jobs whose ends are closer than this count as ending together. */
   static final Duration BURST = Duration.ofMinutes(1);
 
+  private final ClusterState snapshot;
   private final NodePool pool;
   private final IdleClusterFit idle;
   private final LicenseSchedule licenses;
@@ -72,8 +74,6 @@ final class BackfillSchedule {
 
   /** When what is held now, or promised, becomes free. */
   private final NavigableSet<Instant> changes;
-
-  private final NavigableSet<Instant> reservationStarts;
 
   /** No job of the shape can begin before this. */
   private final Map<RequestShape, Instant> notBefore = new HashMap<>();
@@ -91,6 +91,7 @@ final class BackfillSchedule {
    */
   BackfillSchedule(
       ClusterState snapshot, NodePool pool, IdleClusterFit idle, Instant now, Duration window) {
+    this.snapshot = snapshot;
     this.pool = pool;
     this.now = now;
     this.window = window;
@@ -103,11 +104,9 @@ final class BackfillSchedule {
         Behaviour.BACKFILL_PREFERS_FREE_NODES.in(EmulatedRelease.of(snapshot.config()));
     this.groupsEnds = !SelectPlugin.isLinear(snapshot.config());
     this.changes = pool.ends();
-    this.reservationStarts = new TreeSet<>();
     for (Reservation reservation : snapshot.reservations().values()) {
       Reservations.Span span = Reservations.span(reservation, now);
       Stream.of(span.start(), span.end()).filter(now::isBefore).forEach(changes::add);
-      reservationStarts.add(span.start());
     }
     if (!snapshot.index().fences().isEmpty()) {
       changes.add(now.plusSeconds(1));
@@ -115,6 +114,7 @@ final class BackfillSchedule {
   }
 
   private BackfillSchedule(BackfillSchedule whole, NodePool pool) {
+    this.snapshot = whole.snapshot;
     this.pool = pool;
     this.now = whole.now;
     this.window = whole.window;
@@ -122,7 +122,6 @@ final class BackfillSchedule {
     this.freeNodesFirst = whole.freeNodesFirst;
     this.groupsEnds = whole.groupsEnds;
     this.changes = whole.changes;
-    this.reservationStarts = whole.reservationStarts;
     this.licenses = whole.licenses;
     this.qosStops = whole.qosStops;
     this.fragmentation = whole.fragmentation;
@@ -197,11 +196,7 @@ final class BackfillSchedule {
     Instant last = later ? now.plus(window) : now;
     List<Job> needs = new ArrayList<>(components);
     needs.addAll(run.leastTogether(components));
-    List<Duration> lengths = new ArrayList<>();
-    for (Job job : components) {
-      run.partitionsOf(job).forEach(where -> lengths.add(RequestShape.time(job, where)));
-    }
-    TrialTimes times = trialTimes(components.get(0), lengths);
+    TrialTimes times = trialTimes(components, run::partitionsOf);
     Instant moment = now;
     int failures = 0;
     while (moment != null && !moment.isAfter(last)) {
@@ -229,9 +224,14 @@ final class BackfillSchedule {
     return places.isEmpty() ? null : new Together(places, start);
   }
 
-  private TrialTimes trialTimes(Job job, List<Duration> lengths) {
+  private TrialTimes trialTimes(List<Job> jobs, Function<Job, List<Partition>> partitions) {
+    Function<Job, Stream<Instant>> lastStarts =
+        job ->
+            partitions.apply(job).stream()
+                .flatMap(in -> LastStarts.of(snapshot, job, in, now, RequestShape.time(job, in)));
+    Instant expected = jobs.get(0).expectedStart();
     return new TrialTimes(
-        changes, reservationStarts, lengths, job.expectedStart(), pool.isExhaustive());
+        changes, () -> jobs.stream().flatMap(lastStarts), expected, pool.isExhaustive());
   }
 
   /** Before this moment one of these jobs finds nothing; null if one never does. */
@@ -319,7 +319,7 @@ final class BackfillSchedule {
 
   private PlannedStart search(Job job, Partition partition, Instant from, Instant last) {
     Duration time = RequestShape.time(job, partition);
-    TrialTimes times = trialTimes(job, List.of(time));
+    TrialTimes times = trialTimes(List.of(job), same -> List.of(partition));
     Instant moment = from;
     int failures = 0;
     long examinedBefore = pool.examined();

@@ -11,6 +11,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.scheduler.select.NodePool;
@@ -74,6 +75,26 @@ final class LongBackfillSearchTest {
     assertTrue(plan.tried() <= MOST_SELECTIONS, plan.tried() + " selections");
   }
 
+  /** With changeable features, the nodes must have time to reboot after the job. */
+  @Test
+  void thatGapEndsEarlierByTheBootTime() {
+    FeatureHelpers helpers = FeatureHelpers.builder().bootTimeSeconds(20 * 60).build();
+    cluster.configure(config -> config.featureHelpers(helpers));
+    reserveAllNodes(N2_IS_FREE_MINUTES + JOB_MINUTES + 20, 60);
+    JobId id = cluster.accepted(wholeNodes(3).contiguous(true));
+    cluster.schedule();
+    assertEquals(N2_IS_FREE_MINUTES, minutesUntil(id));
+  }
+
+  @Test
+  void aJobFindsTheGapAtTheEndOfItsOwnReservation() {
+    reserveAllNodes("2001", 0, (int) N2_IS_FREE_MINUTES + 1);
+    JobId id = cluster.accepted(wholeNodes(3).contiguous(true).reservation("maintenance"));
+    cluster.schedule();
+    assertNotNull(cluster.job(id).expectedStart());
+    assertEquals(N2_IS_FREE_MINUTES, minutesUntil(id));
+  }
+
   @Test
   void aJobBehindDoesNotTakeTheNodesOfThatGap() {
     reserveAllNodes(N2_IS_FREE_MINUTES + JOB_MINUTES, 2000);
@@ -123,10 +144,14 @@ final class LongBackfillSearchTest {
   }
 
   private void reserveAllNodes(long afterMinutes, int minutes) {
+    reserveAllNodes("root", afterMinutes, minutes);
+  }
+
+  private void reserveAllNodes(String users, long afterMinutes, int minutes) {
     ReservationChanges maintenance =
         ReservationChanges.builder()
             .name("maintenance")
-            .users("root")
+            .users(users)
             .nodes("n[1-" + NODES + "]")
             .start(cluster.now().plus(Duration.ofMinutes(afterMinutes)))
             .durationMinutes(minutes)

@@ -1,11 +1,13 @@
 package baton.controller.scheduler.profile;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The times at which one search for a slot tries a selection. A large cluster has thousands of job
@@ -20,8 +22,7 @@ public final class TrialTimes {
   private static final int STEPS_PER_DISTANCE = 8;
 
   private final NavigableSet<Instant> changes;
-  private final NavigableSet<Instant> reservationStarts;
-  private final List<Duration> lengths;
+  private final Supplier<Stream<Instant>> lastStarts;
   private final boolean triesAll;
   private final List<Instant> skipped = new ArrayList<>();
 
@@ -36,18 +37,16 @@ public final class TrialTimes {
 
   /**
    * @param changes the times at which resources become free
-   * @param lengths how long the job may run, or each of its components
+   * @param lastStarts the times after which reservations leave the job fewer nodes
    * @param expectedStart what the previous plan found for the job; null for nothing
    */
   public TrialTimes(
       NavigableSet<Instant> changes,
-      NavigableSet<Instant> reservationStarts,
-      List<Duration> lengths,
+      Supplier<Stream<Instant>> lastStarts,
       Instant expectedStart,
       boolean triesAll) {
     this.changes = changes;
-    this.reservationStarts = reservationStarts;
-    this.lengths = lengths;
+    this.lastStarts = lastStarts;
     this.triesAll = triesAll;
     this.expected = expectedStart == null ? null : changes.floor(expectedStart);
   }
@@ -73,19 +72,16 @@ public final class TrialTimes {
   }
 
   /**
-   * The last start that avoids the reservations which the next change avoids. A step must end
-   * there, or it could pass over the whole gap before a reservation.
+   * The last start for which reservations leave as much as at the next change. A step must end
+   * there, or it could pass over the whole gap.
    */
   private Instant endOfGap(Instant failed, Instant last) {
     Instant next = changes.higher(failed);
-    Instant end = last;
-    for (Duration length : lengths) {
-      Instant reserved = next == null ? null : reservationStarts.ceiling(next.plus(length));
-      if (reserved != null && reserved.minus(length).isBefore(end)) {
-        end = reserved.minus(length);
-      }
-    }
-    return end;
+    return lastStarts
+        .get()
+        .filter(start -> next != null && !start.isBefore(next) && start.isBefore(last))
+        .min(Comparator.naturalOrder())
+        .orElse(last);
   }
 
   /** A success at a time that the last step skipped, or else {@code found}. */
