@@ -186,7 +186,7 @@ final class JobShape {
       return 0;
     }
     if (ImplicitNodes.apply(request, release)) {
-      return ImplicitNodes.most(request);
+      return ImplicitNodes.limit(request);
     }
     boolean counted =
         request.tasksPerNode() > 0

@@ -176,7 +176,7 @@ final class JobSettings {
     boolean byTasks = ImplicitNodes.apply(asked, EmulatedRelease.of(change.config()));
     return asked.maxNodes() == 0
         && taken.maxNodes()
-            > JobFields.or(wanted.maxNodes(), byTasks ? ImplicitNodes.most(asked) : 0);
+            > JobFields.or(wanted.maxNodes(), byTasks ? ImplicitNodes.limit(asked) : 0);
   }
 
   /**

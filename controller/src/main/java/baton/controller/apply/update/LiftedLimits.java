@@ -57,6 +57,6 @@ final class LiftedLimits {
       return true;
     }
     return ImplicitNodes.apply(was, EmulatedRelease.of(change.config()))
-        && asked.maxNodes() != ImplicitNodes.most(was);
+        && asked.maxNodes() != ImplicitNodes.limit(was);
   }
 }

@@ -124,7 +124,7 @@ final class NewSize {
     if (most == 0
         && RequestFlag.TASKS_GIVEN.isIn(before.bitFlags())
         && Behaviour.TASKS_LIMIT_NODES.in(release)) {
-      most = ImplicitNodes.most(before);
+      most = ImplicitNodes.limit(before);
     }
     if (most != 0 && most != nodes) {
       return NoVal.NO_VAL;

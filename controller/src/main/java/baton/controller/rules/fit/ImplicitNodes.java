@@ -24,15 +24,14 @@ public final class ImplicitNodes {
         && request.taskCount() != NoVal.NO_VAL;
   }
 
-  /** The highest number of nodes that follows from the tasks; only where they {@link #apply}. */
-  public static long most(JobRequest request) {
-    int each = request.tasksPerNode();
-    return each > 0 ? (request.taskCount() + each - 1) / each : request.taskCount();
-  }
-
-  /** As {@link #most}, but at least the lowest number of nodes that the job asks for. */
+  /**
+   * The highest number of nodes that follows from the tasks; only where they {@link #apply}. It is
+   * at least the job's lowest number, which a --nodelist may have raised.
+   */
   public static long limit(JobRequest request) {
-    return Math.max(most(request), request.minNodes());
+    int each = request.tasksPerNode();
+    long filled = each > 0 ? (request.taskCount() + each - 1) / each : request.taskCount();
+    return Math.max(filled, request.minNodes());
   }
 
   /**

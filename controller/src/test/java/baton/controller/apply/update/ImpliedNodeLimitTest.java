@@ -4,8 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
+import baton.controller.command.UpdateJob;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.query.JobView;
+import baton.controller.query.Requester;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import org.junit.jupiter.api.Test;
 
 /** {@code sbatch -n 2} as slurmctld 26.05 saves it, on three nodes of four CPUs. */
@@ -30,5 +36,38 @@ final class ImpliedNodeLimitTest {
     cluster.configure(config -> config.release("26.05"));
     cluster.update(job, JobChanges.builder().taskCount(12));
     assertEquals(3, nodesOnceStarted());
+  }
+
+  /** {@code sbatch -w n1,n2 -n 3 --ntasks-per-node=4}: the tasks alone would fill one node. */
+  private JobId onTwoNamedNodes() {
+    cluster.configure(config -> config.release("26.05"));
+    return cluster.accepted(
+        Fixture.batch()
+            .requiredNodes("n[1-2]")
+            .minNodes(2)
+            .maxNodes(0)
+            .minCpus(3)
+            .taskCount(3)
+            .tasksPerNode(4));
+  }
+
+  @Test
+  void theShownRangeEndsNoLowerThanItStarts() {
+    JobId named = onTwoNamedNodes();
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.V26_05, 0, cluster.now());
+    assertEquals(2, JobView.of(cluster.state(), cluster.job(named), root).maxNodes());
+  }
+
+  @Test
+  void newTasksPerNodeCountForEachNamedNode() {
+    JobId named = onTwoNamedNodes();
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(named)
+            .changes(JobChanges.builder().tasksPerNode(3).build())
+            .build());
+    assertEquals(6, cluster.job(named).request().taskCount());
   }
 }
