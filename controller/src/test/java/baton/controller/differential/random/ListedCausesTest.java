@@ -85,6 +85,33 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aLaterReservationExcusesAStartOnlyBehindComponentsWithoutATimeLimit() throws IOException {
+    String others = ";{b}+0|PENDING||Resources;{b}+1|PENDING||Resources;{c}|RUNNING|n2|None";
+    Results start =
+        new Results(
+            "26.05", STATES + "PENDING||Priority" + others, STATES + "RUNNING|n2|None" + others);
+    String steps =
+        "root scontrol create ReservationName=one StartTime=now+25minutes Duration=UNLIMITED"
+            + " Nodes=%s Users=bob;c = alice sbatch x;b = alice sbatch %s : -n2 x;a = bob sbatch x";
+    assertTrue(start.passAfter(steps.formatted("n3,n1", "-n1")));
+    assertFalse(start.passAfter(steps.formatted("n3,n1", "--time=10")));
+    assertFalse(start.passAfter(steps.formatted("n3", "-n1")));
+  }
+
+  @Test
+  void drainedNodesExcuseAStartBehindComponentsOnlyUntilTheyReturn() throws IOException {
+    String others = ";{b}+0|PENDING||Resources;{b}+1|PENDING||Resources";
+    Results start =
+        new Results(
+            "26.05", STATES + "PENDING||Priority" + others, STATES + "RUNNING|n3|None" + others);
+    String update = "root scontrol update NodeName=n1,n2 State=";
+    String jobs = "b = alice sbatch -n1 : -n2 x;a = alice sbatch x";
+    assertTrue(start.passAfter(update + "DRAIN;" + jobs));
+    assertFalse(start.passAfter(update + "DRAIN;" + update + "RESUME;" + jobs));
+    assertFalse(start.passAfter(jobs));
+  }
+
+  @Test
   void aJobThatLacksNodesExcusesAStartOnlyIfItsOwnerIsExcluded() throws IOException {
     String other = ";{b}|PENDING||Nodes required for job are DOWN";
     Results start =
