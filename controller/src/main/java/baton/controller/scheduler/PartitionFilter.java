@@ -204,7 +204,16 @@ final class PartitionFilter {
 
   /** True if slurmctld finds that the job would not fit the partition even if it were idle. */
   boolean neverFits(Job job, Partition partition) {
-    return verdict(job, partition).isPresent() && !feasibility.awaitsNamedNode(job, partition, now);
+    return verdict(job, partition).isPresent() && !awaitsNamedNode(job, partition);
+  }
+
+  /**
+   * An update may exclude a node that the job names, and slurmctld notices that before it misses
+   * one. Only the stored request counts: a submission's trial ignores what --extra rules out.
+   */
+  private boolean awaitsNamedNode(Job job, Partition partition) {
+    return feasibility.awaitsNamedNode(job, partition, now)
+        && !feasibility.excludesNamedNode(snapshot.jobs().get(job.id()).orElse(job).request());
   }
 
   /**
@@ -224,7 +233,7 @@ final class PartitionFilter {
     return verdict != null
         && (alone || verdict.nowhere())
         && !(found == JobReason.NODE_NOT_AVAILABLE
-            && feasibility.awaitsNamedNode(entry.job(), entry.partition(), now));
+            && awaitsNamedNode(entry.job(), entry.partition()));
   }
 
   /**
@@ -258,7 +267,7 @@ final class PartitionFilter {
    */
   boolean needsUnavailableNodes(Job job, Partition partition) {
     if (job.request().requiredNodes() != null && verdict(job, partition).isPresent()) {
-      return feasibility.awaitsNamedNode(job, partition, now);
+      return awaitsNamedNode(job, partition);
     }
     return hasUnavailableNodes(partition)
         && lacking.computeIfAbsent(

@@ -2,11 +2,14 @@ package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
@@ -15,6 +18,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Jobs that could never run, and name a node that is unavailable. */
 final class UnfitNamedNodesTest {
@@ -83,6 +88,45 @@ final class UnfitNamedNodesTest {
     reserve(three);
     three.schedule();
     assertEquals(JobReason.BAD_CONSTRAINTS, three.job(id).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1, false", "n2, false", "'n1,n2', false", "n1, true", "n2, true"})
+  void aJobThatExcludesANamedNodeIsHeldAtOnce(String excluded, boolean reserved) {
+    Fixture three = Fixture.withNodes(3);
+    if (reserved) {
+      reserve(three);
+    } else {
+      three.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    }
+    JobId id = three.accepted(Fixture.batch().requiredNodes("n1,n2").minNodes(2).minCpus(2));
+    three.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, three.job(id).reason());
+    exclude(three, id, excluded);
+    assertEquals(JobReason.BAD_CONSTRAINTS, three.job(id).reason());
+    assertEquals(0, three.job(id).priority());
+    exclude(three, id, "");
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, three.job(id).reason());
+    assertNotEquals(0, three.job(id).priority());
+  }
+
+  @Test
+  void anExtraThatRulesOutANamedNodeDoesNotEndTheWaitForIt() {
+    cluster.configure(config -> config.release("26.05").schedulerParameters("extra_constraints"));
+    drain();
+    JobId id = scheduled(Fixture.batch().requiredNodes("n2").extra("rack=a"));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+  }
+
+  private static void exclude(Fixture cluster, JobId id, String nodes) {
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .changes(JobChanges.builder().excludedNodes(nodes).build())
+            .build());
+    cluster.schedule();
   }
 
   @Test

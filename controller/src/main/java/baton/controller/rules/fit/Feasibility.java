@@ -242,6 +242,13 @@ public record Feasibility(ClusterState state) {
     return awaits && !named.isEmpty();
   }
 
+  /** True if the request excludes a node that it must have. */
+  public boolean excludesNamedNode(JobRequest request) {
+    Set<String> excluded = excluded(request);
+    return RequiredNodes.needed(state, request).stream()
+        .anyMatch(node -> excluded.contains(node.value()));
+  }
+
   private static boolean allowsNodesForTasks(JobRequest request) {
     return request.maxNodes() == 0 || NodeCapacity.nodesForTasks(request) <= request.maxNodes();
   }
