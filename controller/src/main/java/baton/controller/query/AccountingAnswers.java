@@ -73,7 +73,7 @@ public final class AccountingAnswers {
     boolean counted = AccountingSettings.enforcesLimits(state.config());
     this.use =
         counted ? LimitUse.of(state, requester.now()) : LimitUse.none(state, requester.now());
-    this.counts = counted ? JobCounts.of(state) : JobCounts.none();
+    this.counts = counted ? JobCounts.of(state, requester.now()) : JobCounts.none();
   }
 
   /** What was asked for; of others' an asker sees as much as of their shares. */

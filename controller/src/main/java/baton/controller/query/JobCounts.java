@@ -11,7 +11,9 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.priority.Multifactor;
 import baton.protocol.type.Uid;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -71,7 +73,7 @@ final class JobCounts {
     return new JobCounts();
   }
 
-  static JobCounts of(ClusterState state) {
+  static JobCounts of(ClusterState state, Instant now) {
     Accounting accounting = state.accounting();
     Map<PartitionName, QosId> limited = new HashMap<>();
     for (Partition one : state.partitions().values()) {
@@ -79,18 +81,22 @@ final class JobCounts {
     }
     JobCounts counts = new JobCounts();
     for (Job job : state.jobs().values()) {
-      counts.add(accounting, job, limited);
+      boolean accrues =
+          JobLifecycle.isPending(job)
+              && !Multifactor.accruesAlways(state.config())
+              && JobTimes.accruing(state.config(), job, now) != null;
+      counts.add(accounting, job, accrues, limited);
     }
     return counts;
   }
 
-  private void add(Accounting accounting, Job job, Map<PartitionName, QosId> limited) {
+  private void add(
+      Accounting accounting, Job job, boolean accrues, Map<PartitionName, QosId> limited) {
     Association own = accounting.associations().get(job.associationId()).orElse(null);
     if (own == null) {
       return;
     }
     long tasks = JobLifecycle.isFinished(job) ? 0 : JobArrays.jobCount(job);
-    boolean accrues = JobLifecycle.isPending(job) && job.accrueTime() != null;
     Count count = new Count(tasks, accrues ? tasks : 0);
     for (Association one = own; one != null; one = accounting.above(one)) {
       associations.merge(one.id(), count, Count::plus);

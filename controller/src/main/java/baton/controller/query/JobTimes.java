@@ -1,9 +1,12 @@
 package baton.controller.query;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.priority.Multifactor;
 import baton.protocol.message.JobInfo;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.WireTimes;
@@ -14,11 +17,13 @@ public final class JobTimes {
   private static final int SECONDS_PER_MINUTE = 60;
   private static final long MOST_SECONDS = 0xffffffffL;
 
+  private final ClusterConfig config;
   private final Job job;
   private final Partition partition;
   private final Instant now;
 
-  JobTimes(Job job, Partition partition, Instant now) {
+  JobTimes(ClusterConfig config, Job job, Partition partition, Instant now) {
+    this.config = config;
     this.job = job;
     this.partition = partition;
     this.now = now;
@@ -39,12 +44,27 @@ public final class JobTimes {
       return null;
     }
     Instant begin = job.request().beginTime();
-    // a job that ends without a start keeps what it showed then
-    Instant last = JobLifecycle.isFinished(job) && job.endTime() != null ? job.endTime() : now;
-    boolean asked = job.priority() == 0 || isLater(begin, last);
+    boolean asked = job.priority() == 0 || isLater(begin, shownAt(job, now));
     return job.eligibleTime() == null && !JobLifecycle.isActive(job) && asked
         ? begin
         : job.eligibleTime();
+  }
+
+  /** Since when it gains age. Only enforced limits hide a time that is still to come. */
+  static Instant accruing(ClusterConfig config, Job job, Instant now) {
+    if (Multifactor.accruesAlways(config)) {
+      return job.submitTime();
+    }
+    Instant since = job.accrueTime();
+    if (AccountingSettings.enforcesLimits(config)) {
+      return isLater(since, shownAt(job, now)) ? null : since;
+    }
+    return since == null ? job.request().beginTime() : since;
+  }
+
+  /** A job that ends without a start keeps what it showed then. */
+  private static Instant shownAt(Job job, Instant now) {
+    return JobLifecycle.isFinished(job) && job.endTime() != null ? job.endTime() : now;
   }
 
   void fill(JobInfo.Builder info) {
@@ -53,7 +73,7 @@ public final class JobTimes {
         .deadline(WireTimes.seconds(job.request().deadline()))
         .submitTime(WireTimes.seconds(job.submitTime()))
         .eligibleTime(WireTimes.seconds(eligible(job, now)))
-        .accrueTime(WireTimes.seconds(job.accrueTime()))
+        .accrueTime(WireTimes.seconds(accruing(config, job, now)))
         .suspendTime(WireTimes.seconds(job.suspendTime()))
         .preemptTime(WireTimes.seconds(job.preemptTime()))
         .resizeTime(WireTimes.seconds(job.resizeTime()))

@@ -138,7 +138,7 @@ public final class JobView {
     view.identity(info);
     view.standing(info);
     view.reason(info);
-    new JobTimes(job, view.partition, requester.now()).fill(info);
+    new JobTimes(state.config(), job, view.partition, requester.now()).fill(info);
     info.preemptableTime(WireTimes.seconds(PreemptionPolicy.of(state).shownEligibleTime(job)));
     view.texts(info);
     view.paths(info);
