@@ -194,7 +194,7 @@ public final class UnsavedWork {
    *
    * <p>If its node has not shown it since the takeover, it depends on how slurmctld ended. One that
    * died may have heard of the script's end, and not have saved that. One that ended in good order
-   * may not have sent it, which is certain enough only if the node has not rebooted since.
+   * may not have sent it, which is certain enough only if slurmd has not restarted since.
    */
   static boolean runsAgain(Change change, Job job) {
     return job.unseen()

@@ -7,11 +7,10 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.job.LaunchState;
-import baton.controller.rules.node.NodeLifecycle;
 import java.time.Instant;
 import java.util.List;
 
-/** Unanswered launches of --no-requeue scripts that may have died with their node (ADR 0002). */
+/** Unconfirmed launches of --no-requeue scripts that may have died with their node (ADR 0002). */
 final class InterruptedLaunches {
   private InterruptedLaunches() {}
 
@@ -32,26 +31,30 @@ final class InterruptedLaunches {
         Holding::jobId,
         holding -> {
           Job job = change.job(holding.jobId());
-          if (job.launchState() != LaunchState.SENDING
+          if (!isUnconfirmed(change, job)
               || job.request().requeue()
               || !said.node().equals(job.batchHost())) {
             return;
           }
-          // Only slurmctld's launch has an answer time. It takes a reboot to doubt that one,
-          // because a takeover may restart every slurmd.
-          if (job.launchAnswerTime() == null) {
-            if (hasRestarted(change, before, said, job)) {
-              change.put(job.toBuilder().mayBeUnsent(true));
-            }
-          } else if (!NodeLifecycle.isBootExpected(before)
-              && ReportedWork.isAfter(rawBoot, job.launchAnswerTime())) {
-            change.put(job.toBuilder().unseen(true).mayBeUnsent(true));
+          // only slurmctld's launch has an answer time
+          boolean isImported = job.launchAnswerTime() != null;
+          Instant launch = isImported ? job.launchAnswerTime() : job.launchTime();
+          if (hasRestarted(change, before, said, launch)
+              || (isImported && ReportedWork.isAfter(rawBoot, launch))) {
+            change.put(job.toBuilder().unseen(job.unseen() || isImported).mayBeUnsent(true));
           }
         });
   }
 
-  /** Whether this slurmd may have started after the job's launch. */
-  private static boolean hasRestarted(Change change, Node before, NodeRegistration said, Job job) {
+  /** Whether the job would run again if its script were missing, because it looks unsent. */
+  private static boolean isUnconfirmed(Change change, Job job) {
+    return job.launchState() == LaunchState.SENDING
+        || (job.unseen() && change.facts().unsavedAt() == null);
+  }
+
+  /** Whether this slurmd may have started after the launch. */
+  private static boolean hasRestarted(
+      Change change, Node before, NodeRegistration said, Instant launch) {
     if (said.slurmdStartTime() == null) {
       return false;
     }
@@ -60,7 +63,6 @@ final class InterruptedLaunches {
         before.registration().stream()
             .map(NodeRegistration::slurmdStartTime)
             .anyMatch(last -> last != null && !last.equals(said.slurmdStartTime()));
-    return isAnother
-        || !ReportedWork.isAfter(job.launchTime(), ReportedWork.latestSlurmdStart(change, said));
+    return isAnother || !ReportedWork.isAfter(launch, ReportedWork.latestSlurmdStart(change, said));
   }
 }

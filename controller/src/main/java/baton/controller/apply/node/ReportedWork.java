@@ -79,6 +79,7 @@ final class ReportedWork {
             }
           }
         });
+    InterruptedLaunches.doubt(change, node, said, rawBoot);
     change.each(
         "checking a node's report of job",
         List.copyOf(change.holdingsOn(node.name())),
@@ -98,13 +99,12 @@ final class ReportedWork {
               }
               missed.add(job.id());
             } else {
-              lose(change, said, rawBoot, job);
+              lose(change, said, job);
             }
           } else if (isInDoubt(change, job, said, seen)) {
             missed.add(job.id());
           }
         });
-    InterruptedLaunches.doubt(change, node, said, rawBoot);
     compareSteps(change, node, said, alive);
     return !missed.isEmpty();
   }
@@ -219,15 +219,9 @@ final class ReportedWork {
         || bootedSinceLaunch(change, said, job);
   }
 
-  /**
-   * A doubt must not run an unseen script twice. If slurmctld ended in good order, the script runs
-   * again as unsent unless its node has rebooted. If slurmctld died, only a reboot requeues it.
-   */
-  private static void lose(Change change, NodeRegistration said, Instant rawBoot, Job job) {
-    boolean rebooted =
-        change.facts().unsavedAt() == null
-            ? isAfter(rawBoot, job.launchAnswerTime())
-            : bootedSinceLaunch(change, said, job);
+  /** A slurmctld that died may have heard of an unseen script's end. Only a reboot requeues it. */
+  private static void lose(Change change, NodeRegistration said, Job job) {
+    boolean rebooted = change.facts().unsavedAt() != null && bootedSinceLaunch(change, said, job);
     // what ran there before is lost, and did not end
     Requeueing.lost(change, rebooted ? job.toBuilder().unseen(false).build() : job);
   }

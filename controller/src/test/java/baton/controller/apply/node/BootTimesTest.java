@@ -204,12 +204,16 @@ final class BootTimesTest {
   /** slurmctld launched it just before the takeover, and its user wants no second run. */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "no reboot: it was never sent, 0, -100, PENDING",
-    "a reboot soon after the launch, 0, 8, NODE_FAIL",
-    "a later one on a node whose clock is behind, -60, 40, NODE_FAIL"
+    "the same slurmd: it was never sent, 0, -100, -95, false",
+    "the same slurmd with a fast clock, 60, -100, -5, false",
+    "a new slurmd on the same kernel, 0, -100, 8, true",
+    "a new slurmd with a slow clock, -60, -100, 8, true",
+    "a reboot soon after the launch, 0, 8, 13, true",
+    "a later one on a node whose clock is behind, -60, 40, 45, true",
+    "a reboot whose clock was stepped after slurmd's start, 0, 8, -3600, true"
   })
-  void afterATakeoverAScriptThatARebootMayHaveEndedDoesNotRunAgain(
-      String kind, long skew, long booted, JobState expected) {
+  void afterATakeoverAScriptThatMayHaveDiedWithSlurmdIsHeld(
+      String kind, long skew, long booted, long started, boolean held) {
     Site site = new Site(Format.newest(), skew);
     site.launchedAtBoot();
     Job imported = site.cluster.job(site.job).toBuilder().unseen(true).build();
@@ -217,10 +221,11 @@ final class BootTimesTest {
     site.takeOver();
     site.cluster.pass(100);
     for (int now = 120; now < 200 && site.node().registrationOwed(); now += 10) {
-      site.register(booted + 5, now, now - booted);
+      site.register(started, now, now - booted);
       site.cluster.pass(10);
     }
-    assertEquals(expected, site.jobState());
+    assertEquals(JobState.PENDING, site.jobState());
+    assertEquals(held, DoubtfulHolds.isOn(site.cluster.job(site.job)));
   }
 
   /** A slurmctld that died may have heard of its end. Only a sure reboot requeues it. */
@@ -245,11 +250,11 @@ final class BootTimesTest {
 
   /** PrologSlurmctld ended just before the takeover, so the import doubts the launch. */
   @ParameterizedTest
-  @CsvSource({"-100, false", "8, true"})
-  void aDoubtedScriptIsHeldIfARebootMayHaveEndedIt(long booted, boolean held) {
+  @CsvSource({"-100, -95, false", "-100, 8, true", "8, 13, true"})
+  void aDoubtedScriptIsHeldIfItMayHaveDiedWithSlurmd(long booted, long started, boolean held) {
     Site site = new Site(Format.newest(), 0);
     site.imported(LaunchState.SENDING);
-    site.register(booted + 5, ELAPSED, ELAPSED - booted);
+    site.register(started, ELAPSED, ELAPSED - booted);
     assertEquals(held, site.isHeldOnceLost());
   }
 
