@@ -449,8 +449,12 @@ final class HetBackfill {
       return Objects.requireNonNullElse(missed, plain);
     }
     NodeSelector.Selected alone = schedule.chooseNow(component, lastPartition(component));
-    return alone.reason() == null || alone.reason() == JobReason.NODE_NOT_AVAILABLE
-        ? plain
+    if (alone.reason() == null || alone.reason() == JobReason.NODE_NOT_AVAILABLE) {
+      return plain;
+    }
+    // A topology explains only a failed start, and slurmctld tries none for a waiting component.
+    return alone.reason() == JobReason.RESOURCES
+        ? PendingReasons.RESOURCES
         : new PendingReasons.Shown(alone.reason(), alone.text());
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
@@ -29,6 +30,7 @@ import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
+import baton.controller.rules.placement.Misfit;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -63,6 +65,25 @@ class HetBackfillTest {
             .build();
     cluster.configure(
         config -> config.schedulerType("sched/backfill").partitions(List.of(main, side)));
+  }
+
+  @Test
+  void theTopologyDoesNotExplainWhyAComponentWaits() {
+    cluster.configure(
+        config -> config.release("26.05").topologies(List.of(TestTopologies.rings(6, 6))));
+    started(wholeNodes("side", 1, 10));
+    started(Fixture.batch().partitions(List.of(PartitionName.of("side"))).minCpus(3));
+    JobRequest.Builder two =
+        Fixture.batch().partitions(List.of(PartitionName.of("side"))).minCpus(2).taskCount(2);
+    JobId alone = cluster.accepted(two);
+    cluster.schedule();
+    assertEquals(Misfit.SHORTAGE.text(), cluster.job(alone).stateDescription());
+    cluster.update(alone, JobChanges.builder().priority(0));
+
+    JobId component = submitted(wholeNodes("main", 1, 10), two).get(1);
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(component).reason());
+    assertNull(cluster.job(component).stateDescription());
   }
 
   @Test
