@@ -48,6 +48,13 @@ public final class ImmediateStart {
           JobReason.PARTITION_TIME_LIMIT,
           JobReason.NODE_NOT_AVAILABLE);
 
+  /** The errors of a selection that could never find nodes. */
+  private static final Set<SlurmError> MISFITS =
+      Set.of(
+          SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
+          SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE,
+          SlurmError.ESLURM_NOT_SUPPORTED);
+
   /** Kinds of waiting jobs for which one allocation reads all nodes. Any further one is ahead. */
   private static final int MOST_SEARCHES = 5;
 
@@ -103,7 +110,7 @@ public final class ImmediateStart {
   public static SlurmError errorBefore(
       SlurmError error, ClusterState snapshot, Job job, Instant now) {
     SlurmError notNext = whyNotNext(snapshot, job, now);
-    if (notNext != null || error != SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE) {
+    if (notNext != null || !MISFITS.contains(error)) {
       return notNext;
     }
     SlurmError found = of(snapshot, job, now).hindrance();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.Caller;
@@ -587,6 +588,21 @@ class StartLimitsTest {
     cluster.schedule();
     assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(whole).reason());
     assertEquals(next, cluster.job(later).reason());
+  }
+
+  @Test
+  void aLimitIsReportedBeforeATopologyThatHasNoPlace() {
+    cluster.configure(
+        config -> config.release("24.11").topologies(List.of(TestTopologies.islands(2, 1))));
+    Reply reply = cluster.submit(Fixture.batch().minNodes(2).minCpus(2).build());
+    Reply.JobFailed failed = assertInstanceOf(Reply.JobFailed.class, reply);
+    assertEquals(SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE, failed.error());
+    Job job = cluster.job(failed.jobId());
+    assertNull(ImmediateStart.errorBefore(failed.error(), cluster.state(), job, cluster.now()));
+    limited.alice(one -> one.maxTresPerJob(ONE));
+    assertEquals(
+        SlurmError.ESLURM_ACCOUNTING_POLICY,
+        ImmediateStart.errorBefore(failed.error(), cluster.state(), job, cluster.now()));
   }
 
   /** srun --immediate failed on idle nodes. */
