@@ -82,12 +82,19 @@ final class ReservationRecords {
   }
 
   /** It got other nodes for those that were down or in use; who names nodes keeps them. */
-  private static boolean isReplacement(Reservation before, Reservation now) {
-    return before != null
-        && now != null
-        && !ReservationFlag.NAMED_NODES.isIn(now.flags())
-        && before.nodes().size() == now.nodes().size()
-        && before.equals(now.toBuilder().nodes(before.nodes()).build());
+  private boolean isReplacement(Reservation before, Reservation now) {
+    if (before == null
+        || now == null
+        || ReservationFlag.NAMED_NODES.isIn(now.flags())
+        || before.nodes().size() != now.nodes().size()) {
+      return false;
+    }
+    Reservation.Builder undone = now.toBuilder().nodes(before.nodes());
+    if (!before.nodes().equals(now.nodes())
+        && change.follows(AccountingRule.MOVED_CORES_COUNT_AS_REPLACED_NODES)) {
+      undone.cores(before.cores()); // no update may move cores, so a plan did
+    }
+    return before.equals(undone.build());
   }
 
   /** It never begins: it is always so long ahead. */

@@ -118,6 +118,8 @@ public enum AccountingRule implements FormatRule {
   COUNTED_RESOURCES_HAVE_WEIGHTS(Format.V5),
   /** A change of the cluster's nodes begins new reservation records; it rewrote the old ones. */
   NODE_CHANGES_SPLIT_RESERVATION_RECORDS(Format.V5),
+  /** Reserved cores that leave a lost node begin a record only where replaced nodes do. */
+  MOVED_CORES_COUNT_AS_REPLACED_NODES(Format.V5),
   /** An allocation that starts at submission keeps the priority of its first partition and QOS. */
   IMMEDIATE_STARTS_KEEP_THEIR_PRIORITY(Format.V5),
   /** A node that is lost is billed by TRESBillingWeights; before, by its CPUs. */

@@ -50,6 +50,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.accounting.ClusterRecords;
 import baton.controller.rules.accounting.JobRecords;
+import baton.controller.scheduler.reservation.PartSearch;
 import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdJobSuspend;
@@ -655,6 +656,31 @@ class DbdRecordsTest {
     cluster.apply(
         RepeatReservations.builder().time(cluster.now()).occurrences(List.of(again)).build());
     assertEquals(List.of(MessageType.DBD_ADD_RESV), types());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 0", "24.11, 0", "26.05, 1"})
+  void onlyTheLatestReleaseRecordsCoresThatLeaveALostNode(String release, long records) {
+    cluster.configure(config -> config.release(release));
+    ReservationChanges.Builder cores =
+        ReservationChanges.builder().users("root").coreCount(1).durationMinutes(30);
+    cores.start(cluster.now());
+    cores.parts(PartSearch.of(cluster.state(), cores.build(), Longs.of(1), cluster.now()).parts());
+    assertEquals("n1", reserve(true, cores).nodeList());
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of("n1")))
+            .state(DOWN)
+            .reason("broken")
+            .build());
+    cluster.schedule();
+
+    Reservation moved = cluster.state().reservations().values().iterator().next();
+    assertEquals(List.of(NodeName.of("n2")), moved.nodes());
+    assertEquals(
+        records, told().stream().filter(one -> one.body() instanceof DbdReservation).count());
   }
 
   @Test
