@@ -170,7 +170,7 @@ event_user() {
 # A handback and a takeover. Clients must not notice, so nothing happens on slurmctld's side.
 event_migrate() {
   [ "$controller" != slurmctld ] || return 0
-  migrate handback start controller1-slurmctld "$release" -R
+  migrate handback start controller1-slurmctld "$release"
   await_nodes
   require_slurmctld
   migrate takeover stop controller1-slurmctld
@@ -183,15 +183,20 @@ require_slurmctld() {
 }
 
 # migrate handback|takeover start|stop ARGUMENT...: baton runs inside the cluster, so it signals when slurmctld must start or stop.
+# The request holds slurmctld's options. Without a place for them, a handback refuses to lose partitions from scontrol.
 migrate() {
-  local request=$dir/run/$2-slurmctld command
+  local request=$dir/run/$2-slurmctld command options
   cluster exec "$name" "$controller" "$1" --slurm-conf "$dir/conf/$release/slurm.conf" --slurm-release "$release" --controller ctl:6900 \
-    "--$2" "touch $request; while [ -e $request ]; do sleep 0.1; done" "--$([ "$2" = start ] && echo stop || echo start)" false &
+    "--$2" "echo \$SLURMCTLD_OPTIONS >$request.new; mv $request.new $request; while [ -e $request ]; do sleep 0.1; done" \
+    "--$([ "$2" = start ] && echo stop || echo start)" false &
   command=$!
   while running $command && [ ! -e "$request" ]; do sleep 0.1; done
   # Its schedulers may first run while the takeover prepares.
   [[ $2 != stop || ! -e $request ]] || require_slurmctld
-  [ ! -e "$request" ] || cluster "$2" "$name" "${@:3}"
+  if [ -e "$request" ]; then
+    read -ra options <"$request"
+    cluster "$2" "$name" "${@:3}" "${options[@]}"
+  fi
   rm -f "$request"
   wait $command
 }
