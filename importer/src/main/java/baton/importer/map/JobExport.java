@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
@@ -33,6 +34,7 @@ import baton.controller.rules.placement.ArbitraryLayout;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.step.StepManagers;
+import baton.controller.rules.tres.OriginalRequest;
 import baton.protocol.error.SlurmError;
 import baton.protocol.state.SavedArray;
 import baton.protocol.state.SavedJob;
@@ -115,7 +117,7 @@ final class JobExport {
   private void addDescriptionParts() {
     parts.put(
         "part of its request",
-        (now, was, saved, own) -> RequestFacts.update(now.request(), was, saved));
+        (now, was, saved, own) -> RequestFacts.update(savedRequest(now), was, saved));
     parts.put(
         "its owner's identity",
         (now, was, saved, own) -> RequestFacts.saveIdentity(state.config(), now.request(), saved));
@@ -135,7 +137,8 @@ final class JobExport {
     parts.put(
         "some of its request details",
         (now, was, saved, own) ->
-            inDetails(saved, details -> DetailFacts.update(now.request(), was.details(), details)));
+            inDetails(
+                saved, details -> DetailFacts.update(savedRequest(now), was.details(), details)));
     parts.put(
         "its node sharing mode",
         (now, was, saved, own) ->
@@ -148,7 +151,8 @@ final class JobExport {
     parts.put(
         "some of its additional options",
         (now, was, saved, own) ->
-            inDetails(saved, details -> LaterFacts.update(now.request(), was.details(), details)));
+            inDetails(
+                saved, details -> LaterFacts.update(savedRequest(now), was.details(), details)));
     parts.put("the features that it runs with", (now, was, saved, own) -> features(now, saved));
     parts.put("its resolved memory request", (now, was, saved, own) -> memory(now, saved));
     parts.put(
@@ -276,9 +280,18 @@ final class JobExport {
     }
   }
 
+  /**
+   * A waiting job goes without the CPUs that MaxMemPerCPU has added, as slurmctld itself saves it.
+   * They would else count as requested: against the partition's size, and after a move. A started
+   * job keeps them, because its steps need them.
+   */
+  private static JobRequest savedRequest(Job now) {
+    return JobLifecycle.isPending(now) ? OriginalRequest.of(now.request()) : now.request();
+  }
+
   /** slurmctld would take the default anew, and multiply the CPUs for it once more. */
   private void memory(Job now, SavedJob.Builder saved) {
-    if (PartitionMemory.isSpreadDefault(now.request())) {
+    if (PartitionMemory.isSpreadDefault(savedRequest(now))) {
       saved.bitFlags(saved.bitFlags() | RequestFlag.MEMORY_GIVEN.bit());
     }
   }

@@ -31,6 +31,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.LaunchState;
 import baton.controller.model.job.Sluid;
+import baton.controller.rules.tres.OriginalRequest;
 import baton.protocol.buffer.WireReader;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.state.GresNodeState;
@@ -404,6 +405,24 @@ class StateExportTest {
     JobRequest spread = held.request().toBuilder().cpusPerTask(2).minCpus(2).addedCpus(1).build();
     SavedJob saved = savedAlone(fixture, held.toBuilder().request(spread).build());
     assertEquals(RequestFlag.MEMORY_GIVEN.bit(), saved.bitFlags() & RequestFlag.MEMORY_GIVEN.bit());
+  }
+
+  /** Added CPUs that count as requested may exceed the partition, which then bars each update. */
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  void onlyAStartedJobGoesBackWithTheCpusThatALimitAdded(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job held = fixture.job("held");
+    SavedJob waits = savedAlone(fixture, withAddedCpus(held));
+    assertEquals(savedAlone(fixture, held).details(), waits.details());
+    assertEquals(0, waits.bitFlags() & RequestFlag.MEMORY_GIVEN.bit());
+    SavedJob runs = savedAlone(fixture, withAddedCpus(fixture.job("two")));
+    assertEquals(8, runs.details().originalCpusPerTask());
+  }
+
+  private static Job withAddedCpus(Job job) {
+    JobRequest raised = job.request().toBuilder().cpusPerTask(8).minCpus(8).addedCpus(7).build();
+    return job.toBuilder().request(OriginalRequest.keptIn(raised, job.request(), 500)).build();
   }
 
   /** Clients are shown 1.50G of it. */
