@@ -28,6 +28,18 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAClosedFirstPartitionExcusesAStartInAllPartitions() throws IOException {
+    Results start = earlyStart("22.05", "PartitionConfig");
+    String steps =
+        "conf JobSubmitPlugins=all_partitions;"
+            + "root scontrol update PartitionName=%s AllowGroups=alice;a = %s x";
+    assertTrue(start.passAfter(steps.formatted("main", "bob sbatch")));
+    assertFalse(start.passAfter(steps.formatted("main", "alice sbatch")));
+    assertFalse(start.passAfter(steps.formatted("main", "bob sbatch --partition=main")));
+    assertFalse(start.passAfter(steps.formatted("long", "bob sbatch")));
+  }
+
+  @Test
   void oversubscriptionExcusesNoStartOnReservedNodes() throws IOException {
     Results start = earlyStart("24.11", "ReqNodeNotAvail, May be reserved for other job");
     String steps = "conf PartitionName=long OverSubscribe=FORCE:2;%s;a = alice sbatch x";
