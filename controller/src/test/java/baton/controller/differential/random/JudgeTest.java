@@ -72,8 +72,25 @@ final class JudgeTest {
     assertTrue(catchesUp("show-processes", "JOBID|PROCESSES\n{a}|1", "JOBID|PROCESSES\n{a}|0"));
   }
 
-  /** Baton's side gives the right answer only after seven seconds of the player's pauses. */
+  @Test
+  void thePlayerWaitsLongerForTheMarkOfAReservedNode() throws IOException {
+    String reserve = "root scontrol create ReservationName=one Nodes=n1";
+    String reserved = "NODELIST|STATE\nn1|reserved";
+    String idle = "NODELIST|STATE\nn1|idle";
+    for (String query : List.of("sinfo -N", "scontrol -d show node n1")) {
+      assertTrue(catchesUpIn(List.of(reserve, "root " + query), query, reserved, idle));
+      assertFalse(catchesUpIn(List.of("root " + query), query, reserved, idle));
+    }
+  }
+
   private boolean catchesUp(String query, String right, String early) throws IOException {
+    List<String> lines = List.of("a = alice sbatch programs/brief", "root programs/show-processes");
+    return catchesUpIn(lines, query, right, early);
+  }
+
+  /** Baton's side gives the right answer only after seven seconds of the player's pauses. */
+  private boolean catchesUpIn(List<String> lines, String query, String right, String early)
+      throws IOException {
     int[] pausedMillis = {0};
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
@@ -81,9 +98,7 @@ final class JudgeTest {
     ours.answer(query, side -> pausedMillis[0] < 7000 ? early : right);
     Player player =
         new Player(theirs, ours, noRows(), Runnable::run, millis -> pausedMillis[0] += millis);
-    Session session =
-        Session.parse(List.of("a = alice sbatch programs/brief", "root programs/show-processes"));
-    return player.play(session, Player.Pace.FAST).findings().isEmpty();
+    return player.play(Session.parse(lines), Player.Pace.FAST).findings().isEmpty();
   }
 
   private AcceptedDifferences noRows() throws IOException {

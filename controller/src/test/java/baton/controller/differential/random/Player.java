@@ -34,7 +34,10 @@ final class Player {
   /** Baton delays a restarted job's script while another script starts on its node (NodeWatch). */
   private static final int LATE_SCRIPT_MILLIS = 3000;
 
-  /** For such a script, and for the records that slurmctld sends only every five seconds. */
+  /**
+   * For such a script, and for what slurmctld does only every five seconds: it sends records, and
+   * marks nodes as reserved.
+   */
   private static final List<Integer> SLOW_POLL_MILLIS = List.of(500, 1500, 2000, 4000);
 
   private static final List<Integer> QUERY_POLL_MILLIS = List.of(500, 700, 900, 1100);
@@ -262,10 +265,10 @@ final class Player {
 
     private void query(Step step) {
       Optional<Finding> finding = compare(played, run(step));
-      for (int millis :
+      boolean isSlow =
           step.program().matches("sacct.*|sreport|programs/show-(processes|sizes)")
-              ? SLOW_POLL_MILLIS
-              : QUERY_POLL_MILLIS) {
+              || (step.showsNodes() && effective.stream().anyMatch(Step::changesReservation));
+      for (int millis : isSlow ? SLOW_POLL_MILLIS : QUERY_POLL_MILLIS) {
         if (finding.isPresent()) {
           sleepMillis.accept(millis);
           finding = compare(played, run(step));

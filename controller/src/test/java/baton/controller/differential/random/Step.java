@@ -108,6 +108,14 @@ record Step(String text) {
     return command().startsWith("scontrol update ReservationName=");
   }
 
+  boolean changesReservation() {
+    return command().matches("scontrol (create|update) ReservationName=.*");
+  }
+
+  boolean showsNodes() {
+    return command().matches("(sinfo|scontrol (-\\S+ )*show node)\\b.*");
+  }
+
   /** Whether the controller chooses the reservation's nodes, and so may replace them. */
   boolean reservesCountOfNodes() {
     return command().matches("scontrol \\w+ ReservationName=.* (NodeCnt|TRES)=.*");
