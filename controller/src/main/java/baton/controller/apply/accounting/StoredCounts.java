@@ -2,6 +2,7 @@ package baton.controller.apply.accounting;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobUpdateRule;
+import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
@@ -134,6 +135,13 @@ public final class StoredCounts {
           .startMaxShare(change.partition(running.partition()).maxShare())
           .lastRunTres(null)
           .lastRunNodes(0);
+    }
+  }
+
+  /** slurmctld selects a task's nodes on the array's record, so the other tasks keep that size. */
+  public static void taskStarted(Change change, Job.Builder rest, Allocation allocation) {
+    if (areKept(change)) {
+      rest.trialNodes(allocation.nodes().size());
     }
   }
 

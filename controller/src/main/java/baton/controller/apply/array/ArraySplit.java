@@ -99,6 +99,13 @@ public final class ArraySplit {
     }
   }
 
+  /** Changes the record of the tasks that are left. */
+  public void changeRest(Consumer<Job.Builder> edit) {
+    Job.Builder rest = head.toBuilder();
+    edit.accept(rest);
+    head = rest.build();
+  }
+
   /** Puts what is left of the record. */
   public void finish() {
     if (taken) {

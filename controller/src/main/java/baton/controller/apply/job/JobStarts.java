@@ -123,6 +123,7 @@ public final class JobStarts {
       if (split.has(start.arrayTaskId())) {
         split.take(start.arrayTaskId(), task -> start(change, task, start));
         split.useRoom(start.allocation());
+        split.changeRest(rest -> StoredCounts.taskStarted(change, rest, start.allocation()));
       }
     }
   }

@@ -141,6 +141,17 @@ final class TrialSizeTest {
     return cluster.job(id).trialNodes();
   }
 
+  @ParameterizedTest
+  @CsvSource({"1-4%2, 2", "1-3%2, 2", "1-4%1, 1"})
+  void thePendingTasksOfAnArrayShowTheNodesOfItsLastStart(String indexes, int shown) {
+    cluster.configure(config -> config.nodes(List.of(node("n1", 6), node("n2", 2), node("n3", 2))));
+    JobId id = cluster.accepted(tasks(4).arrayIndexes(indexes));
+    assertEquals(1, cluster.job(id).trialNodes());
+    cluster.schedule();
+    assertEquals(JobReason.ARRAY_TASK_LIMIT, cluster.job(id).reason());
+    assertEquals(shown, cluster.job(id).trialNodes());
+  }
+
   @Test
   void nodesOfExclusiveJobsCountOnlyAtTheHeadOfTheQueue() {
     cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2).shareMode(0));
