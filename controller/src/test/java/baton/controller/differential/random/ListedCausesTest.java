@@ -40,6 +40,20 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aHiddenPartitionExcusesAMissingJobOnlyInAUsersPlainList() throws IOException {
+    Results missing = new Results("22.05", "JOBID|NAME;{a}|x", "JOBID|NAME");
+    String queue = STATES + "RUNNING|n1|None";
+    String steps =
+        "conf PartitionName=short Nodes=ALL Hidden=YES;"
+            + "root scontrol update PartitionName=main State=DRAIN;"
+            + "a = alice sbatch --partition=%s x;%s -o x";
+    assertTrue(missing.passAfter(steps.formatted("main,short", "alice squeue"), queue));
+    assertFalse(missing.passAfter(steps.formatted("main,long", "alice squeue"), queue));
+    assertFalse(missing.passAfter(steps.formatted("main,short", "alice squeue -a"), queue));
+    assertFalse(missing.passAfter(steps.formatted("main,short", "root squeue"), queue));
+  }
+
+  @Test
   void oversubscriptionExcusesNoStartOnReservedNodes() throws IOException {
     Results start = earlyStart("24.11", "ReqNodeNotAvail, May be reserved for other job");
     String steps = "conf PartitionName=long OverSubscribe=FORCE:2;%s;a = alice sbatch x";
