@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.Configure;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
+import baton.controller.model.Association;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /** {@code --test-only}: when a job would start, were there no limits. */
 final class WillRunTest {
   private static final long ALICE = 2001;
+  private static final int ASSOCIATIONS_AND_LIMITS = 0x3;
 
   private final RpcFixture controller = new RpcFixture();
 
@@ -188,6 +192,43 @@ final class WillRunTest {
   void aJobWithoutALimitEndsAtMaxTimeBeforeAReservation() {
     reserveTomorrow();
     starts(ask(job()));
+  }
+
+  @Test
+  void aJobWithoutALimitEndsAtMaxWallBeforeAReservation() {
+    reserveTomorrow();
+    controller.apply(
+        Configure.builder()
+            .time(controller.now())
+            .config(
+                RpcFixture.config().toBuilder()
+                    .accountingStorageEnforce(ASSOCIATIONS_AND_LIMITS)
+                    .parameters(List.of(Fixture.SLURMDBD))
+                    .build())
+            .build());
+    JobDescription.Builder job = job().excludedNodes("n2");
+    limitWallTime(2000);
+    assertEquals(Message.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE), ask(job));
+    limitWallTime(10);
+    starts(ask(job));
+  }
+
+  private void limitWallTime(long minutes) {
+    Association root = Association.builder().id(AssociationId.of(1)).account("root").build();
+    Association alice =
+        root.toBuilder()
+            .id(AssociationId.of(2))
+            .parentId(root.id())
+            .user("alice")
+            .userId(Uid.of(ALICE))
+            .isDefault(true)
+            .maxWallMinutesPerJob(minutes)
+            .build();
+    controller.apply(
+        AccountingChanged.builder()
+            .time(controller.now())
+            .associations(List.of(root, alice))
+            .build());
   }
 
   @Test

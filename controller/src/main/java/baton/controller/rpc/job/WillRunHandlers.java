@@ -6,6 +6,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
@@ -78,13 +79,13 @@ public final class WillRunHandlers {
 
   /** What is refused is not looked at; nothing else that keeps a job waiting counts. */
   private static Answer answer(ClusterState state, SubmitJob submission, Release release) {
-    Reply reply = StateMachine.apply(state, submission).reply();
-    if (reply instanceof Reply.Rejected) {
-      return Replies.submitted(reply, submission.request(), state);
+    Outcome limited = StateMachine.apply(state, submission);
+    if (limited.reply() instanceof Reply.Rejected) {
+      return Replies.submitted(limited.reply(), submission.request(), state);
     }
     ClusterState open = UnrestrictedCluster.of(state);
-    SubmitJob free =
-        submission.toBuilder().request(UnrestrictedCluster.freed(submission.request())).build();
+    JobRequest timed = withTimeFromLimits(submission.request(), limited);
+    SubmitJob free = submission.toBuilder().request(UnrestrictedCluster.freed(timed)).build();
     Outcome outcome = StateMachine.apply(open, free);
     SlurmError refusal = refusalByReservations(state, submission, outcome);
     if (refusal != null) {
@@ -101,6 +102,15 @@ public final class WillRunHandlers {
                     .map(start -> Answer.of(MessageType.RESPONSE_JOB_WILL_RUN, start))
                     .orElseGet(() -> Answer.returnCode(WillRun.refusal(open, job, free.time()))))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
+  }
+
+  /** The estimate ignores limits, but the time that they give a job decides what it overlaps. */
+  private static JobRequest withTimeFromLimits(JobRequest asked, Outcome limited) {
+    return recorded(limited.reply())
+        .flatMap(limited.next().jobs()::get)
+        .filter(Job::timeLimitFollows)
+        .map(job -> asked.toBuilder().timeLimitMinutes(job.request().timeLimitMinutes()).build())
+        .orElse(asked);
   }
 
   /** slurmctld checks a reservation's QOS and partitions before its times. Null for none. */
