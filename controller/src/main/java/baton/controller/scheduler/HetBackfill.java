@@ -496,6 +496,18 @@ final class HetBackfill {
   }
 
   /**
+   * slurmctld checks a component's TRES only at a place that backfill finds within bf_window. A
+   * limit that it has found there may stay if the place moves beyond the window.
+   */
+  private boolean isOutOfSight(Job component, JobReason limit) {
+    return StartLimits.followsSelection(limit)
+        && limit != component.reason()
+        && SlotPolicy.hasBackfill(run.config())
+        && run.partitionsOf(component).stream()
+            .allMatch(partition -> reasons.surelyLacksPlace(component, partition));
+  }
+
+  /**
    * A component that only waits for another shows Resources, as with slurmctld.
    *
    * @param isSkipped whether it shows only a limit that its submission or an earlier turn has found
@@ -509,7 +521,9 @@ final class HetBackfill {
     }
     PendingJob denied = run.denial(job).orElse(null);
     JobReason limit = denied == null ? limitOf(job) : run.limitBeforeDenial(job);
-    limit = limit == null && denied == null ? limitOfPlace(job) : limit;
+    if (denied == null && (limit == null || isOutOfSight(job, limit))) {
+      limit = limitOfPlace(job);
+    }
     if (isSkipped
         && limit != null
         && limit.limit() != null

@@ -278,7 +278,15 @@ final class PendingReasons {
         shape -> nodesOf(() -> schedule.place(job, partition, shape, true)));
   }
 
-  /** The same without bf_window: slurmctld counts the CPUs of a place before it drops that. */
+  /** True if {@link #placeAlone} is empty, and not just because searches were used up. */
+  boolean surelyLacksPlace(Job job, Partition partition) {
+    return placeAlone(job, partition).isEmpty() && searches <= MOST_SEARCHES;
+  }
+
+  /**
+   * As {@link #placeAlone}, without bf_window: slurmctld counts the CPUs of a place before it drops
+   * that.
+   */
   Optional<Allocation> placeAtAnyTime(Job job, Partition partition) {
     Optional<Allocation> inSight = placeAlone(job, partition);
     return inSight.isPresent()

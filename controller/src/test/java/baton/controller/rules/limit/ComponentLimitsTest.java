@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backfill checks each component's own place against the limits. */
@@ -34,6 +35,28 @@ final class ComponentLimitsTest {
     cluster.schedule();
     assertEquals(
         List.of(JobReason.ASSOC_GRP_NODE, JobReason.ASSOC_GRP_NODE), reasons(2, job(), job()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, ASSOC_GRP_CPU", "5000, RESOURCES"})
+  void aComponentShowsALimitOnTresOnlyWithAPlaceInTheWindow(long busyMinutes, JobReason shown) {
+    cluster.accepted(job().minNodes(2).minCpus(2).shareMode(0).timeLimitMinutes(busyMinutes));
+    cluster.schedule();
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("1=2")));
+    assertEquals(List.of(shown, shown), reasons(2, job(), job()));
+  }
+
+  @Test
+  void aLimitThatWasFoundStaysIfThePlaceLeavesTheWindow() {
+    limited.qos(qos -> qos.maxTresPerJob(TresAmounts.of("5=2")));
+    List<JobReason> found = reasons(1, job().minCpus(3), job());
+    assertEquals(JobReason.QOS_MAX_BILLING_PER_JOB, found.get(0));
+    for (String node : List.of("n1", "n1", "n2", "n2")) {
+      cluster.accepted(job().requiredNodes(node).minCpus(2).timeLimitMinutes(5000));
+    }
+    cluster.schedule();
+    cluster.schedule();
+    assertEquals(found, reasons(1));
   }
 
   @Test
