@@ -28,7 +28,9 @@ reset_cluster() {
   [[ $played != *AdminLevel* ]] || quietly 'sacctmgr -i modify user operator set AdminLevel=Operator'
   [[ $played != *sacctmgr* ]] || reset_accounting
   # slurmctld counts an exclusive job on the nodes that it has given up or lost, until it reconfigures.
-  if [[ $played =~ PartitionName|SuspendExc|event\ (set|user)|NumNodes=|NodeList=|--no-kill ]]; then
+  # Under select/linear, it also counts the memory of a resumed job's nodes after that job's end.
+  if [[ $played =~ PartitionName|SuspendExc|event\ (set|user)|NumNodes=|NodeList=|--no-kill ]] ||
+    { [[ $played = *'scontrol resume'* ]] && grep -q '^SelectType=select/linear' "$dir/conf/slurm.conf"; }; then
     cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"
     event_reconfigure
   fi
