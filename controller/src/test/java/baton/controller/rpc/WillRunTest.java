@@ -12,6 +12,7 @@ import baton.controller.model.Association;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
@@ -25,6 +26,7 @@ import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -197,6 +199,23 @@ final class WillRunTest {
   @Test
   void aJobWithoutALimitEndsAtMaxWallBeforeAReservation() {
     reserveTomorrow();
+    enforceLimits();
+    JobDescription.Builder job = job().excludedNodes("n2");
+    limitWallTime(2000);
+    assertEquals(Message.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE), ask(job));
+    limitWallTime(10);
+    starts(ask(job));
+  }
+
+  /** Only a time that the user has named must cover --time-min. */
+  @Test
+  void aLimitOnMinutesBelowTimeMinLeavesAnEstimate() {
+    enforceLimits();
+    limitAlice(alice -> alice.maxTresMinutesPerJob(TresAmounts.of("1=10")));
+    starts(ask(job().timeMin(30)));
+  }
+
+  private void enforceLimits() {
     controller.apply(
         Configure.builder()
             .time(controller.now())
@@ -206,28 +225,25 @@ final class WillRunTest {
                     .parameters(List.of(Fixture.SLURMDBD))
                     .build())
             .build());
-    JobDescription.Builder job = job().excludedNodes("n2");
-    limitWallTime(2000);
-    assertEquals(Message.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE), ask(job));
-    limitWallTime(10);
-    starts(ask(job));
   }
 
   private void limitWallTime(long minutes) {
+    limitAlice(alice -> alice.maxWallMinutesPerJob(minutes));
+  }
+
+  private void limitAlice(UnaryOperator<Association.Builder> limit) {
     Association root = Association.builder().id(AssociationId.of(1)).account("root").build();
-    Association alice =
+    Association.Builder alice =
         root.toBuilder()
             .id(AssociationId.of(2))
             .parentId(root.id())
             .user("alice")
             .userId(Uid.of(ALICE))
-            .isDefault(true)
-            .maxWallMinutesPerJob(minutes)
-            .build();
+            .isDefault(true);
     controller.apply(
         AccountingChanged.builder()
             .time(controller.now())
-            .associations(List.of(root, alice))
+            .associations(List.of(root, limit.apply(alice).build()))
             .build());
   }
 

@@ -109,8 +109,16 @@ public final class WillRunHandlers {
     return recorded(limited.reply())
         .flatMap(limited.next().jobs()::get)
         .filter(Job::timeLimitFollows)
-        .map(job -> asked.toBuilder().timeLimitMinutes(job.request().timeLimitMinutes()).build())
+        .map(job -> withTime(asked, job.request().timeLimitMinutes()))
         .orElse(asked);
+  }
+
+  /** Limits may leave less than --time-min, for which a submission with that time is refused. */
+  private static JobRequest withTime(JobRequest asked, long minutes) {
+    return asked.toBuilder()
+        .timeLimitMinutes(minutes)
+        .timeMinMinutes(Math.min(asked.timeMinMinutes(), minutes))
+        .build();
   }
 
   /** slurmctld checks a reservation's QOS and partitions before its times. Null for none. */
