@@ -28,10 +28,16 @@ final class SharingSeparation {
   /** With FORCE:1 no core is shared, but the jobs count as oversubscribing. */
   private final Set<PartitionName> forcedToOne = new HashSet<>();
 
+  /** Other partitions take all jobs of these for oversubscribing, even those from before FORCE. */
+  private final Set<PartitionName> forced = new HashSet<>();
+
   private final boolean needsSharingJob;
 
   SharingSeparation(ClusterState snapshot) {
     for (Partition partition : snapshot.partitions().values()) {
+      if (OverSubscribeFlag.FORCE.isIn(partition.maxShare())) {
+        forced.add(partition.name());
+      }
       if (OverSubscribeFlag.jobCount(partition.maxShare()) > 1) {
         sharing.add(partition.name());
       } else if (OverSubscribeFlag.FORCE.isIn(partition.maxShare())) {
@@ -54,7 +60,7 @@ final class SharingSeparation {
       if (pool.concerns(occupation) && !occupation.holding().suspended()) {
         PartitionName where = occupation.holding().partition();
         boolean shares = occupation.shares() || wasForced(pool, occupation.holding());
-        hasSharingJob |= shares;
+        hasSharingJob |= shares || forced.contains(where);
         hasPlainJob |= !shares;
         hasOtherSharingPartition |= sharing.contains(where) && !where.equals(partition.name());
       }

@@ -83,6 +83,17 @@ final class SharingSeparationTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"22.05, 0x8002, PENDING", "24.11, 0x8002, PENDING", "24.11, 2, RUNNING"})
+  void aLaterForceKeepsOtherPartitionsOff(String release, int after, JobState expected) {
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(
+        config -> config.release(release).partitions(List.of(main, like(main, "other", 1))));
+    assertEquals(JobState.RUNNING, scheduled("other"));
+    cluster.configure(config -> config.partitions(List.of(main, like(main, "other", after))));
+    assertEquals(expected, scheduled("main"));
+  }
+
+  @ParameterizedTest
   @CsvSource({"false, 10, 32", "false, 100, 10", "true, 10, 0"})
   void onlyMemoryOrAPlainJobKeepsAnArrayFromFillingEveryRow(
       boolean plainJob, long memoryMiB, long running) {
