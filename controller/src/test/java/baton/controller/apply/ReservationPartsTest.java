@@ -148,6 +148,28 @@ class ReservationPartsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "24.11, 7, 0, false, n1:1-7",
+    "24.11, 8, 0, false, ESLURM_NODES_BUSY",
+    "26.05, 8, 0, false, ESLURM_NODES_BUSY",
+    "24.11, 8, 25, false, n1:0-7",
+    "24.11, 8, 0, true, n1:0-7"
+  })
+  void forceDoesNotGiveItBusyCores(
+      String release, int cores, int start, boolean ignores, String given) {
+    configure(release);
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition shared = main.toBuilder().maxShare(OverSubscribeFlag.FORCE.bit() | 2).build();
+    cluster.configure(config -> config.partitions(List.of(shared)).defaultMemoryMiB(10));
+    cluster.accepted(batch().requiredNodes("n1").memoryMiB(1).timeLimitMinutes(10));
+    cluster.schedule();
+    long flags = ignores ? ReservationFlag.IGNORE_JOBS.bit() : 0;
+    assertEquals(
+        given,
+        make(wish("r").nodes("n1").start(inMinutes(start)).flags(flags).coreCount(cores), null));
+  }
+
+  @ParameterizedTest
   @CsvSource({"26.05, 100, n1:1", "26.05, 101, ESLURM_NODES_BUSY", "24.11, 1000, n1:1"})
   void theDefaultMemoryMustBeFreeBesideItsCores(String release, long used, String given) {
     configure(release);

@@ -422,6 +422,15 @@ public final class ReservedNodes {
     return left;
   }
 
+  /** The same without some more cores of each node. */
+  public ReservedNodes alsoWithout(Map<NodeName, BitString> cores) {
+    ReservedNodes left = withoutParts();
+    left.closedParts.putAll(closedParts);
+    cores.forEach(
+        (node, more) -> left.closedParts.merge(node, Resources.ofCores(more), Resources::plus));
+    return left;
+  }
+
   private boolean isLeft(NodeName node, Resources wanted) {
     return isOpen(node) && !wanted.overlaps(closedPart(node));
   }

@@ -16,7 +16,9 @@ import baton.protocol.type.BitString;
 import baton.protocol.type.Longs;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Cores for a reservation up to 23.02: the first that are free, of one node after the other. */
 final class CoresInOrder {
@@ -93,6 +95,19 @@ final class CoresInOrder {
   /** True if jobs will still use the node. */
   boolean isUsed(NodeName name) {
     return state.holdingsOn(name).stream().anyMatch(this::lasts);
+  }
+
+  /** The cores that jobs will still use, for each of these nodes that has some. */
+  Map<NodeName, BitString> used(List<NodeName> among) {
+    Map<NodeName, BitString> used = new HashMap<>();
+    for (NodeName name : among) {
+      for (Holding holding : state.holdingsOn(name)) {
+        if (lasts(holding)) {
+          used.merge(name, holding.held().cores(), BitString::or);
+        }
+      }
+    }
+    return used;
   }
 
   private boolean lasts(Holding holding) {

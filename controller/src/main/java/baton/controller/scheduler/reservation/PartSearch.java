@@ -235,7 +235,7 @@ public final class PartSearch {
     JobRequest request = request(partition, named, nodes);
     Allocation found =
         isCounted()
-            ? withMemory(seen, request, partition, reserved)
+            ? withMemory(seen, request, partition, unshared(reserved, cores, partition))
             : NodeSelector.find(
                 pool(seen),
                 request.toBuilder().excludedNodes(used(cores)).build(),
@@ -253,6 +253,13 @@ public final class PartSearch {
               isCounted() ? held : held.withCores(BitString.full(held.cores().size()))));
     }
     return parts;
+  }
+
+  /** Where a job could share busy cores, a reservation gets them only with IGNORE_JOBS. */
+  private ReservedNodes unshared(ReservedNodes reserved, CoresInOrder cores, Partition partition) {
+    return OverSubscribeFlag.jobCount(partition.maxShare()) > 1 && !has(ReservationFlag.IGNORE_JOBS)
+        ? reserved.alsoWithout(cores.used(partition.members()))
+        : reserved;
   }
 
   /**
