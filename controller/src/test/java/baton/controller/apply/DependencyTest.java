@@ -14,6 +14,8 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.LaunchState;
 import baton.protocol.error.SlurmError;
@@ -234,6 +236,23 @@ class DependencyTest {
 
   private JobId task(JobId array, long task) {
     return cluster.state().arrays().task(array, task).orElseThrow();
+  }
+
+  @Test
+  void aSingletonThatItsPartitionBarsIsEligible() {
+    Partition up = cluster.state().config().partitions().get(0);
+    Partition down = up.toBuilder().stateUp(PartitionStateFlag.SUBMIT.bit()).build();
+    cluster.configure(config -> config.partitions(List.of(down)));
+    Job first = cluster.job(cluster.accepted(Fixture.batch().name("a").dependency("singleton")));
+    assertEquals(JobReason.PARTITION_DOWN, first.reason());
+    assertEquals(cluster.now(), first.eligibleTime());
+    assertEquals(cluster.now(), first.accrueTime());
+
+    JobId second = cluster.accepted(Fixture.batch().name("a").dependency("singleton"));
+    assertNull(cluster.job(second).eligibleTime());
+    cluster.pass(5);
+    assertEquals(Reply.ACCEPTED, update(second, ""));
+    assertEquals(cluster.now(), cluster.job(second).eligibleTime());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.accrue.AgeAccrual;
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
@@ -256,7 +257,19 @@ public final class Dependents {
     } else if (now.remaining() == null && waited) {
       next.reason(JobReason.NONE).stateDescription(null);
       eligible(change, request, next);
+    } else if (now.remaining() == null && isFreedUnderOtherReason(change, job, request)) {
+      eligible(change, request, next);
     }
+  }
+
+  /** A new job that its partition bars shows that reason instead of its dependency. */
+  private static boolean isFreedUnderOtherReason(Change change, Job job, JobRequest request) {
+    return change.follows(AccountingRule.FREED_JOBS_ARE_ELIGIBLE)
+        && JobLifecycle.isPending(job)
+        && !job.dependencySatisfied()
+        && job.eligibleTime() == null
+        && job.priority() != 0
+        && (request.beginTime() != null || Priorities.mayAge(change, request));
   }
 
   /** Mail for a job that has just become hopeless, or was killed for it. */
