@@ -476,15 +476,14 @@ final class HetBackfill {
     }
   }
 
-  /** What keeps a component out of the queue before any partition or limit; null for nothing. */
-  private JobReason notYet(Job component) {
-    JobReason reason = Eligibility.reason(run.config(), component, now);
-    return reason == null && run.isBeforeItsReservation(component) ? JobReason.RESERVATION : reason;
+  /** True if nothing keeps the component out of the queue before its partitions and limits. */
+  boolean isQueued(Job component) {
+    return run.notYet(component) == null;
   }
 
   /** After a component at a limit on jobs or wall time, slurmctld's backfill skips the others. */
   private boolean endsTurns(Job component) {
-    if (!SlotPolicy.hasBackfill(run.config()) || notYet(component) != null) {
+    if (!SlotPolicy.hasBackfill(run.config()) || !isQueued(component)) {
       return false;
     }
     JobReason limit =
@@ -513,7 +512,7 @@ final class HetBackfill {
    * @param isSkipped whether it shows only a limit that its submission or an earlier turn has found
    */
   private void tellObstacle(Job job, boolean isSkipped) {
-    JobReason notYet = notYet(job);
+    JobReason notYet = run.notYet(job);
     if (notYet != null) {
       boolean isHeld = job.priority() == 0 && notYet == job.reason();
       pendingReport.put(job, notYet, isHeld ? job.stateDescription() : null);

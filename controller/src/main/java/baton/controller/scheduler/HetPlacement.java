@@ -90,10 +90,7 @@ final class HetPlacement {
       return new Attempt(List.of(), components, JobReason.NONE, List.of());
     }
     for (Job job : components) {
-      JobReason notYet =
-          Eligibility.isWaiting(job)
-              ? Eligibility.reason(snapshot.config(), job, now)
-              : JobReason.NONE;
+      JobReason notYet = Eligibility.isWaiting(job) ? notYet(job) : JobReason.NONE;
       if (notYet != null) {
         return new Attempt(List.of(), components, notYet, List.of());
       }
@@ -124,9 +121,13 @@ final class HetPlacement {
     return new Attempt(places, components, places.isEmpty() ? reason : null, open);
   }
 
-  /** True if a component's reservation has not begun. */
-  boolean isBeforeItsReservation(Job job) {
-    return !Reservations.haveBegun(snapshot.reservations(), job.request(), now);
+  /** What keeps a component out of the queue before any partition or limit; null for nothing. */
+  JobReason notYet(Job component) {
+    JobReason reason = Eligibility.reason(snapshot.config(), component, now);
+    boolean isEarly =
+        reason == null
+            && !Reservations.haveBegun(snapshot.reservations(), component.request(), now);
+    return isEarly ? JobReason.RESERVATION : reason;
   }
 
   /** Why no partition admits a component; empty if one does. */

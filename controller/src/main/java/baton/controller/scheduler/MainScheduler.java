@@ -145,7 +145,7 @@ final class MainScheduler {
         inFront.add(job.id());
         open.add(entry);
       }
-      if (backfill && !starts.has(job) && Eligibility.reason(snapshot.config(), job, now) == null) {
+      if (backfill && !starts.has(job) && hetTurns.isQueued(job)) {
         blockPartitionsOf(job);
       }
       return;

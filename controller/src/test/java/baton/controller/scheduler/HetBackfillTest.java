@@ -464,6 +464,25 @@ class HetBackfillTest {
   }
 
   @Test
+  void itBlocksNoPartitionBeforeItsReservationBegins() {
+    reserve("n[1-2]", 0, 25, 45);
+    List<JobId> ids =
+        submitted(
+            wholeNodes("main", 1, 10).reservation("r"), wholeNodes("main", 1, 10).reservation("r"));
+    List<JobId> running =
+        Stream.generate(() -> started(wholeNodes("main", 1, 20))).limit(4).toList();
+    JobId later = cluster.accepted(wholeNodes("main", 1, 2));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(later).reason());
+    each(ids).forEach(job -> assertEquals(JobReason.RESERVATION, job.reason()));
+
+    running.forEach(id -> cluster.end(id, 0));
+    cluster.pass(25 * 60);
+    cluster.schedule();
+    each(ids).forEach(job -> assertEquals(JobState.RUNNING, job.state()));
+  }
+
+  @Test
   void itKeepsNoNodesWhileThePartitionOfAComponentIsDown() {
     submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10));
     List<Partition> both = cluster.state().config().partitions();
