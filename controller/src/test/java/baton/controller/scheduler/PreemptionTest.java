@@ -393,6 +393,18 @@ class PreemptionTest {
   }
 
   @Test
+  void anOlderArrayTaskIsTriedBeforeAnEqualPlainJob() {
+    cancelling();
+    JobId array = planned(job("low", 2).arrayIndexes("1-2").requiredNodes("n1"));
+    JobId plain = planned(job("low", 4));
+    planned(job("high", 2));
+    assertEquals(JobState.RUNNING, stateOf(plain));
+    // the array's own record is its last task, which stands behind the first in the list
+    assertEquals(JobState.RUNNING, stateOf(array));
+    assertEquals(1, preempted().size());
+  }
+
+  @Test
   void youngestFirst() {
     cancelling("PreemptParameters=youngest_first");
     planned(job("low", 4));

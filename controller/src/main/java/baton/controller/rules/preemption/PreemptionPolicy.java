@@ -5,6 +5,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
+import baton.controller.model.JobSubsets;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.Qos;
@@ -317,9 +318,7 @@ public final class PreemptionPolicy {
             ? Comparator.comparingLong(job -> -job.startTime().getEpochSecond())
             : Comparator.comparingLong(this::rank)
                 .thenComparingInt(job -> job.allocation().get(0).nodes().size());
-    return order
-        .thenComparing(job -> Objects.requireNonNullElse(job.listedAs(), job.id()))
-        .thenComparing(Job::id);
+    return order.thenComparing(JobSubsets::place).thenComparing(Job::id);
   }
 
   private long rank(Job job) {
