@@ -40,6 +40,10 @@ import java.util.function.Function;
  * record is the business of its own class.
  */
 public final class ArrayCommands {
+  private static final Reply.Rejected MISPLACED_THROTTLE =
+      new Reply.Rejected(
+          SlurmError.ESLURM_NOT_SUPPORTED,
+          "Update of ArrayTaskThrottle is only allowed on ArrayJobId");
 
   private ArrayCommands() {}
 
@@ -170,9 +174,7 @@ public final class ArrayCommands {
     Function<JobId, Reply> one =
         record -> {
           if (isMisplacedThrottle(change, command) && change.job(record) != null) {
-            return new Reply.Rejected(
-                SlurmError.ESLURM_NOT_SUPPORTED,
-                "Update of ArrayTaskThrottle is only allowed on ArrayJobId");
+            return MISPLACED_THROTTLE;
           }
           UpdateJob alone =
               command.toBuilder().jobId(record).arrayTasks(null).verdicts(List.of()).build();
@@ -210,7 +212,12 @@ public final class ArrayCommands {
         tasks.andNot(waiting);
       } else if (!meant.isEmpty()) {
         if (!change.access(command.caller()).may(Permission.MANAGE_JOB, head)) {
-          outcomes.add(meant, SlurmError.ESLURM_USER_ID_MISSING);
+          // slurmctld refuses the throttle before it looks at the caller
+          if (isMisplacedThrottle(change, command)) {
+            outcomes.add(meant, MISPLACED_THROTTLE);
+          } else {
+            outcomes.add(meant, SlurmError.ESLURM_USER_ID_MISSING);
+          }
           tasks.andNot(meant);
         } else {
           ArraySplit.split(change, head, meant);

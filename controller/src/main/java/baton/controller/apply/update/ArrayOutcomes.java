@@ -52,6 +52,11 @@ final class ArrayOutcomes {
     }
   }
 
+  void add(BitSet refused, Reply.Rejected reply) {
+    texts.putIfAbsent(reply.error(), reply.text());
+    add(refused, reply.error());
+  }
+
   void add(BitSet unknown, SlurmError error) {
     tasks.computeIfAbsent(error, any -> new BitSet()).or(unknown);
   }

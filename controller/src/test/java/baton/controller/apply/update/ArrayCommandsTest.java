@@ -83,6 +83,26 @@ final class ArrayCommandsTest {
   }
 
   @Test
+  void anotherUserIsAlsoToldThatTasksHaveNoThrottle() {
+    cluster.configure(config -> config.release("23.11"));
+    JobId array = submit("0-3%2");
+    UpdateJob command =
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE.toBuilder().uid(Uid.of(2002)).build())
+            .jobId(array)
+            .arrayTasks("1-2")
+            .changes(JobChanges.builder().arrayThrottle(3).build())
+            .build();
+    String text = "Update of ArrayTaskThrottle is only allowed on ArrayJobId";
+    assertEquals(
+        new Reply.ByTask(
+            List.of(new Reply.TaskOutcome(array + "_1-2", SlurmError.ESLURM_NOT_SUPPORTED, text))),
+        cluster.apply(command).reply());
+    assertEquals("0-3", JobArrays.text(cluster.job(array).arrayPendingTasks().toBitSet(), 32));
+  }
+
+  @Test
   void outcomesAreToldByTask() {
     JobId array = submit("0-5");
     Reply reply = update(array, "[4,5,9,11]", JobChanges.builder().comment("x").build());
