@@ -19,6 +19,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Cores for a reservation up to 23.02: the first that are free, of one node after the other. */
 final class CoresInOrder {
@@ -86,10 +87,7 @@ final class CoresInOrder {
     BitString free =
         NodeResources.offeredBy(node).cores().andNot(reserved.closedPart(name).cores());
     free = free.andNot(SystemCores.of(state.config()).keptBy(node.definition()));
-    for (Holding holding : state.holdingsOn(name)) {
-      free = lasts(holding) ? free.andNot(holding.held().cores()) : free;
-    }
-    return free;
+    return usedCores(name).map(free::andNot).orElse(free);
   }
 
   /** True if jobs will still use the node. */
@@ -101,13 +99,17 @@ final class CoresInOrder {
   Map<NodeName, BitString> used(List<NodeName> among) {
     Map<NodeName, BitString> used = new HashMap<>();
     for (NodeName name : among) {
-      for (Holding holding : state.holdingsOn(name)) {
-        if (lasts(holding)) {
-          used.merge(name, holding.held().cores(), BitString::or);
-        }
-      }
+      usedCores(name).ifPresent(cores -> used.put(name, cores));
     }
     return used;
+  }
+
+  /** Empty if no job will still use the node. */
+  private Optional<BitString> usedCores(NodeName name) {
+    return state.holdingsOn(name).stream()
+        .filter(this::lasts)
+        .map(holding -> holding.held().cores())
+        .reduce(BitString::or);
   }
 
   private boolean lasts(Holding holding) {
