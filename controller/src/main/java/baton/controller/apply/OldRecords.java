@@ -1,7 +1,7 @@
 package baton.controller.apply;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.update.ArrayCommands;
 import baton.controller.model.ArrayIndex;
 import baton.controller.model.ClusterConfig;
@@ -47,7 +47,8 @@ final class OldRecords {
 
   /** slurmctld ends what is left of a heterogeneous job that lacks a component when it starts. */
   private static boolean isComponentOfOneThatStays(Change change, Job job) {
-    if (!HetGroups.isComponent(job) || !change.follows(JobRule.COMPONENTS_ARE_FORGOTTEN_TOGETHER)) {
+    if (!HetGroups.isComponent(job)
+        || !change.follows(HetJobRule.COMPONENTS_ARE_FORGOTTEN_TOGETHER)) {
       return false;
     }
     Job leader = change.job(HetGroups.leaderOf(job));

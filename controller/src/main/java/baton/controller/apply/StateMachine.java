@@ -10,7 +10,7 @@ import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.array.StagedTasks;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.gang.GangScheduling;
@@ -243,7 +243,7 @@ public final class StateMachine {
     Dependents.update(change);
     Set<JobId> followed = new HashSet<>();
     while (HetJobs.update(change, followed)
-        && change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
+        && change.follows(HetJobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
       Dependents.update(change); // others may wait for the components that have just ended
     }
     AgeAccrual.update(change);

@@ -2,7 +2,7 @@ package baton.controller.apply.accounting;
 
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.JobRequest;
@@ -92,7 +92,9 @@ public record JobAssociation(
   public JobAssociation inAll(Change change, List<PartitionName> partitions) {
     Accounting accounting = change.accounting();
     Association own = accounting.associations().get(association).orElse(null);
-    if (own == null || partitions.size() < 2 || !change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
+    if (own == null
+        || partitions.size() < 2
+        || !change.follows(SubmissionRule.PARTITIONS_ADMIT_ALIKE)) {
       return this;
     }
     for (PartitionName name : partitions) {

@@ -1,7 +1,7 @@
 package baton.controller.apply.accrue;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.PriorityRule;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -103,7 +103,7 @@ public final class AccrueTurns {
   }
 
   private static boolean isOn(ClusterState state) {
-    return JobRule.FREE_ACCRUE_ROOM_IS_REUSED.holdsIn(state) && AgeAccrual.areLimited(state);
+    return PriorityRule.FREE_ACCRUE_ROOM_IS_REUSED.holdsIn(state) && AgeAccrual.areLimited(state);
   }
 
   /** A job that was held or updated may keep an eligible time while it cannot start. */

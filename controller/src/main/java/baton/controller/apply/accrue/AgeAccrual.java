@@ -4,7 +4,7 @@ import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.PriorityRule;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -46,7 +46,7 @@ public final class AgeAccrual {
         change.changedJobs().stream()
             .filter(id -> ages(change.job(id)) && !ages(change.jobBefore(id)))
             .map(change::job);
-    if (change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {
+    if (change.follows(PriorityRule.ACCRUAL_FOLLOWS_LIMITS)) {
       // All of them are counted at first, so the youngest must be the first to give way.
       beginners = beginners.sorted(Comparator.comparing(JobSubsets::place).reversed());
     }
@@ -68,7 +68,7 @@ public final class AgeAccrual {
     boolean isDeferred =
         begin != null
             && begin.isAfter(change.now())
-            && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS);
+            && change.follows(PriorityRule.ACCRUAL_FOLLOWS_LIMITS);
     long count = JobArrays.jobCount(job);
     // A large array that has room for all its tasks ages as one record.
     boolean agesByTask =
@@ -88,7 +88,7 @@ public final class AgeAccrual {
       splitOff(change, limits, change.job(job.id()), tasks);
       ageing = tasks;
     }
-    if (change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {
+    if (change.follows(PriorityRule.ACCRUAL_FOLLOWS_LIMITS)) {
       // The jobs that follow are older. This one may have passed another limit than theirs.
       limits.ignore(job, ageing);
     }
@@ -96,7 +96,7 @@ public final class AgeAccrual {
 
   /** A job that was deferred before it had a limit would take the place of one that can start. */
   public static void limitsChanged(Change change) {
-    if (!change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS) || !areLimited(change.state())) {
+    if (!change.follows(PriorityRule.ACCRUAL_FOLLOWS_LIMITS) || !areLimited(change.state())) {
       return;
     }
     AccrueLimits limits = new AccrueLimits(change::state);
@@ -118,7 +118,7 @@ public final class AgeAccrual {
     if (!areLimited(change.before())) {
       limitsChanged(change);
     }
-    if (change.follows(JobRule.FREE_ACCRUE_ROOM_IS_REUSED)
+    if (change.follows(PriorityRule.FREE_ACCRUE_ROOM_IS_REUSED)
         && AccountingSettings.enforcesLimits(change.before().config())
         && !AccountingSettings.enforcesLimits(change.config())) {
       change.each(
@@ -135,7 +135,7 @@ public final class AgeAccrual {
         job.accrueTime() != null
             && !job.accrueTime().isAfter(change.now())
             && !AccountingSettings.enforcesLimits(change.config())
-            && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS);
+            && change.follows(PriorityRule.ACCRUAL_FOLLOWS_LIMITS);
     return isKept ? job.accrueTime() : otherwise;
   }
 
@@ -145,7 +145,7 @@ public final class AgeAccrual {
         ages(job)
             && !job.accrueTime().isAfter(change.now())
             && !begin.isAfter(change.now())
-            && change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)
+            && change.follows(PriorityRule.ACCRUAL_FOLLOWS_LIMITS)
             && new AccrueLimits(change::state).room(job) >= 0;
     return goesOn ? change.now() : null;
   }
@@ -154,7 +154,7 @@ public final class AgeAccrual {
   public static void resetIfMoved(Change change, Job before, Job.Builder next) {
     if (!ages(before)
         || !areLimited(change.state())
-        || !change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS)) {
+        || !change.follows(PriorityRule.ACCRUAL_FOLLOWS_LIMITS)) {
       return;
     }
     Job job = next.build();
@@ -181,7 +181,7 @@ public final class AgeAccrual {
 
   /** Before {@link AccrueTurns}, jobs got their turn every PriorityCalcPeriod, by id. */
   public static void periodPassed(Change change) {
-    if (change.follows(JobRule.FREE_ACCRUE_ROOM_IS_REUSED) || !areLimited(change.state())) {
+    if (change.follows(PriorityRule.FREE_ACCRUE_ROOM_IS_REUSED) || !areLimited(change.state())) {
       return;
     }
     AccrueLimits limits = new AccrueLimits(change::state);

@@ -175,9 +175,6 @@ public enum AccountingRule implements FormatRule {
   /** Allocations and plans that were judged by the same state count for each other. */
   CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS(Format.V5),
 
-  /** A job becomes eligible when its dependency ends, even if it showed another reason. */
-  FREED_JOBS_ARE_ELIGIBLE(Format.V5),
-
   /** An operator's node count passes no limit that the job exceeds alone; it passed all. */
   TOO_WIDE_JOBS_KEEP_TO_LIMITS(Format.V5);
 

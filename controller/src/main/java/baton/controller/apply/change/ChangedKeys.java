@@ -74,7 +74,7 @@ final class ChangedKeys {
     if (old == null || next == null || stirs(old, next)) {
       stirred.add(job);
     }
-    if (old != null && next != null && JobRule.DEPENDENCIES_ARE_NEVER_STALE.holdsIn(to)) {
+    if (old != null && next != null && DependencyRule.DEPENDENCIES_ARE_NEVER_STALE.holdsIn(to)) {
       if (!Objects.equals(old.request().name(), next.request().name())) {
         stirred.add(old); // singletons of its former name
       }

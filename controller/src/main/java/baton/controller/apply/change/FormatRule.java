@@ -12,12 +12,17 @@ public sealed interface FormatRule
     permits AccountingRule,
         ArrayRule,
         ClusterRule,
+        DependencyRule,
+        FitRule,
+        HetJobRule,
         JobRule,
         JobUpdateRule,
         LaunchRule,
         NodeRule,
+        PriorityRule,
         ReservationRule,
-        StepRule {
+        StepRule,
+        SubmissionRule {
   /** The first format in which the rule holds. */
   Format since();
 

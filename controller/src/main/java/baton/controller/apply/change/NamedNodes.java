@@ -51,7 +51,7 @@ public final class NamedNodes {
     if (!asked.contiguous()
         || asked.requiredNodes() == null
         || ArbitraryLayout.isAskedBy(asked)
-        || !change.follows(JobRule.CONTIGUOUS_JOBS_HAVE_NO_GAPS)) {
+        || !change.follows(FitRule.CONTIGUOUS_JOBS_HAVE_NO_GAPS)) {
       return asked;
     }
     NodeOrder order = change.state().order();

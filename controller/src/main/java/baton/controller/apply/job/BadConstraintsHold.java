@@ -1,10 +1,10 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.ReservationRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
@@ -45,7 +45,7 @@ public final class BadConstraintsHold {
   }
 
   private static Partition partition(Change change, Job job, PartitionName name) {
-    return change.follows(JobRule.QOS_LIFTS_NODE_LIMITS_IN_EACH_CHECK)
+    return change.follows(SubmissionRule.QOS_LIFTS_NODE_LIMITS_IN_EACH_CHECK)
         ? JobsPartition.of(change.state(), job, change.partition(name))
         : change.partition(name);
   }

@@ -3,6 +3,7 @@ package baton.controller.apply.job;
 import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
@@ -167,7 +168,7 @@ public final class Completion {
   }
 
   private static void shareWithComponents(Change change, Job leader, long waitStatus) {
-    if (!change.follows(JobRule.COMPONENTS_SHARE_A_LATE_STATUS)) {
+    if (!change.follows(HetJobRule.COMPONENTS_SHARE_A_LATE_STATUS)) {
       return;
     }
     for (Job component : HetGroups.components(change.state(), leader)) {

@@ -3,7 +3,7 @@ package baton.controller.apply.job;
 import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.DependencyRule;
 import baton.controller.model.ArrayIndex;
 import baton.controller.model.Job;
 import baton.controller.model.StateIndex;
@@ -56,7 +56,7 @@ final class DependentSearch {
 
   /** Earlier formats judged more jobs, and so mended dependencies that were out of date. */
   private boolean isNarrow() {
-    return change.follows(JobRule.DEPENDENCIES_ARE_NEVER_STALE);
+    return change.follows(DependencyRule.DEPENDENCIES_ARE_NEVER_STALE);
   }
 
   /** True if the task may be the last of its array to start or to end. */
@@ -128,7 +128,7 @@ final class DependentSearch {
 
   /** True if this command has submitted or requeued the job, or changed its dependency. */
   private static boolean waitsAnew(Change change, Job job) {
-    if (!change.follows(JobRule.DEPENDENCIES_ARE_NEVER_STALE)) {
+    if (!change.follows(DependencyRule.DEPENDENCIES_ARE_NEVER_STALE)) {
       return job.version() == 1;
     }
     Job before = change.jobBefore(job.id());

@@ -1,10 +1,9 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.accrue.AgeAccrual;
-import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.DependencyRule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.model.ClusterState;
@@ -111,7 +110,7 @@ public final class Dependents {
   }
 
   private static void update(Change change, List<Job> stirred) {
-    if (change.follows(JobRule.DEPENDENCIES_ARE_NEVER_STALE)) {
+    if (change.follows(DependencyRule.DEPENDENCIES_ARE_NEVER_STALE)) {
       // nobody kept a job's own dependency up to date while it did not wait
       List<JobId> own =
           stirred.stream()
@@ -169,7 +168,7 @@ public final class Dependents {
     LongDependency left = LongDependency.of(StateIndex.openDependency(job)).orElse(null);
     if (left == null
         || stirred.size() > FEW
-        || !change.follows(JobRule.LONG_DEPENDENCIES_ARE_JUDGED_IN_PART)) {
+        || !change.follows(DependencyRule.LONG_DEPENDENCIES_ARE_JUDGED_IN_PART)) {
       update(change, job);
       return;
     }
@@ -209,7 +208,7 @@ public final class Dependents {
   }
 
   private static boolean isSpared(Change change, Job job, String dependency) {
-    return change.follows(JobRule.HOLDS_DELAY_DEPENDENCY_KILLS)
+    return change.follows(DependencyRule.HOLDS_DELAY_DEPENDENCY_KILLS)
         && dependency != null
         && dependency.length() <= MOST_SPARED_CHARACTERS
         && job.priority() == 0
@@ -264,7 +263,7 @@ public final class Dependents {
 
   /** A new job that its partition bars shows that reason instead of its dependency. */
   private static boolean isFreedUnderOtherReason(Change change, Job job, JobRequest request) {
-    return change.follows(AccountingRule.FREED_JOBS_ARE_ELIGIBLE)
+    return change.follows(DependencyRule.FREED_JOBS_ARE_ELIGIBLE)
         && JobLifecycle.isPending(job)
         && !job.dependencySatisfied()
         && job.eligibleTime() == null
@@ -293,6 +292,6 @@ public final class Dependents {
     return Dependencies.killsOnFailure(change.config(), request)
         || (!RequestFlag.KEEP_INVALID_DEPENDENCY.isIn(request.bitFlags())
             && SchedulerParameters.KILL_INVALID_DEPEND.in(change.config())
-            && !change.follows(JobRule.ONLY_DEPENDENCY_PARAMETERS_KILL));
+            && !change.follows(DependencyRule.ONLY_DEPENDENCY_PARAMETERS_KILL));
   }
 }

@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.notice.ClientNotices;
@@ -185,7 +186,7 @@ public final class JobLaunch {
 
   /** Whether no other component waits for its nodes or for PrologSlurmctld. */
   private static boolean othersAreReady(Change change, Job leader) {
-    return !change.follows(JobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)
+    return !change.follows(HetJobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)
         || HetGroups.of(change.state(), leader).stream()
             .filter(job -> !job.id().equals(leader.id()))
             .noneMatch(job -> JobLifecycle.isRunning(job) && JobLifecycle.isConfiguring(job));
@@ -196,7 +197,7 @@ public final class JobLaunch {
    * launched that has only waited for it.
    */
   public static void componentReady(Change change, Job leader) {
-    if (change.follows(JobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)
+    if (change.follows(HetJobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)
         && JobLifecycle.isRunning(leader)
         && !JobLifecycle.isConfiguring(leader)
         && othersAreReady(change, leader)) {

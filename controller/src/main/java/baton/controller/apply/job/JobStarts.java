@@ -5,6 +5,7 @@ import baton.controller.apply.accrue.AccrueTurns;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.FitRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
@@ -200,7 +201,7 @@ public final class JobStarts {
     if (FreeLicenses.grant(change.state(), job, now, end) == null) {
       return false;
     }
-    if (change.follows(JobRule.TOPOLOGIES_BIND_JOBS)
+    if (change.follows(FitRule.TOPOLOGIES_BIND_JOBS)
         && !ExclusiveBlocks.allow(change.state(), job.request(), partition, start.allocation())) {
       return false;
     }

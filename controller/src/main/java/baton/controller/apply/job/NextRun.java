@@ -6,6 +6,7 @@ import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.ArrayRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.PriorityRule;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.model.ClusterConfig;
@@ -97,7 +98,7 @@ public final class NextRun {
         .clearedRooms(List.of())
         .beforeSuspendSeconds(0)
         .eligibleTime(request.beginTime())
-        .accrueTime(change.follows(JobRule.REQUEUED_JOBS_ACCRUE) ? request.beginTime() : null)
+        .accrueTime(change.follows(PriorityRule.REQUEUED_JOBS_ACCRUE) ? request.beginTime() : null)
         .allocation(List.of())
         .billingBits(NoVal.NO_VAL64)
         .trialCpus(0)
@@ -172,7 +173,7 @@ public final class NextRun {
         Priorities.renew(change, next);
       }
       next.reason(JobReason.NONE).stateDescription(null);
-    } else if (change.follows(JobRule.HOLDS_COST_AGE_UNDER_LIMITS)
+    } else if (change.follows(PriorityRule.HOLDS_COST_AGE_UNDER_LIMITS)
         && AccountingSettings.enforcesLimits(change.config())) {
       next.accrueTime(null); // it would take the place of a job that can start
     }

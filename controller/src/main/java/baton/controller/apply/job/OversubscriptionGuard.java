@@ -1,7 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.FitRule;
 import baton.controller.command.JobStart;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -72,7 +72,7 @@ final class OversubscriptionGuard {
    * shares after its partition has changed, as in slurmctld.
    */
   private static boolean mayShareWholeNode(Change change, JobStart start) {
-    return change.follows(JobRule.FORCE_OVERRIDES_EXCLUSIVE)
+    return change.follows(FitRule.FORCE_OVERRIDES_EXCLUSIVE)
         && (start.allocation().wholeNode() != 1
             || OverSubscribeFlag.FORCE.isIn(change.partition(start.partition()).maxShare()));
   }
@@ -85,7 +85,7 @@ final class OversubscriptionGuard {
     boolean together =
         other.partition().equals(start.partition())
             || (SelectPlugin.isLinear(change.config())
-                && change.follows(JobRule.LINEAR_HAS_ITS_OWN_FIT));
+                && change.follows(FitRule.LINEAR_HAS_ITS_OWN_FIT));
     if (!start.allocation().oversubscribed() || !together || Gang.isOn(change.state())) {
       return false;
     }

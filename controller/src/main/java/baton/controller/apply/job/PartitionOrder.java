@@ -1,7 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
@@ -42,7 +42,7 @@ public final class PartitionOrder {
 
   /** With slurm.conf, slurmctld reads each job's partitions again from the list that it shows. */
   public static void reconfigured(Change change) {
-    if (change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)) {
+    if (change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)) {
       change.each(
           "ordering the partitions of job",
           change.jobs().values().stream().filter(PartitionOrder::hasChoice).toList(),
@@ -70,7 +70,7 @@ public final class PartitionOrder {
     List<PartitionName> shown = new ArrayList<>(List.of(job.partition()));
     tried.stream().filter(name -> !name.equals(job.partition())).forEach(shown::add);
     job.request(job.request().toBuilder().partitions(shown).build());
-    if (change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)) {
+    if (change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)) {
       job.triedPartitions(tried);
     }
   }

@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
@@ -133,7 +134,7 @@ public final class Requeueing {
   /** The same for a script that was lost or could not end; held when that happens too often. */
   static void afterScriptFault(Change change, Job job) {
     afterNodeFault(change, withFailure(change, job).build());
-    if (HetGroups.isLeader(job) && change.follows(JobRule.COMPONENTS_FAIL_TOGETHER)) {
+    if (HetGroups.isLeader(job) && change.follows(HetJobRule.COMPONENTS_FAIL_TOGETHER)) {
       // the leader names no failed node, so they would follow it as in a plain requeue
       change.each(
           "requeueing heterogeneous job component",
@@ -176,7 +177,7 @@ public final class Requeueing {
   private static SlurmError refusal(Change change, Job job, RequeueJob command) {
     if (HetGroups.isFollower(job)
         && !FailedLaunch.isMeant(command)
-        && change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
+        && change.follows(HetJobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
       return SlurmError.ESLURM_NOT_HET_JOB_LEADER;
     }
     Access caller = change.access(command.caller());

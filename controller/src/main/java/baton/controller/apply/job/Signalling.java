@@ -5,7 +5,7 @@ import static baton.controller.model.job.SignalNumbers.SIGKILL;
 import static baton.controller.model.job.SignalNumbers.SIGSTOP;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
@@ -75,7 +75,7 @@ public final class Signalling {
   /** Earlier versions could leave a component waiting when its leader ended. */
   private static boolean isLeftOver(Change change, Job component) {
     Job leader = change.job(component.hetJobId());
-    return change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)
+    return change.follows(HetJobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)
         && (leader == null || JobLifecycle.isFinished(leader));
   }
 

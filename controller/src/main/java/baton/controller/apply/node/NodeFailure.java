@@ -4,6 +4,7 @@ import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Effects;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.job.JobEnd;
@@ -87,7 +88,7 @@ public final class NodeFailure {
    */
   private static void failWhole(Change change, Job job, NodeName name, Predicate<Job> again) {
     Job leader =
-        change.follows(JobRule.COMPONENTS_FAIL_TOGETHER) && HetGroups.isComponent(job)
+        change.follows(HetJobRule.COMPONENTS_FAIL_TOGETHER) && HetGroups.isComponent(job)
             ? change.job(job.hetJobId())
             : null;
     if (leader == null || !JobLifecycle.isActive(leader)) {

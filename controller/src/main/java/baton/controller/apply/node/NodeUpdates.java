@@ -5,6 +5,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.notice.Triggers;
@@ -116,7 +117,7 @@ public final class NodeUpdates {
 
   private static boolean hasInvalidExtra(Change change, UpdateNodes command) {
     return ExtraConstraint.isEnabled(change.config())
-        && change.follows(JobRule.EXTRA_IS_VALIDATED)
+        && change.follows(SubmissionRule.EXTRA_IS_VALIDATED)
         && NodeExtra.parse(command.extra()).isEmpty();
   }
 

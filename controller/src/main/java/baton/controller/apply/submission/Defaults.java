@@ -1,9 +1,10 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.FitRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.StepRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -55,7 +56,7 @@ final class Defaults {
     if (asked.timeLimitMinutes() == NoVal.NO_VAL) {
       boolean hasDefault =
           first.defaultTimeMinutes() != NoVal.NO_VAL
-              && change.follows(JobRule.DEFAULT_TIMES_ARE_CHECKED);
+              && change.follows(SubmissionRule.DEFAULT_TIMES_ARE_CHECKED);
       if (asked.deadline() != null && asked.timeMinMinutes() == 0 && !hasDefault) {
         full.timeMinMinutes(1);
       }
@@ -67,7 +68,7 @@ final class Defaults {
     boolean spreads = RequestFlag.SPREAD.isIn(asked.bitFlags());
     boolean none =
         asked.taskCount() == 0
-            || (asked.taskCount() == NoVal.NO_VAL && change.follows(JobRule.ONLY_TASKS_ARE_SPREAD));
+            || (asked.taskCount() == NoVal.NO_VAL && change.follows(FitRule.ONLY_TASKS_ARE_SPREAD));
     if (spreads && asked.maxNodes() == 0 && !none) {
       full.maxNodes(Math.min(change.nodes().size(), asked.taskCount()));
     }
@@ -75,7 +76,7 @@ final class Defaults {
       full.priorityAsked(NoVal.NO_VAL);
     }
     boolean namesEachTask =
-        ArbitraryLayout.isAskedBy(asked) && change.follows(JobRule.ARBITRARY_LISTS_ARE_KEPT);
+        ArbitraryLayout.isAskedBy(asked) && change.follows(FitRule.ARBITRARY_LISTS_ARE_KEPT);
     full.requiredNodes(
             namesEachTask ? asked.requiredNodes() : NamedNodes.normal(asked.requiredNodes()))
         .excludedNodes(NamedNodes.normal(asked.excludedNodes()));

@@ -1,7 +1,7 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeGroups;
 import baton.controller.rules.EmulatedRelease;
@@ -20,7 +20,8 @@ public final class FeatureCheck {
   private FeatureCheck() {}
 
   static boolean hasValidBatchFeatures(Change change, JobRequest request) {
-    if (request.prefer() == null || !change.follows(JobRule.BATCH_FEATURES_MATCH_EACH_LIST)) {
+    if (request.prefer() == null
+        || !change.follows(SubmissionRule.BATCH_FEATURES_MATCH_EACH_LIST)) {
       return BatchFeatures.areValid(request, request.features(), features(change));
     }
     return !omitsBatchFeatures(change, request, request.features())
@@ -31,12 +32,12 @@ public final class FeatureCheck {
   public static boolean omitsBatchFeatures(Change change, JobRequest request, String list) {
     return list != null
         && request.batchFeatures() != null
-        && change.follows(JobRule.BATCH_FEATURES_MATCH_EACH_LIST)
+        && change.follows(SubmissionRule.BATCH_FEATURES_MATCH_EACH_LIST)
         && !BatchFeatures.areValid(request, list, features(change));
   }
 
   static boolean checksFeaturesFirst(Change change) {
-    return change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
+    return change.follows(SubmissionRule.CHECKS_KEEP_SLURMS_ORDER)
         && Behaviour.FEATURES_ARE_CHECKED_FIRST.in(EmulatedRelease.of(change.config()));
   }
 
@@ -79,7 +80,7 @@ public final class FeatureCheck {
   /** True if only the syntax of {@code --constraint} is checked. */
   public static boolean ignoresConstraint(Change change) {
     return Constraints.areUnchecked(change.config())
-        && change.follows(JobRule.VALIDATION_MAY_BE_RELAXED);
+        && change.follows(SubmissionRule.VALIDATION_MAY_BE_RELAXED);
   }
 
   /** SchedulerParameters=ignore_prefer_validation: what no node has can be preferred. */
@@ -90,7 +91,7 @@ public final class FeatureCheck {
   /** The features that some node has, in force or not, or that the configuration defines. */
   public static Set<String> features(Change change) {
     NodeGroups groups = change.state().groups();
-    return change.follows(JobRule.DEFINED_FEATURES_STAY_KNOWN)
+    return change.follows(SubmissionRule.DEFINED_FEATURES_STAY_KNOWN)
         ? ChangeableFeatures.addedTo(change.config(), groups.knownFeatures().keys())
         : groups.features().keys();
   }

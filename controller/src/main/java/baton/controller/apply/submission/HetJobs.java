@@ -2,7 +2,7 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.job.JobEnd;
@@ -155,7 +155,7 @@ public final class HetJobs {
     // RequeueExitHold leaves no description
     boolean isHeld =
         Requeueing.isHeldAsAsked(leader) || (specialExit != 0 && leader.priority() == 0);
-    if (!change.follows(JobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
+    if (!change.follows(HetJobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
         || !JobLifecycle.isPending(leader)
         || !isHeld) {
       return component;
@@ -168,7 +168,7 @@ public final class HetJobs {
   }
 
   private static void follow(Change change, Job leader, Job component) {
-    boolean inAnyState = change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE);
+    boolean inAnyState = change.follows(HetJobRule.COMPONENTS_FOLLOW_IN_ANY_STATE);
     if (JobLifecycle.isFinished(component)) {
       if (inAnyState && JobLifecycle.isPending(leader)) {
         Requeueing.withLeader(change, component);
@@ -181,7 +181,7 @@ public final class HetJobs {
     // the reason of a hold tells who may release it
     boolean staysHeld = inAnyState && component.priority() == 0 && JobLifecycle.isPending(leader);
     boolean neverRan =
-        change.follows(JobRule.CANCELLED_COMPONENTS_KEEP_THEIR_REASON)
+        change.follows(HetJobRule.CANCELLED_COMPONENTS_KEEP_THEIR_REASON)
             && JobLifecycle.isPending(component)
             && leader.state() == JobState.CANCELLED;
     Job.Builder next =

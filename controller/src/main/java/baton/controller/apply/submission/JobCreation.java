@@ -3,10 +3,12 @@ package baton.controller.apply.submission;
 import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.DependencyRule;
 import baton.controller.apply.change.JobIds;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.PriorityRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.job.Priorities;
@@ -68,7 +70,7 @@ final class JobCreation {
     int count = Math.max(1, tasks.cardinality());
     change.put(facts.toBuilder().submitted(facts.submitted() + count));
     TrialSelection.Verdict verdict =
-        change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
+        change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)
             ? TrialSelection.of(change, job, mayStart)
             : RunnableCheck.ofAllPartitions(change, job);
     if (verdict.refusal() != null) {
@@ -90,7 +92,7 @@ final class JobCreation {
       Change change, Job.Builder job, Dependencies.Parsed parsed) {
     if (parsed.remaining() == null
         || job.request().batch()
-        || !change.follows(JobRule.SINGLETONS_ARE_JUDGED_AT_SUBMISSION)) {
+        || !change.follows(DependencyRule.SINGLETONS_ARE_JUDGED_AT_SUBMISSION)) {
       return parsed;
     }
     Dependencies.Parsed judged =
@@ -123,7 +125,7 @@ final class JobCreation {
   private static JobRequest asFirstRanked(Change change, JobRequest request) {
     if (request.addedCpus() == 0
         || request.maxCpus() != NoVal.NO_VAL
-        || !change.follows(JobRule.ADDED_CPUS_RANK_AFTER_SUBMISSION)) {
+        || !change.follows(PriorityRule.ADDED_CPUS_RANK_AFTER_SUBMISSION)) {
       return request;
     }
     long asked = Math.max(1, NodeCapacity.cpusAsked(request) - request.addedCpus());
@@ -134,7 +136,9 @@ final class JobCreation {
   static Reply refuse(
       Change change, JobRequest request, JobAssociation standing, SlurmError error) {
     JobId id =
-        change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER) ? JobIds.next(change).orElse(null) : null;
+        change.follows(SubmissionRule.CHECKS_KEEP_SLURMS_ORDER)
+            ? JobIds.next(change).orElse(null)
+            : null;
     if (id == null) {
       return Reply.rejected(error);
     }
@@ -198,7 +202,7 @@ final class JobCreation {
       job.eligibleTime(request.beginTime()).accrueTime(request.beginTime());
     } else if (free && Priorities.mayAge(change, request)) {
       job.eligibleTime(change.now());
-      boolean accrues = limit == null || change.follows(JobRule.ACCRUAL_FOLLOWS_LIMITS);
+      boolean accrues = limit == null || change.follows(PriorityRule.ACCRUAL_FOLLOWS_LIMITS);
       job.accrueTime(accrues ? change.now() : null);
     }
     JobReason reason;

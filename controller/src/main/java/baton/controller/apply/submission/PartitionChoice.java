@@ -2,7 +2,7 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
@@ -47,7 +47,7 @@ public final class PartitionChoice {
   /** The partitions asked for, or the default one. */
   public static Choice partitions(Change change, List<PartitionName> asked) {
     List<PartitionName> names =
-        change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
+        change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)
             ? asked.stream().distinct().toList()
             : asked;
     if (asked.isEmpty()) {
@@ -81,7 +81,7 @@ public final class PartitionChoice {
   static List<PartitionName> asChecked(Change change, List<PartitionName> names) {
     boolean byTier =
         names.size() > 1
-            && change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
+            && change.follows(SubmissionRule.CHECKS_KEEP_SLURMS_ORDER)
             && Behaviour.PARTITIONS_ADMIT_BY_TIER.in(EmulatedRelease.of(change.config()));
     return byTier ? PartitionOrder.byTier(change, names) : names;
   }

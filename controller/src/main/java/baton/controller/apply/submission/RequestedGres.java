@@ -1,7 +1,7 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.FitRule;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
@@ -23,16 +23,16 @@ public final class RequestedGres {
     if (RequestFlag.ONE_TASK_PER_SHARING.isIn(asked.bitFlags())
         && !SelectTypeParameter.MULTIPLE_SHARING_GRES_PJ.isIn(
             change.config().selectTypeParameters())
-        && change.follows(JobRule.SHARES_GO_BY_TASK)) {
+        && change.follows(FitRule.SHARES_GO_BY_TASK)) {
       return new GresCheck.Checked(asked, SlurmError.ESLURM_INVALID_GRES);
     }
     if (SelectPlugin.isLinear(change.config())
-        && change.follows(JobRule.LINEAR_HAS_ITS_OWN_FIT)
+        && change.follows(FitRule.LINEAR_HAS_ITS_OWN_FIT)
         && !GresRequest.read(asked).map(LinearFit::supports).orElse(true)) {
       return new GresCheck.Checked(asked, SlurmError.ESLURM_UNSUPPORTED_GRES);
     }
     boolean whole =
-        change.follows(JobRule.WHOLE_NODES_MAY_HAVE_SPARE_DEVICES)
+        change.follows(FitRule.WHOLE_NODES_MAY_HAVE_SPARE_DEVICES)
             && asked.tresPerTask() != null
             && mayGetWholeNodes(change.state(), asked);
     return GresCheck.of(change.config(), asked, change.facts().format(), whole);

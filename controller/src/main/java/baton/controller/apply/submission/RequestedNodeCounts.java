@@ -1,7 +1,7 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.FitRule;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -25,7 +25,7 @@ final class RequestedNodeCounts {
 
   /** True if the job is refused for more nodes than tasks, by its request or by MinNodes. */
   static boolean exceedTasks(Change change, JobRequest asked, QosId qos) {
-    if (!change.follows(JobRule.REQUESTS_RISE_TO_MIN_NODES)
+    if (!change.follows(FitRule.REQUESTS_RISE_TO_MIN_NODES)
         || !Behaviour.TASKS_MUST_COVER_MIN_NODES.in(EmulatedRelease.of(change.config()))) {
       return false;
     }
@@ -36,7 +36,7 @@ final class RequestedNodeCounts {
 
   /** Raises a request to MinNodes, so that limits, priority and ReqTRES count those nodes. */
   static JobRequest raised(Change change, JobRequest asked, QosId qos) {
-    if (!change.follows(JobRule.REQUESTS_RISE_TO_MIN_NODES)) {
+    if (!change.follows(FitRule.REQUESTS_RISE_TO_MIN_NODES)) {
       return asked;
     }
     PartitionAdmission admission = new PartitionAdmission(change.state());
@@ -58,11 +58,11 @@ final class RequestedNodeCounts {
    */
   static JobRequest kept(Change change, JobRequest asked) {
     if (asked.nodeCounts() == null) {
-      return change.follows(JobRule.TOPOLOGIES_BIND_JOBS)
+      return change.follows(FitRule.TOPOLOGIES_BIND_JOBS)
           ? UnrolledRanges.of(change.state(), asked)
           : asked;
     }
-    if (asked.maxNodes() == 0 || !change.follows(JobRule.NODE_COUNTS_ARE_LISTED)) {
+    if (asked.maxNodes() == 0 || !change.follows(FitRule.NODE_COUNTS_ARE_LISTED)) {
       return asked.toBuilder().nodeCounts(null).build();
     }
     if (asked.maxNodes() > NodeCounts.MOST) {

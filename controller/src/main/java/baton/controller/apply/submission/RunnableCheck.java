@@ -1,7 +1,8 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.FitRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
@@ -53,7 +54,7 @@ final class RunnableCheck {
   }
 
   private static Feasibility.Infeasible check(Change change, JobRequest request, Job job) {
-    if (request.minNodes() == 0 || !change.follows(JobRule.NEW_JOBS_FIT_THEIR_MOST_NODES)) {
+    if (request.minNodes() == 0 || !change.follows(SubmissionRule.NEW_JOBS_FIT_THEIR_MOST_NODES)) {
       return change.feasibility().check(request);
     }
     // under the rule, a job is judged in one partition at a time
@@ -63,7 +64,7 @@ final class RunnableCheck {
     return NewJobFit.misfit(change.state(), asked, partition, change.now());
   }
 
-  /** The verdict before {@link JobRule#NEW_JOBS_TRY_EACH_PARTITION}. */
+  /** The verdict before {@link SubmissionRule#NEW_JOBS_TRY_EACH_PARTITION}. */
   static TrialSelection.Verdict ofAllPartitions(Change change, Job.Builder job) {
     JobRequest request = job.request();
     PartitionAdmission.Denial denial =
@@ -128,10 +129,10 @@ final class RunnableCheck {
    */
   static JobRequest shaped(Change change, JobRequest request, CountedFor whose) {
     PartitionName first = request.partitions().get(0);
-    if (request.partitions().size() > 1 && change.follows(JobRule.MEMORY_IS_SHAPED_WHERE_IT_RUNS)) {
+    if (request.partitions().size() > 1 && change.follows(FitRule.MEMORY_IS_SHAPED_WHERE_IT_RUNS)) {
       return request;
     }
-    if (change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
+    if (change.follows(SubmissionRule.PARTITIONS_ADMIT_ALIKE)) {
       PartitionAdmission.Denial denial =
           new PartitionAdmission(change.state())
               .limits(
@@ -142,7 +143,7 @@ final class RunnableCheck {
       }
     }
     boolean down =
-        change.follows(JobRule.DOWN_PARTITIONS_ADD_NO_CPUS)
+        change.follows(FitRule.DOWN_PARTITIONS_ADD_NO_CPUS)
             && PartitionLimits.downReason(change.partition(first)) != null;
     return down ? request : withinMemory(change, request, first).orElse(request);
   }
@@ -169,7 +170,7 @@ final class RunnableCheck {
           admission.denial(
               job, JobsPartition.of(change.state(), request, whose.qos(), change.partition(name)));
       if (denial == null
-          || (denial.isForOthers() && !change.follows(JobRule.PARTITIONS_ADMIT_ALIKE))) {
+          || (denial.isForOthers() && !change.follows(SubmissionRule.PARTITIONS_ADMIT_ALIKE))) {
         return null;
       }
       first = first == null ? denial : first;
@@ -185,7 +186,7 @@ final class RunnableCheck {
     if (change.config().enforcePartLimits() == 0 || checksMemoryLast(change, request)) {
       return true;
     }
-    if (!change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
+    if (!change.follows(SubmissionRule.PARTITIONS_ADMIT_ALIKE)) {
       return withinMemory(change, request, request.partitions().get(0)).isPresent();
     }
     PartitionAdmission admission = new PartitionAdmission(change.state());
@@ -194,7 +195,7 @@ final class RunnableCheck {
 
   private static boolean checksMemoryLast(Change change, JobRequest request) {
     return !RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags())
-        && change.follows(JobRule.DEFAULT_MEMORY_IS_ENFORCED_LAST);
+        && change.follows(SubmissionRule.DEFAULT_MEMORY_IS_ENFORCED_LAST);
   }
 
   /** Whether it is within all its partitions, or any, as EnforcePartLimits asks. */

@@ -3,9 +3,11 @@ package baton.controller.apply.submission;
 import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.FitRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobStarts;
 import baton.controller.apply.job.PartitionOrder;
@@ -108,7 +110,7 @@ public final class Submission {
       boolean mayStart) {
     CountedFor whose = new CountedFor(standing.association(), standing.qos());
     JobRequest given =
-        change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN) ? command.request() : asked;
+        change.follows(FitRule.DERIVED_TASKS_ARE_NOT_GIVEN) ? command.request() : asked;
     boolean hasTasks = given.taskCount() != NoVal.NO_VAL;
     boolean keepsPriority = command.screened() || caller.may(Permission.FAVOUR_JOBS);
     JobRequest open =
@@ -171,7 +173,7 @@ public final class Submission {
     SlurmError hindrance = hindrance(command);
     return command.immediate()
             && hindrance != null
-            && change.follows(JobRule.PRIORITY_IS_CHECKED_BEFORE_NODES)
+            && change.follows(SubmissionRule.PRIORITY_IS_CHECKED_BEFORE_NODES)
         ? new Reply.JobFailed(failed.jobId(), hindrance, null)
         : failed;
   }
@@ -194,7 +196,7 @@ public final class Submission {
           : new Reply.Outrun();
     }
     SlurmError hindrance = hindrance(command);
-    boolean triesEach = change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION);
+    boolean triesEach = change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION);
     boolean isDenied =
         triesEach
             && hindrance == SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE

@@ -2,8 +2,10 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.FitRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.CountedFor;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
@@ -70,7 +72,7 @@ public final class SubmissionCheck {
 
   private static SlurmError jobCount(Change change, int more) {
     Release release = EmulatedRelease.of(change.config());
-    boolean byRelease = change.follows(JobRule.MAX_JOB_COUNT_FOLLOWS_THE_RELEASE);
+    boolean byRelease = change.follows(SubmissionRule.MAX_JOB_COUNT_FOLLOWS_THE_RELEASE);
     int spare = byRelease && Behaviour.MAX_JOB_COUNT_IS_REACHED.in(release) ? 0 : 1;
     if (change.jobCount() + more <= change.config().maxJobCount() - spare) {
       return null;
@@ -132,7 +134,7 @@ public final class SubmissionCheck {
     if (asked.maxNodes() != 0 && asked.minNodes() > asked.maxNodes()) {
       return SlurmError.ESLURM_INVALID_NODE_COUNT;
     }
-    return change.follows(JobRule.ARBITRARY_LISTS_ARE_KEPT)
+    return change.follows(FitRule.ARBITRARY_LISTS_ARE_KEPT)
         ? ArbitraryLayout.refusal(asked, change.state())
         : null;
   }
@@ -151,7 +153,7 @@ public final class SubmissionCheck {
       boolean queued) {
     boolean enforced = change.config().enforcePartLimits() != 0;
     boolean all = change.config().enforcePartLimits() == ALL_LIMITS;
-    boolean together = change.follows(JobRule.PARTITIONS_ADMIT_ALIKE);
+    boolean together = change.follows(SubmissionRule.PARTITIONS_ADMIT_ALIKE);
     // With several partitions one that does not let the job in keeps it waiting there only.
     boolean tolerant =
         !enforced
@@ -225,11 +227,11 @@ public final class SubmissionCheck {
 
   /**
    * How submissions were refused whose account or QOS partitions do not let in, before that was
-   * asked of each partition with all else ({@link JobRule#PARTITIONS_ADMIT_ALIKE}).
+   * asked of each partition with all else ({@link SubmissionRule#PARTITIONS_ADMIT_ALIKE}).
    */
   static SlurmError guest(Change change, JobAssociation standing, List<PartitionName> names) {
     int enforced = change.config().enforcePartLimits();
-    if (enforced == 0 || change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
+    if (enforced == 0 || change.follows(SubmissionRule.PARTITIONS_ADMIT_ALIKE)) {
       return null;
     }
     CountedFor whose = new CountedFor(standing.association(), standing.qos());
@@ -248,7 +250,7 @@ public final class SubmissionCheck {
   /** Checks that come once the request has its defaults. */
   static SlurmError completed(Change change, JobRequest request) {
     if (KillFlag.RESERVATION.isIn(request.warnFlags())
-        && change.follows(JobRule.YIELDING_JOBS_WANT_PREEMPTION)
+        && change.follows(SubmissionRule.YIELDING_JOBS_WANT_PREEMPTION)
         && Behaviour.YIELDING_JOBS_WANT_PREEMPTION.in(EmulatedRelease.of(change.config()))
         && change.config().preemptMode() == 0) {
       return SlurmError.ESLURM_PREEMPTION_REQUIRED;
@@ -266,7 +268,7 @@ public final class SubmissionCheck {
     boolean licensed = request.licenses() != null && !request.licenses().isEmpty();
     boolean mayExceed =
         SchedulerParameters.ALLOW_ZERO_LIC.in(change.config())
-            && change.follows(JobRule.VALIDATION_MAY_BE_RELAXED);
+            && change.follows(SubmissionRule.VALIDATION_MAY_BE_RELAXED);
     if (licensed
         && (!change.follows(JobRule.LICENSES_ARE_COUNTED)
             || ClusterLicenses.asked(change.state(), request.licenses(), !mayExceed).isEmpty())) {
@@ -330,7 +332,7 @@ public final class SubmissionCheck {
     boolean isChecked =
         extra != null
             && ExtraConstraint.isEnabled(change.config())
-            && change.follows(JobRule.EXTRA_IS_VALIDATED);
+            && change.follows(SubmissionRule.EXTRA_IS_VALIDATED);
     return isChecked && ExtraConstraint.parse(extra).isEmpty()
         ? SlurmError.ESLURM_INVALID_EXTRA
         : null;

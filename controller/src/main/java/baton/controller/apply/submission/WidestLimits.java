@@ -1,7 +1,7 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -37,7 +37,7 @@ final class WidestLimits {
     // a partition that is down has checked none of these
     boolean enforced =
         change.config().enforcePartLimits() != 0
-            && change.follows(JobRule.DOWN_PARTITIONS_ENFORCE_LIMITS);
+            && change.follows(SubmissionRule.DOWN_PARTITIONS_ENFORCE_LIMITS);
     boolean tooFew = request.maxNodes() != 0 && request.maxNodes() < leastNodes;
     if (enforced && (tooFew || request.minNodes() > mostNodes)) {
       return SlurmError.ESLURM_INVALID_NODE_COUNT;
@@ -55,7 +55,8 @@ final class WidestLimits {
     boolean tooLong =
         request.timeMinMinutes() > most
             || (!unlimited && request.timeMinMinutes() > request.timeLimitMinutes());
-    if (tooLong && !(change.follows(JobRule.QOS_MAY_LIFT_TIME_MIN) && liftsTime(change, qos))) {
+    if (tooLong
+        && !(change.follows(SubmissionRule.QOS_MAY_LIFT_TIME_MIN) && liftsTime(change, qos))) {
       return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
     }
     return request.deadline() == null ? null : deadline(change, request);
@@ -67,7 +68,7 @@ final class WidestLimits {
     long minutes = change.partition(names.get(0)).defaultTimeMinutes();
     if (request.timeLimitMinutes() != NoVal.NO_VAL
         || minutes == NoVal.NO_VAL
-        || !change.follows(JobRule.DEFAULT_TIMES_ARE_CHECKED)) {
+        || !change.follows(SubmissionRule.DEFAULT_TIMES_ARE_CHECKED)) {
       return null;
     }
     return refusal(change, request.toBuilder().timeLimitMinutes(minutes).build(), qos, names);
@@ -82,7 +83,7 @@ final class WidestLimits {
   private static SlurmError deadline(Change change, JobRequest request) {
     Instant now = change.now();
     boolean heedsBegin =
-        change.follows(JobRule.DEFAULT_TIMES_ARE_CHECKED)
+        change.follows(SubmissionRule.DEFAULT_TIMES_ARE_CHECKED)
             && Behaviour.TIME_LIMITS_MEET_DEADLINES.in(EmulatedRelease.of(change.config()));
     Instant start = heedsBegin ? earliest(request, now) : now;
     long least = request.timeMinMinutes();

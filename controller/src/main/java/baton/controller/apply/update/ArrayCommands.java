@@ -5,7 +5,7 @@ import static baton.controller.model.job.SignalNumbers.SIGKILL;
 import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
@@ -56,7 +56,7 @@ public final class ArrayCommands {
     if (command.arrayTasks() != null) {
       return signalTasks(change, command);
     }
-    if (HetJobs.isWhole(change, id) && change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
+    if (HetJobs.isWhole(change, id) && change.follows(HetJobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
       return HetSignals.signal(change, command);
     }
     if (command.alone() || !ArrayRecords.isArray(change, id)) {

@@ -1,7 +1,7 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.FitRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.job.Resizing;
@@ -38,7 +38,7 @@ final class JobFields {
     if (job.request().nodeSwitches() == 0
         && job.priority() != 0
         && request.nodeSwitches() > 0
-        && change.follows(JobRule.TOPOLOGIES_BIND_JOBS)) {
+        && change.follows(FitRule.TOPOLOGIES_BIND_JOBS)) {
       next.switchWaitStart(change.now());
     }
     String licenses = request.licenses();
@@ -73,7 +73,7 @@ final class JobFields {
         && change.follows(JobUpdateRule.TRES_FOLLOW_CPUS_PER_TASK)) {
       request.tresPerTask(TresPerTask.agreed(request.build()).tresPerTask());
     }
-    if (change.follows(JobRule.NODE_COUNTS_ARE_LISTED)) {
+    if (change.follows(FitRule.NODE_COUNTS_ARE_LISTED)) {
       NewNodeCounts.dropOutdated(job, request);
       refusal =
           refusal == null ? NewNodeCounts.take(change.state(), job, wanted, request) : refusal;
@@ -111,7 +111,7 @@ final class JobFields {
   }
 
   private static boolean breaksArbitraryLayout(Change change, JobRequest asked, JobChanges wanted) {
-    return change.follows(JobRule.ARBITRARY_LISTS_ARE_KEPT)
+    return change.follows(FitRule.ARBITRARY_LISTS_ARE_KEPT)
         && ArbitraryLayout.isAskedBy(asked)
         && Behaviour.ARBITRARY_LISTS_ARE_BINDING.in(EmulatedRelease.of(change.config()))
         && (wanted.minNodes() != NoVal.NO_VAL
@@ -191,7 +191,7 @@ final class JobFields {
       request.bitFlags(request.build().bitFlags() & ~RequestFlag.IMPLICIT_MAX_NODES.bit());
     }
     if (wanted.taskCount() != NoVal.NO_VAL
-        && change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN)
+        && change.follows(FitRule.DERIVED_TASKS_ARE_NOT_GIVEN)
         && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(EmulatedRelease.of(change.config()))) {
       request.bitFlags(request.bitFlags() | RequestFlag.TASKS_GIVEN.bit());
     }

@@ -3,8 +3,8 @@ package baton.controller.apply.update;
 import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobUpdateRule;
+import baton.controller.apply.change.PriorityRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.job.Priorities;
@@ -215,7 +215,7 @@ final class JobUpdates {
           .reason(byUser ? JobReason.HELD_BY_USER : JobReason.HELD_BY_ADMIN)
           .stateDescription(null);
       if (AccountingSettings.enforcesLimits(change.config())
-          || !change.follows(JobRule.HOLDS_COST_AGE_UNDER_LIMITS)) {
+          || !change.follows(PriorityRule.HOLDS_COST_AGE_UNDER_LIMITS)) {
         next.accrueTime(null);
       }
       begunAgain(change, job, next);

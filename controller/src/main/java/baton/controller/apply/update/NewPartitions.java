@@ -1,8 +1,8 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobUpdateRule;
+import baton.controller.apply.change.SubmissionRule;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.submission.PartitionChoice;
 import baton.controller.apply.submission.SubmissionCheck;
@@ -79,7 +79,7 @@ final class NewPartitions {
     next.triedPartitions(List.of());
     // Ordering them leaves slurmctld at the last, whose defaults the job shows.
     boolean endsAtLast =
-        change.follows(JobRule.NEW_JOBS_TRY_EACH_PARTITION)
+        change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)
             && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()));
     next.partition(ordered.get(endsAtLast ? ordered.size() - 1 : 0));
     return null;
@@ -208,7 +208,7 @@ final class NewPartitions {
     // An owner who is not in the groups of a partition may be no bar to naming it.
     boolean strangerWaits =
         Behaviour.JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE.in(EmulatedRelease.of(change.config()))
-            && !change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
+            && !change.follows(SubmissionRule.CHECKS_KEEP_SLURMS_ORDER)
             && PartitionLimits.isOutsideAllowGroups(job.request(), partition);
     return denial != null && denial.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
   }

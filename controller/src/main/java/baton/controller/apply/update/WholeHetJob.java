@@ -1,7 +1,7 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.submission.HetJobs;
@@ -71,7 +71,7 @@ final class WholeHetJob {
     boolean isSet =
         SchedulerParameters.WHOLE_HETJOB.in(change.config())
             || SchedulerParameters.WHOLE_PACK.in(change.config());
-    Job job = isSet && change.follows(JobRule.WHOLE_HETJOB_IS_HONOURED) ? change.job(id) : null;
+    Job job = isSet && change.follows(HetJobRule.WHOLE_HETJOB_IS_HONOURED) ? change.job(id) : null;
     return job != null && HetGroups.isComponent(job) ? change.job(job.hetJobId()) : null;
   }
 }

@@ -2,7 +2,7 @@ package baton.controller.rpc.job;
 
 import static baton.controller.model.job.SignalNumbers.SIGKILL;
 
-import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Caller;
 import baton.controller.command.Command;
@@ -103,7 +103,7 @@ public final class KillJobsHandlers {
         return Replies.refusedNow(SlurmError.ESLURM_PATHNAME_TOO_LONG);
       }
     }
-    if (JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE.holdsIn(state)) {
+    if (HetJobRule.COMPONENTS_FOLLOW_IN_ANY_STATE.holdsIn(state)) {
       dropFollowers(verdicts);
     }
     Caller caller = RequestAuthorization.caller(request, state);

@@ -103,7 +103,7 @@ public record Feasibility(ClusterState state) {
     JobRequest there = PartitionMemory.in(state, partition, RequiredNodes.covered(state, asked));
     JobRequest request = asSelected(there, partition);
     Infeasible verdict = checkAsIs(request, partition, among);
-    // JobRule.ONLY_WHOLE_TASKS_FIT
+    // FitRule.ONLY_WHOLE_TASKS_FIT
     if (verdict != null || !EnlargedTasks.exceedMinimum(config, request)) {
       return verdict;
     }
@@ -171,7 +171,7 @@ public record Feasibility(ClusterState state) {
         continue;
       }
       hasLargeNode = true;
-      // JobRule.WHOLE_NODES_KEEP_TO_THE_PARTITION
+      // FitRule.WHOLE_NODES_KEEP_TO_THE_PARTITION
       if (sinceV5 && isTooLarge(config, request, partition, node.definition())) {
         continue;
       }
@@ -192,7 +192,7 @@ public record Feasibility(ClusterState state) {
     if (suffices && near.suffices() && holdsCounts(request, partition, fit, near, counted)) {
       return null;
     }
-    // JobRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
+    // SubmissionRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
     boolean nowhere = sinceV5 ? !hasLargeNode : fit.isEmpty();
     return new Infeasible(near.error(), nowhere ? text : null, nowhere);
   }
@@ -253,14 +253,14 @@ public record Feasibility(ClusterState state) {
     return request.maxNodes() == 0 || NodeCapacity.nodesForTasks(request) <= request.maxNodes();
   }
 
-  /** The tasks of each node under an arbitrary distribution (JobRule.ONLY_WHOLE_TASKS_FIT). */
+  /** The tasks of each node under an arbitrary distribution (FitRule.ONLY_WHOLE_TASKS_FIT). */
   private Map<NodeName, Integer> listedTasks(JobRequest request) {
     return state.facts().format().atLeast(Format.V5)
         ? ArbitraryLayout.tasksByNode(request, EmulatedRelease.of(state.config()))
         : Map.of();
   }
 
-  /** JobRule.PARTITIONS_CHOOSE_TO_ALLOCATE_MEMORY. */
+  /** FitRule.PARTITIONS_CHOOSE_TO_ALLOCATE_MEMORY. */
   private boolean allocatesMemory(Partition partition) {
     return state.facts().format().atLeast(Format.V5)
         ? SelectPlugin.allocatesMemory(state.config(), partition)
@@ -268,7 +268,7 @@ public record Feasibility(ClusterState state) {
   }
 
   /**
-   * The request as the scheduler selects for it (JobRule.CPUS_OF_GPUS_MAY_BE_THREADS and
+   * The request as the scheduler selects for it (FitRule.CPUS_OF_GPUS_MAY_BE_THREADS and
    * ONLY_WHOLE_TASKS_FIT).
    */
   private JobRequest asSelected(JobRequest request, Partition partition) {
@@ -444,7 +444,8 @@ public record Feasibility(ClusterState state) {
 
   /**
    * What slurmctld says that a node lacks. It credits each core with the CPUs of --ntasks-per-core
-   * tasks, and finds out only later that they are not there (JobRule.TASKS_PER_CORE_EXCUSE_CPUS).
+   * tasks, and finds out only later that they are not there
+   * (SubmissionRule.TASKS_PER_CORE_EXCUSE_CPUS).
    */
   private String blamedFor(JobRequest request, NodeDefinition node) {
     boolean credits =

@@ -67,17 +67,17 @@ final class GresFit {
     if (!whole) {
       open = open.limitedTo(partition.maxCpusPerNode());
     }
-    // JobRule.ONLY_WHOLE_TASKS_FIT, ClusterRule.MEMORY_LIMITS_SINGLE_THREADS
+    // FitRule.ONLY_WHOLE_TASKS_FIT, ClusterRule.MEMORY_LIMITS_SINGLE_THREADS
     return cpuFit.cpus(
         open, request, asked, partition, SelectPlugin.parameters(config, partition), whole);
   }
 
-  /** JobRule.LINEAR_HAS_ITS_OWN_FIT. */
+  /** FitRule.LINEAR_HAS_ITS_OWN_FIT. */
   private boolean isLinear() {
     return system != null && LinearFit.applies(config, asked);
   }
 
-  /** Without the system's cores, and within JobRule.SOCKETS_KEEP_TO_THE_PARTITION. */
+  /** Without the system's cores, and within FitRule.SOCKETS_KEEP_TO_THE_PARTITION. */
   private NodeCapacity open(NodeCapacity idle, Partition partition) {
     BitString kept = system.keptFrom(request, idle.defined());
     NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));

@@ -85,7 +85,7 @@ public final class MemoryLimits {
         new MemoryLimits(
             request, partition, first, wholeNodeCpus, limitMiB, tasksGrow, nodesAreTasks);
     if (perCpu) {
-      // JobRule.ADDED_CPUS_COUNT_ON_WHOLE_NODES
+      // FitRule.ADDED_CPUS_COUNT_ON_WHOLE_NODES
       if (current && limits.hasAddedCpus()) {
         return Optional.of(request);
       }

@@ -55,7 +55,7 @@ public final class PartitionMemory {
 
   /**
    * The request with DefMemPerCPU or DefMemPerNode of the partition, else of the cluster.
-   * DefMemPerCPU=0 is a value, and means no memory (JobRule.DEFAULT_MEMORY_MAY_BE_NONE).
+   * DefMemPerCPU=0 is a value, and means no memory (FitRule.DEFAULT_MEMORY_MAY_BE_NONE).
    */
   public static JobRequest defaultOf(ClusterState state, Partition partition, JobRequest request) {
     ClusterConfig config = state.config();

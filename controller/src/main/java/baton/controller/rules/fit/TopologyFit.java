@@ -66,7 +66,7 @@ final class TopologyFit {
     this.partition = partition;
     this.least = (int) Math.min(Integer.MAX_VALUE, least);
     this.most = (int) Math.min(Integer.MAX_VALUE, most);
-    // JobRule.TOPOLOGIES_BIND_JOBS
+    // FitRule.TOPOLOGIES_BIND_JOBS
     boolean sinceV5 = state.facts().format().atLeast(Format.V5);
     this.refusesList =
         sinceV5
@@ -176,7 +176,7 @@ final class TopologyFit {
         : SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
   }
 
-  /** True if the job's method obeys --contiguous (JobRule.CONTIGUOUS_JOBS_HAVE_NO_GAPS). */
+  /** True if the job's method obeys --contiguous (FitRule.CONTIGUOUS_JOBS_HAVE_NO_GAPS). */
   boolean isContiguous() {
     return request.contiguous()
         && placement == null

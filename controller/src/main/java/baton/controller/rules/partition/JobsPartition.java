@@ -72,7 +72,7 @@ public final class JobsPartition {
     return own.build();
   }
 
-  /** JobRule.QOS_LIFTS_NODE_LIMITS_IN_EACH_CHECK. */
+  /** SubmissionRule.QOS_LIFTS_NODE_LIMITS_IN_EACH_CHECK. */
   private static long mostNodes(ClusterState state, JobRequest request) {
     boolean byTasks =
         state.facts().format().atLeast(Format.V5)

@@ -45,7 +45,7 @@ public final class PartitionAdmission {
   private final ClusterState state;
   private final boolean explainsAllowGroups;
 
-  /** JobRule.CHECKS_KEEP_SLURMS_ORDER. */
+  /** SubmissionRule.CHECKS_KEEP_SLURMS_ORDER. */
   private final boolean keepsOrder;
 
   public PartitionAdmission(ClusterState state) {

@@ -63,7 +63,7 @@ public final class Multifactor {
    * @param tres one for each of {@link #tresNames}
    * @param site offset by 0x80000000
    * @param nice offset by 0x80000000
-   * @param sumsTresFirst JobRule.TRES_FACTORS_ARE_SUMMED_FIRST
+   * @param sumsTresFirst PriorityRule.TRES_FACTORS_ARE_SUMMED_FIRST
    */
   public record Factors(
       double age,
@@ -284,7 +284,7 @@ public final class Multifactor {
 
   /**
    * After an update, the CPUs that MaxMemPerCPU adds are stored only at the start, but count at
-   * once (JobRule.ADDED_CPUS_RANK_AFTER_SUBMISSION).
+   * once (PriorityRule.ADDED_CPUS_RANK_AFTER_SUBMISSION).
    */
   private JobRequest withAddedCpus(Job job, Partition partition) {
     JobRequest asked = job.request();

@@ -133,7 +133,7 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
    */
   public static JobTres judged(
       ClusterState state, Job job, Partition partition, Allocation allocation) {
-    // JobRule.LINEAR_HAS_ITS_OWN_FIT
+    // FitRule.LINEAR_HAS_ITS_OWN_FIT
     if (allocation.wholeNode() == 1
         && SelectPlugin.isLinear(state.config())
         && state.facts().format().atLeast(Format.V5)) {
@@ -165,7 +165,7 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
     Node node = state.nodes().get(share.node()).orElse(null);
     boolean whole =
         allocation.wholeNode() == 1 && node != null && state.facts().format().atLeast(Format.V5);
-    // JobRule.LINEAR_HAS_ITS_OWN_FIT
+    // FitRule.LINEAR_HAS_ITS_OWN_FIT
     return whole && !SelectPlugin.isLinear(state.config())
         ? NodeResources.effectiveCpus(node.definition())
         : NodeResources.heldBy(share).cpus();

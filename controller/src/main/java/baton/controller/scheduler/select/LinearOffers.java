@@ -62,7 +62,7 @@ final class LinearOffers {
         node, place, capacity, LinearFit.cpus(request, defined), null, null, share.cores());
   }
 
-  /** Before JobRule.LINEAR_HAS_ITS_OWN_FIT, apply refuses to share a node across partitions. */
+  /** Before FitRule.LINEAR_HAS_ITS_OWN_FIT, apply refuses to share a node across partitions. */
   private static boolean sharesWith(NodePool pool, Occupation other, Partition partition) {
     return other.shares()
         && (pool.nodes().snapshot().facts().format().atLeast(Format.V5)

@@ -194,7 +194,7 @@ final class NodeOffers {
     return (exclusive && !other.suspended()) || excludes(pool, other, request, partition);
   }
 
-  /** JobRule.FORCE_OVERRIDES_EXCLUSIVE. */
+  /** FitRule.FORCE_OVERRIDES_EXCLUSIVE. */
   private static boolean forceOverridesExclusive(NodePool pool) {
     return pool.nodes().snapshot().facts().format().atLeast(Format.V5);
   }

@@ -121,13 +121,13 @@ final class CoreBinding {
       }
     }
     Bound found = result(own);
-    // JobRule.ONLY_WHOLE_TASKS_FIT: the CPUs of the devices may be fewer than one task needs
+    // FitRule.ONLY_WHOLE_TASKS_FIT: the CPUs of the devices may be fewer than one task needs
     boolean holdsNoTask = mostTasks == 0 && rules.format().atLeast(Format.V5);
     return holdsNoTask || (needsSockets && cpus < request.minCpusPerNode()) ? null : found;
   }
 
   /**
-   * JobRule.DEVICES_LEAVE_MIN_CPUS. slurmctld expects a bound job with --gpus and one CPU for each
+   * FitRule.DEVICES_LEAVE_MIN_CPUS. slurmctld expects a bound job with --gpus and one CPU for each
    * node on one socket, which must then have the job's minimum.
    */
   private boolean exceedsOnlySocket(List<SocketGres> gres) {
@@ -425,7 +425,7 @@ final class CoreBinding {
       long forTasks = mostTasks * cpusPerTask;
       cpus = (int) Math.min(cpus, rules.followCores() ? Math.max(forTasks, least) : forTasks);
     }
-    // JobRule.ONLY_WHOLE_TASKS_FIT: tasks beyond the remaining cores would get none. A node that
+    // FitRule.ONLY_WHOLE_TASKS_FIT: tasks beyond the remaining cores would get none. A node that
     // holds all tasks keeps its count, because slurmctld's best fit compares that.
     int onCores = cores.cardinality() * usedOfCore;
     if (oneTaskPerCore && onCores < request.minCpus() && rules.format().atLeast(Format.V5)) {

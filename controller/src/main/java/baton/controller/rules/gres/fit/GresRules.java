@@ -57,7 +57,7 @@ public record GresRules(
     return Behaviour.GRES_FOLLOW_CORES.in(release);
   }
 
-  /** Whether each task chooses its own device (JobRule.SHARES_GO_BY_TASK). */
+  /** Whether each task chooses its own device (FitRule.SHARES_GO_BY_TASK). */
   boolean sharesByTask(GresNeed need) {
     return need.perTask() > 0
         && need.perNode() == 0

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * Whether the CPUs that binding leaves on a node satisfy --mincpus
- * (JobRule.DEVICES_LEAVE_MIN_CPUS).
+ * (FitRule.DEVICES_LEAVE_MIN_CPUS).
  *
  * <p>Every release compares the minimum with a node's free CPUs, before binding takes some away.
  * From 24.11, too few remaining CPUs stop a job at two later points: when slurmctld takes the node,

@@ -1,0 +1,38 @@
+package baton.controller.apply.change;
+
+import baton.controller.model.Format;
+
+/** Rules of dependencies between jobs. */
+public enum DependencyRule implements FormatRule {
+  /** When a job changes, only the conditions that name it are judged again. */
+  LONG_DEPENDENCIES_ARE_JUDGED_IN_PART(Format.V5),
+
+  /**
+   * Dependencies are also judged when their job is requeued or becomes a task of its own, when a
+   * namesake is renamed, and when a task without a record is cancelled.
+   */
+  DEPENDENCIES_ARE_NEVER_STALE(Format.V5),
+
+  /** kill_invalid_depend counts only in DependencyParameters, not in SchedulerParameters. */
+  ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5),
+
+  /** A new allocation's singleton dependency is judged before the job may start at once. */
+  SINGLETONS_ARE_JUDGED_AT_SUBMISSION(Format.V5),
+
+  /** A held job is cancelled for an invalid dependency after a minute, or at its release. */
+  HOLDS_DELAY_DEPENDENCY_KILLS(Format.V5),
+
+  /** A job becomes eligible when its dependency ends, even if it showed another reason. */
+  FREED_JOBS_ARE_ELIGIBLE(Format.V5);
+
+  private final Format since;
+
+  DependencyRule(Format since) {
+    this.since = since;
+  }
+
+  @Override
+  public Format since() {
+    return since;
+  }
+}
