@@ -8,6 +8,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.tres.TresOption;
 import java.util.ArrayList;
@@ -118,6 +119,75 @@ final class CountedNodesTest {
     cluster.configure(config -> config.release(release).selectTypeParameters(parameters));
     cluster.setNode(NodeName.of("n4"), NodeFlag.DRAIN.bit());
     assertEquals("n1 n2", reserved(2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, 1, n1",
+    "23.11, 1, n5",
+    "24.11, 2, n5 n6",
+    "26.05, 1, n5",
+    "26.05, 3, n1 n2 n3"
+  })
+  void linearTakesTheFirstOfTheShortestRunWhateverTheWeights(
+      String release, int count, String expected) {
+    useLinear(release);
+    cluster.setNode(NodeName.of("n4"), NodeFlag.DRAIN.bit());
+    assertEquals(expected, reserved(count));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n2", "24.11, n5", "26.05, n5"})
+  void linearReplacesANodeInTheSameWay(String release, String expected) {
+    useLinear(release);
+    assertEquals("n1", reserved(1));
+    cluster.setNode(NodeName.of("n4"), NodeFlag.DRAIN.bit());
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    cluster.schedule();
+    assertEquals(expected, nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n1", "24.11, n4", "26.05, n4"})
+  void linearLetsJobsEndOneByOne(String release, String expected) {
+    useLinear(release);
+    for (int node : List.of(1, 4, 3, 2, 5, 6)) {
+      cluster.accepted(
+          Fixture.batch().requiredNodes("n" + node).timeLimitMinutes(node == 1 ? 11L : 10L));
+    }
+    cluster.schedule();
+    submit(wish().start(cluster.now().plusSeconds(25 * 60)).nodeCount(1), true);
+    assertEquals(expected, nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, n1", "2, n2"})
+  void linearFindsRoomBesideOneSharingJob(int jobs, String expected) {
+    useLinear("24.11");
+    cluster.configure(
+        config ->
+            config
+                .defaultMemoryMiB(1)
+                .partitions(
+                    config.partitions().stream()
+                        .map(one -> one.toBuilder().maxShare(4).build())
+                        .toList()));
+    for (int job = 0; job < jobs; job++) {
+      cluster.accepted(
+          Fixture.batch().requiredNodes("n1").shareMode(ShareMode.SHARED).timeLimitMinutes(10L));
+    }
+    cluster.schedule();
+    assertEquals(jobs, cluster.state().holdingsOn(NodeName.of("n1")).size());
+    submit(wish().start(cluster.now().plusSeconds(25 * 60)).nodeCount(1), true);
+    assertEquals(expected, nodes());
+  }
+
+  /** The last node is the lightest and smallest. */
+  private void useLinear(String release) {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.replaceAll(node -> node.toBuilder().weight(5).build());
+    nodes.set(5, nodes.get(5).toBuilder().cpus(2).coresPerSocket(2).weight(1).build());
+    cluster.configure(config -> config.release(release).selectType("select/linear").nodes(nodes));
   }
 
   /** It has as many CPUs as the others. */

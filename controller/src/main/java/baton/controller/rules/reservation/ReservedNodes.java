@@ -17,6 +17,7 @@ import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -329,6 +330,11 @@ public final class ReservedNodes {
 
   /** Whether a reservation with a NodeCnt prefers nodes of low Weight. */
   public static boolean goByWeight(ClusterConfig config, Reservation wanted) {
+    return goByTrial(config, wanted) && !SelectPlugin.isLinear(config);
+  }
+
+  /** Whether it gets the nodes of a trial job, and not simply the first ({@link TrialNodes}). */
+  public static boolean goByTrial(ClusterConfig config, Reservation wanted) {
     Release release = EmulatedRelease.of(config);
     return Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(release)
         && !(Reservations.has(wanted, ReservationFlag.IGNORE_JOBS)

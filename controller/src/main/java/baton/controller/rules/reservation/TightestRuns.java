@@ -30,12 +30,21 @@ final class TightestRuns {
 
   /** Takes {@code count} of the nodes, which must be at least that many. */
   List<NodeName> take(List<NodeName> nodes, int count) {
+    return take(nodes, count, true);
+  }
+
+  /** The same for select/linear, which takes a run's first node even if it needs only one. */
+  List<NodeName> takeFirst(List<NodeName> nodes, int count) {
+    return take(nodes, count, false);
+  }
+
+  private List<NodeName> take(List<NodeName> nodes, int count, boolean lastIsSmallest) {
     List<Run> runs = runs(nodes);
     List<NodeName> taken = new ArrayList<>();
     while (taken.size() < count) {
       int missing = count - taken.size();
       List<NodeName> run = runs.remove(best(runs, missing)).nodes();
-      if (missing == 1) {
+      if (missing == 1 && lastIsSmallest) {
         taken.add(Collections.min(run, Comparator.comparingLong(cpus)));
       } else {
         taken.addAll(run.subList(0, Math.min(missing, run.size())));

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 
@@ -34,7 +35,7 @@ public final class TrialNodes {
   public TrialNodes(ClusterState state, Reservation wanted, boolean asksForCores) {
     this.state = state;
     this.wanted = wanted;
-    this.asksForCores = asksForCores && !SelectPlugin.isLinear(state.config());
+    this.asksForCores = asksForCores;
   }
 
   /** What the trial job for so many nodes asks for, as far as it decides the placement. */
@@ -53,6 +54,9 @@ public final class TrialNodes {
    * @param near the topology's choice: null if it makes none, empty if it finds too few
    */
   public List<NodeName> take(List<NodeName> usable, int count, UnaryOperator<List<NodeName>> near) {
+    if (SelectPlugin.isLinear(state.config())) {
+      return usable.size() < count ? List.of() : linear(usable, count, near);
+    }
     List<Instant> moments = new ArrayList<>(TrialMoments.on(state, usable));
     moments.add(Instant.MAX);
     for (Instant moment : moments) {
@@ -68,8 +72,27 @@ public final class TrialNodes {
     return List.of();
   }
 
+  /** select/linear reads no weights here, and prefers no node within a run. */
+  private List<NodeName> linear(
+      List<NodeName> usable, int count, UnaryOperator<List<NodeName>> near) {
+    if (!ReservedNodes.goByTrial(state.config(), wanted)) {
+      return Objects.requireNonNullElse(near.apply(usable), usable.subList(0, count));
+    }
+    Partition partition = state.partitions().require(wanted.partition());
+    List<NodeName> open = new LinearRoom(state, partition).soonest(usable, count);
+    List<NodeName> taken = near.apply(open);
+    if (taken == null) {
+      return new TightestRuns(state.order(), this::linearCpus).takeFirst(open, count);
+    }
+    return taken.isEmpty() ? near.apply(usable) : taken;
+  }
+
+  private long linearCpus(NodeName name) {
+    return state.nodes().require(name).definition().cpus();
+  }
+
   private List<NodeName> lightest(List<NodeName> open, int count, Instant moment) {
-    if (!ReservedNodes.goByWeight(state.config(), wanted)) {
+    if (!ReservedNodes.goByTrial(state.config(), wanted)) {
       return open.subList(0, count);
     }
     ToDoubleFunction<NodeName> rank = rank(count, moment);

@@ -213,7 +213,7 @@ final class FreshNodes {
   /** Among unused nodes that nobody has reserved; none if they are too few, or under a topology. */
   private List<NodeName> byTrial(Reservation one, int count, Stream<NodeName> unused) {
     ClusterState state = nodes.snapshot();
-    if (!ReservedNodes.goByWeight(state.config(), one)
+    if (!ReservedNodes.goByTrial(state.config(), one)
         || !(Topologies.of(state, partition(one)) instanceof Topology.Flat)) {
       return List.of();
     }
