@@ -11,7 +11,9 @@ import baton.controller.model.TresKind;
 import baton.controller.model.Usage;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.LiftedLimit;
+import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.QosFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.share.UsageSums;
@@ -212,9 +214,7 @@ final class LimitAudit {
     checkTresBudgets(kind);
     String name = kind.type();
     ToLongFunction<List<Job>> sum =
-        name.equals("node")
-            ? this::nodes
-            : jobs -> jobs.stream().mapToLong(one -> amount(one, kind)).sum();
+        name.equals("node") ? this::nodes : jobs -> total(jobs, kind, any -> 1);
     if (!checkQos("GrpTRES " + name, of(kind, Qos::groupTres), any -> true, sum)) {
       checkAccounts("GrpTRES " + name, of(kind, Association::groupTres), sum);
     }
@@ -235,8 +235,7 @@ final class LimitAudit {
         of(kind, Qos::maxTresMinutesPerJob),
         own().maxTresMinutesPerJob().of(kind.id(), UNSET),
         has * job.timeLimitMinutes());
-    ToLongFunction<List<Job>> left =
-        jobs -> jobs.stream().mapToLong(one -> amount(one, kind) * secondsLeft(one)).sum() / 60;
+    ToLongFunction<List<Job>> left = jobs -> total(jobs, kind, this::secondsLeft) / 60;
     if (!checkQos("GrpTRESRunMins", of(kind, Qos::groupTresRunMinutes), any -> true, left)) {
       checkAccounts("GrpTRESRunMins", of(kind, Association::groupTresRunMinutes), left);
     }
@@ -255,12 +254,27 @@ final class LimitAudit {
     return one -> limits.apply(one).of(kind.id(), UNSET);
   }
 
-  /** Under select/linear, the starting job counts for all GRES of the nodes that it has alone. */
+  /** If the starting job shares its nodes, the GRES that it does not hold add to nobody's. */
+  private long total(List<Job> jobs, TresKind kind, ToLongFunction<Job> factor) {
+    if (!job.allocation().get(0).oversubscribed() || amount(job, kind) == held(job, kind)) {
+      return jobs.stream().mapToLong(one -> amount(one, kind) * factor.applyAsLong(one)).sum();
+    }
+    long all = jobs.stream().mapToLong(one -> held(one, kind) * factor.applyAsLong(one)).sum();
+    return Math.max(amount(job, kind) * factor.applyAsLong(job), held(job, kind) == 0 ? 0 : all);
+  }
+
+  private boolean isForcedToShare(Job one) {
+    return one.allocation().get(0).oversubscribed()
+        && one.request().shareMode() != ShareMode.ALONE
+        && OverSubscribeFlag.FORCE.isIn(state.partitions().require(one.partition()).maxShare());
+  }
+
+  /** Under select/linear, the starting job mostly counts for all GRES of its nodes. */
   private long amount(Job one, TresKind kind) {
     if (!one.id().equals(job.id())
         || !kind.type().equals("gres")
         || !"select/linear".equals(state.config().selectType())
-        || one.allocation().get(0).wholeNode() != 1) {
+        || isForcedToShare(one)) {
       return held(one, kind);
     }
     return one.allocation().get(0).nodes().stream()

@@ -46,8 +46,8 @@ public final class GresCounts {
   }
 
   /**
-   * What a job counts for that has a node alone. Parts of GPUs and explicit resources count only if
-   * it holds some, and parts stand for their GPUs.
+   * What a job counts for that takes a whole node. Parts of GPUs and explicit resources count only
+   * if it holds some, and parts stand for their GPUs.
    *
    * @param node null if it is gone
    */

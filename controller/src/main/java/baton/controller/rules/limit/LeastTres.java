@@ -84,7 +84,9 @@ final class LeastTres {
   }
 
   private boolean getsAll(long tres) {
-    return likely.wholeNode() == 1 && isWhole(tres);
+    return (likely.wholeNode() == 1
+            || JobTres.isJudgedByLinearNodes(state, request, partition, likely))
+        && isWhole(tres);
   }
 
   /** True if the likely selection has all that its nodes offer of this. */

@@ -2,11 +2,14 @@ package baton.controller.rules.limit;
 
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.flag.QosFlag;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.fit.LinearFit;
 import baton.protocol.type.NoVal;
 import java.util.List;
 
@@ -17,9 +20,15 @@ import java.util.List;
  * @param qos those that limit it, the one whose limits come first before the other
  * @param minutes how long it may run, as far as limits count that
  * @param usageFactor what its QOS makes of each minute
+ * @param sharesWholeNodes whether select/linear lets other jobs use the devices that it leaves
  */
 record LimitedJob(
-    Job job, Association association, List<Qos> qos, long minutes, double usageFactor) {
+    Job job,
+    Association association,
+    List<Qos> qos,
+    long minutes,
+    double usageFactor,
+    boolean sharesWholeNodes) {
 
   static LimitedJob of(LimitLedger books, Job job, PartitionName partition) {
     Partition there = books.state().partitions().get(partition).orElse(null);
@@ -41,13 +50,30 @@ record LimitedJob(
         state.accounting().associations().get(job.associationId()).orElse(null),
         books.qos(partition, job.qosId()),
         minutes,
-        factor);
+        factor,
+        sharesWholeNodes(state, job, partition));
+  }
+
+  private static boolean sharesWholeNodes(ClusterState state, Job job, PartitionName partition) {
+    // FitRule.LINEAR_HAS_ITS_OWN_FIT
+    return SelectPlugin.isLinear(state.config())
+        && state.facts().format().atLeast(Format.V5)
+        && state
+            .partitions()
+            .get(partition)
+            .filter(there -> LinearFit.jobsPerNode(job.request(), there) > 1)
+            .isPresent();
   }
 
   /** The same with no more minutes than it may really run. */
   LimitedJob withoutFactor(Partition partition) {
     return new LimitedJob(
-        job, association, qos, Math.min(minutes, minutes(job, partition)), usageFactor);
+        job,
+        association,
+        qos,
+        Math.min(minutes, minutes(job, partition)),
+        usageFactor,
+        sharesWholeNodes);
   }
 
   /** As long as the job may run: its limit, or the partition's. */

@@ -4,9 +4,12 @@ import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.Format;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.resource.Tres;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
+import baton.controller.rules.tres.OtherTres;
 import baton.controller.rules.tres.TresId;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
@@ -39,6 +42,10 @@ final class TresLimits {
   private final LimitedJob limited;
   private final Amounts asked;
   private final Amounts time;
+
+  /** What it adds to the usage once it runs. */
+  private final Amounts kept;
+
   private final BitSet nodes;
   private final LimitPrecedence before;
 
@@ -56,6 +63,7 @@ final class TresLimits {
     this.accounting = books.state().accounting();
     this.limited = limited;
     this.asked = asked;
+    this.kept = limited.sharesWholeNodes() ? withOwnDevices() : asked;
     this.endlessCounts = books.state().facts().format().atLeast(Format.V5);
     this.time =
         endlessCounts
@@ -63,6 +71,14 @@ final class TresLimits {
             : asked.times(limited.minutes() == NoVal.INFINITE ? 0 : limited.minutes());
     this.nodes = nodes;
     this.before = LimitPrecedence.of(books.state(), limited, asked.nodes());
+  }
+
+  private Amounts withOwnDevices() {
+    JobRequest sized = limited.job().request().toBuilder().minNodes(asked.nodes()).build();
+    return Amounts.of(
+        new Tres(asked.nodes(), asked.of(TresId.CPU), asked.of(TresId.MEMORY)),
+        OtherTres.asked(accounting, sized),
+        asked.of(TresId.BILLING));
   }
 
   /** The limit that keeps it from starting; null for none. */
@@ -149,7 +165,7 @@ final class TresLimits {
             hiding(
                 Kind.USER_RUN,
                 one.maxTresRunMinutesPerUser(),
-                id -> time.of(id) + ofUser.minutes().of(id),
+                id -> sum(time, id, ofUser.minutes().of(id)),
                 QOS_USER_RUN));
     before.add(Kind.GROUP_MINUTES, one.groupTresMinutes());
     before.add(Kind.NODE, one.maxTresPerNode());
@@ -202,7 +218,7 @@ final class TresLimits {
    */
   private long held(RunningUsage used, long id) {
     if (id != TresId.NODE) {
-      return asked.of(id) + used.tres().of(id);
+      return sum(asked, id, used.tres().of(id));
     }
     if (nodes == null) {
       return asked.nodes();
@@ -213,7 +229,20 @@ final class TresLimits {
 
   /** What all may use yet with this job. */
   private long minutes(RunningUsage used, long id) {
-    return time.of(id) + (limited.isFree() ? 0 : used.minutes().of(id));
+    return sum(time, id, limited.isFree() ? 0 : used.minutes().of(id));
+  }
+
+  /**
+   * Adds this job's amount or time to that of running jobs. A job that shares whole nodes must pass
+   * a limit with all their devices, but only its own add up. slurmctld starts further such jobs,
+   * and the other devices may be the very ones that the running jobs hold.
+   */
+  private long sum(Amounts own, long id, long used) {
+    long whole = own.of(id);
+    if (!limited.sharesWholeNodes() || kept.of(id) >= asked.of(id)) {
+      return whole + used;
+    }
+    return kept.of(id) == 0 ? whole : Math.max(whole, whole / asked.of(id) * kept.of(id) + used);
   }
 
   /** What all used up to now; to be safe, with what those that run and this one may still use. */

@@ -10,6 +10,8 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.TresCount;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GpuDefaults;
@@ -128,15 +130,12 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
 
   /**
    * What limits judge of that before the start. A limit on one type of a generic resource does not
-   * hold back a job that asked for any type, unless it takes whole nodes. Under select/linear, such
-   * a job counts for all devices of its nodes, though it holds only those that it asked for.
+   * hold back a job that asked for any type, unless it takes whole nodes. Under select/linear, a
+   * job counts for all devices of its nodes, though it holds only those that it asked for.
    */
   public static JobTres judged(
       ClusterState state, Job job, Partition partition, Allocation allocation) {
-    // FitRule.LINEAR_HAS_ITS_OWN_FIT
-    if (allocation.wholeNode() == 1
-        && SelectPlugin.isLinear(state.config())
-        && state.facts().format().atLeast(Format.V5)) {
+    if (isJudgedByLinearNodes(state, job.request(), partition, allocation)) {
       OtherTres all = OtherTres.ofWholeNodes(state, allocation, job.request().licenses());
       return billed(state, partition, held(state, allocation), all);
     }
@@ -146,6 +145,19 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
     }
     OtherTres asked = OtherTres.asked(state.accounting(), job.request());
     return billed(state, partition, given.tres(), given.others().withTypesOf(asked));
+  }
+
+  /**
+   * True under select/linear, unless OverSubscribe=FORCE shares the nodes of a job without {@code
+   * --exclusive} (FitRule.LINEAR_HAS_ITS_OWN_FIT).
+   */
+  public static boolean isJudgedByLinearNodes(
+      ClusterState state, JobRequest request, Partition partition, Allocation allocation) {
+    return SelectPlugin.isLinear(state.config())
+        && state.facts().format().atLeast(Format.V5)
+        && (allocation.wholeNode() == 1
+            || request.shareMode() == ShareMode.ALONE
+            || (partition != null && !OverSubscribeFlag.FORCE.isIn(partition.maxShare())));
   }
 
   private static Tres held(ClusterState state, Allocation allocation) {

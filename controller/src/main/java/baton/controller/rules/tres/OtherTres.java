@@ -78,7 +78,7 @@ public record OtherTres(Map<TresKind, Long> amounts) {
         : NONE;
   }
 
-  /** The same with the generic resources that nobody else can use while it has the nodes. */
+  /** The same with all generic resources of its nodes. */
   static OtherTres ofWholeNodes(ClusterState state, Allocation allocation, String licenses) {
     if (!isCounted(state.accounting())) {
       return NONE;

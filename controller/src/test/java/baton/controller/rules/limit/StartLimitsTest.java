@@ -38,6 +38,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.SelectTypeParameter;
@@ -749,6 +750,53 @@ class StartLimitsTest {
     cluster.schedule();
     assertEquals(reason, cluster.job(id).reason());
     assertEquals(reason == JobReason.NONE, cluster.job(id).state() == JobState.RUNNING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, " + ShareMode.SHARED + ", ASSOC_MAX_GRES_PER_JOB",
+    "true, " + ShareMode.ALONE + ", ASSOC_MAX_GRES_PER_JOB",
+    "true, " + ShareMode.SHARED + ", NONE",
+    "true, " + ShareMode.UNSET + ", NONE"
+  })
+  void linearCountsThemForASharingJobUnlessThePartitionForcesIt(
+      boolean forced, int shareMode, JobReason reason) {
+    shareLinearNodes(forced);
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("1003=1")));
+    JobId id = cluster.accepted(withGpus(1).shareMode(shareMode));
+    cluster.schedule();
+    assertEquals(reason, cluster.job(id).reason());
+    assertEquals(reason == JobReason.NONE, cluster.job(id).state() == JobState.RUNNING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, ASSOC_GRP_GRES", "2, NONE"})
+  void onlyTheirOwnGpusAddUpForJobsThatShareALinearNode(int limit, JobReason reason) {
+    shareLinearNodes(false);
+    limited.alice(one -> one.groupTres(TresAmounts.of("1003=" + limit)));
+    List<JobId> ids =
+        List.of(
+            cluster.accepted(withGpus(1)),
+            cluster.accepted(withGpus(1)),
+            cluster.accepted(withGpus(0)));
+    cluster.schedule();
+    for (JobId id : ids) {
+      assertEquals(reason, cluster.job(id).reason());
+      assertEquals(reason == JobReason.NONE, cluster.job(id).state() == JobState.RUNNING);
+    }
+  }
+
+  private static JobRequest.Builder withGpus(int count) {
+    return Fixture.batch()
+        .requiredNodes("n1")
+        .shareMode(ShareMode.SHARED)
+        .tresPerNode(count == 0 ? null : "gres/gpu:" + count);
+  }
+
+  private void shareLinearNodes(boolean forced) {
+    limited.configure(config -> config.selectType("select/linear"));
+    addGpus(0);
+    limited.partition(one -> one.maxShare(4 | (forced ? OverSubscribeFlag.FORCE.bit() : 0)));
   }
 
   private void addGpus(long flags) {
