@@ -220,6 +220,22 @@ class ReservationTest {
     assertEquals(fixture.now(), scheduled(waits).eligibleTime());
   }
 
+  @Test
+  void theEndOfADependencyMakesNoJobEligibleBeforeItsReservation() {
+    made(wish("hers", "n1").start(fixture.now().plusSeconds(HOUR)));
+    JobId waits =
+        fixture.accepted(
+            Fixture.batch()
+                .userName("alice")
+                .reservation("hers")
+                .timeLimitMinutes(10)
+                .dependency("singleton"));
+    assertNull(scheduled(waits).eligibleTime());
+    assertNull(fixture.job(waits).accrueTime());
+    fixture.pass(HOUR);
+    assertEquals(fixture.now(), scheduled(waits).eligibleTime());
+  }
+
   /** Entries of the log's first format go on meaning what they did. */
   @ParameterizedTest
   @CsvSource({"V1, 24.05, false", "V2, 23.11, false", "V2, 24.05, true"})

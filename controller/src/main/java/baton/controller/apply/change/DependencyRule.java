@@ -23,7 +23,10 @@ public enum DependencyRule implements FormatRule {
   HOLDS_DELAY_DEPENDENCY_KILLS(Format.V5),
 
   /** A job becomes eligible when its dependency ends, even if it showed another reason. */
-  FREED_JOBS_ARE_ELIGIBLE(Format.V5);
+  FREED_JOBS_ARE_ELIGIBLE(Format.V5),
+
+  /** The end of a dependency makes no job eligible before its reservation begins. */
+  FREED_JOBS_AWAIT_RESERVATIONS(Format.V5);
 
   private final Format since;
 

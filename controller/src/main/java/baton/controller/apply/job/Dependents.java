@@ -256,19 +256,18 @@ public final class Dependents {
     } else if (now.remaining() == null && waited) {
       next.reason(JobReason.NONE).stateDescription(null);
       eligible(change, request, next);
-    } else if (now.remaining() == null && isFreedUnderOtherReason(change, job, request)) {
+    } else if (now.remaining() == null && isFreedUnderOtherReason(change, job)) {
       eligible(change, request, next);
     }
   }
 
   /** A new job that its partition bars shows that reason instead of its dependency. */
-  private static boolean isFreedUnderOtherReason(Change change, Job job, JobRequest request) {
+  private static boolean isFreedUnderOtherReason(Change change, Job job) {
     return change.follows(DependencyRule.FREED_JOBS_ARE_ELIGIBLE)
         && JobLifecycle.isPending(job)
         && !job.dependencySatisfied()
         && job.eligibleTime() == null
-        && job.priority() != 0
-        && (request.beginTime() != null || Priorities.mayAge(change, request));
+        && job.priority() != 0;
   }
 
   /** Mail for a job that has just become hopeless, or was killed for it. */
@@ -284,6 +283,11 @@ public final class Dependents {
   /** The job may be considered from now on, or from its begin time if that is later. */
   private static void eligible(Change change, JobRequest request, Job.Builder next) {
     boolean later = request.beginTime() != null && request.beginTime().isAfter(change.now());
+    if (!later
+        && !Priorities.mayAge(change, request)
+        && change.follows(DependencyRule.FREED_JOBS_AWAIT_RESERVATIONS)) {
+      return; // the first plan after the reservation's start makes it eligible
+    }
     Instant from = later ? request.beginTime() : change.now();
     next.eligibleTime(from).accrueTime(AgeAccrual.keptOr(change, next.build(), from));
   }
