@@ -91,9 +91,10 @@ final class HetBackfill {
    */
   boolean first(
       Job component, BlockedPartitions blocked, PlannedPreemptions preemptions, boolean backfill) {
-    if (!hadTurn.add(component.hetJobId())) {
+    if (hadTurn.contains(component.hetJobId()) || run.leavesTurnToOthers(component)) {
       return false;
     }
+    hadTurn.add(component.hetJobId());
     HetPlacement.Attempt examined = run.examine(component);
     if (backfill && mustReclaimLicenses(examined, preemptions)) {
       boolean isInFront =
@@ -208,6 +209,10 @@ final class HetBackfill {
 
   private void tell(List<Job> components, Exceeded exceeded) {
     for (Job job : components) {
+      if (run.awaitsReservation(job)) {
+        tellObstacle(job, false);
+        continue;
+      }
       boolean isCause =
           job.hetOffset() == exceeded.offset() || exceeded.limit() == JobReason.LICENSES;
       JobReason limit = isCause ? exceeded.limit() : limitOfPlace(job);
@@ -428,6 +433,10 @@ final class HetBackfill {
   }
 
   private void tell(Job component, JobReason ofAll, Instant start, String nodes) {
+    if (run.awaitsReservation(component)) {
+      tellObstacle(component, false);
+      return;
+    }
     PendingReasons.Shown shown = shown(component, ofAll);
     pendingReport.put(
         component, shown.reason(), shown.text(), start, nodes, run.triedLast(component));

@@ -13,6 +13,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.limit.WallLimits;
+import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.ExtraFilter;
@@ -90,10 +91,17 @@ final class HetPlacement {
       return new Attempt(List.of(), components, JobReason.NONE, List.of());
     }
     for (Job job : components) {
-      JobReason notYet = Eligibility.isWaiting(job) ? notYet(job) : JobReason.NONE;
+      JobReason notYet =
+          Eligibility.isWaiting(job)
+              ? Eligibility.reason(snapshot.config(), job, now)
+              : JobReason.NONE;
       if (notYet != null) {
         return new Attempt(List.of(), components, notYet, List.of());
       }
+    }
+    // If only some await a reservation, the others need a slot. The job could miss it otherwise.
+    if (components.stream().allMatch(this::awaitsReservation)) {
+      return new Attempt(List.of(), components, JobReason.RESERVATION, List.of());
     }
     List<Partition> open = new ArrayList<>();
     for (Job job : components) {
@@ -102,7 +110,9 @@ final class HetPlacement {
         Partition first = JobQueue.partition(snapshot, job, job.request().partitions().get(0));
         return new Attempt(List.of(), components, partitionFilter.of(job, first), List.of());
       }
-      open.addAll(own);
+      if (!awaitsReservation(job)) {
+        open.addAll(own);
+      }
     }
     return new Attempt(List.of(), components, JobReason.RESOURCES, open);
   }
@@ -124,10 +134,19 @@ final class HetPlacement {
   /** What keeps a component out of the queue before any partition or limit; null for nothing. */
   JobReason notYet(Job component) {
     JobReason reason = Eligibility.reason(snapshot.config(), component, now);
-    boolean isEarly =
-        reason == null
-            && !Reservations.haveBegun(snapshot.reservations(), component.request(), now);
-    return isEarly ? JobReason.RESERVATION : reason;
+    return reason == null && awaitsReservation(component) ? JobReason.RESERVATION : reason;
+  }
+
+  /** True if the reservation that it has asked for has not begun, or has no nodes. */
+  boolean awaitsReservation(Job component) {
+    JobRequest asked = MagneticReservations.left(component.request());
+    return !Reservations.areUsable(snapshot.reservations(), asked, now);
+  }
+
+  /** True if the component is in no queue, so that the job must have its turn with another. */
+  boolean leavesTurnToOthers(Job component) {
+    return awaitsReservation(component)
+        && !HetGroups.withOthers(snapshot, component).stream().allMatch(this::awaitsReservation);
   }
 
   /** Why no partition admits a component; empty if one does. */

@@ -31,6 +31,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
 import baton.controller.rules.placement.Misfit;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -480,6 +481,76 @@ class HetBackfillTest {
     cluster.pass(25 * 60);
     cluster.schedule();
     each(ids).forEach(job -> assertEquals(JobState.RUNNING, job.state()));
+  }
+
+  @Test
+  void aComponentKeepsItsNodesForTheReservationOfAnother() {
+    reserve("n5", 0, 25, 45);
+    List<JobId> ids =
+        submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10).reservation("r"));
+    JobId longer = cluster.accepted(wholeNodes("main", 1, 120));
+    started(wholeNodes("side", 1, 120));
+    JobId later = cluster.accepted(wholeNodes("side", 1, 120));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(longer).state());
+    assertEquals(JobReason.RESOURCES, cluster.job(later).reason());
+    assertEquals(
+        List.of(JobReason.RESOURCES, JobReason.RESERVATION), each(ids).map(Job::reason).toList());
+    assertNull(cluster.job(ids.get(1)).expectedStart());
+
+    cluster.pass(25 * 60);
+    cluster.schedule();
+    each(ids).forEach(job -> assertEquals(JobState.RUNNING, job.state()));
+  }
+
+  @Test
+  void aReservationGivesNoRankBeforeItBegins() {
+    reserve("n5", 0, 25, 45);
+    JobId older = cluster.accepted(wholeNodes("main", 1, 120));
+    submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10).reservation("r"));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(older).state());
+  }
+
+  @Test
+  void itPreemptsNobodyBeforeTheReservationOfAComponent() {
+    List<Partition> both = cluster.state().config().partitions();
+    Partition low =
+        both.get(0).toBuilder().name(PartitionName.of("low")).flags(0).priorityTier(0).build();
+    Parameter type =
+        Parameter.builder().name("PreemptType").value("preempt/partition_prio").build();
+    cluster.configure(
+        config ->
+            config
+                .parameters(List.of(type))
+                .preemptMode(PreemptMode.CANCEL.bit())
+                .partitions(List.of(both.get(0), both.get(1), low)));
+    reserve("n5", 0, 25, 45);
+    JobId victim = started(wholeNodes("low", 4, 120));
+    submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10).reservation("r"));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(victim).state());
+
+    cluster.pass(25 * 60);
+    cluster.schedule();
+    assertEquals(JobState.PREEMPTED, cluster.job(victim).state());
+  }
+
+  @Test
+  void itBlocksNoPartitionWhileItsReservationHasNoNodes() {
+    create(reservation("ALL", ReservationFlag.PARTITION_NODES.bit(), 0, 45).partition("side"));
+    List<Partition> both = cluster.state().config().partitions();
+    Partition empty = both.get(1).toBuilder().nodes("").members(List.of()).build();
+    cluster.configure(config -> config.partitions(List.of(both.get(0), empty)));
+    List<JobId> ids =
+        submitted(
+            wholeNodes("main", 1, 10).reservation("r"), wholeNodes("main", 1, 10).reservation("r"));
+    assertEquals(List.of(), cluster.state().reservations().values().iterator().next().nodes());
+    started(wholeNodes("main", 4, 20));
+    JobId later = cluster.accepted(wholeNodes("main", 1, 2));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(later).reason());
+    each(ids).forEach(job -> assertEquals(JobReason.RESERVATION, job.reason()));
   }
 
   @Test
