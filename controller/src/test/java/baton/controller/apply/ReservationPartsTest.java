@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
@@ -167,6 +168,42 @@ class ReservationPartsTest {
     assertEquals(
         given,
         make(wish("r").nodes("n1").start(inMinutes(start)).flags(flags).coreCount(cores), null));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, false, n1:1",
+    "24.11, false, n1:1",
+    "26.05, false, n1:1",
+    "24.11, true, n1:0"
+  })
+  void aSuspendedJobKeepsItsCores(String release, boolean ignores, String given) {
+    configure(release);
+    cluster.configure(config -> config.defaultMemoryMiB(10));
+    JobId id = cluster.accepted(batch().requiredNodes("n1").memoryMiB(1).timeLimitMinutes(10));
+    cluster.schedule();
+    SuspendJob suspend = SuspendJob.builder().time(cluster.now()).caller(ROOT).jobId(id).build();
+    assertEquals(Reply.ACCEPTED, cluster.apply(suspend).reply());
+    long flags = ignores ? ReservationFlag.IGNORE_JOBS.bit() : 0;
+    assertEquals(given, make(wish("r").nodes("n1").flags(flags).coreCount(1), null, 1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, 1, n2:0 n1:1", "24.11, 2, n2:0 n1:1", "26.05, 2, ESLURM_NODES_BUSY"})
+  void underForceItGetsFreeCoresBesidePlainJobsLast(String release, int jobs, String given) {
+    configure(release);
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition shared =
+        main.toBuilder()
+            .name(PartitionName.of("shared"))
+            .flags(0)
+            .maxShare(OverSubscribeFlag.FORCE.bit() | jobs)
+            .build();
+    cluster.configure(config -> config.partitions(List.of(main, shared)).defaultMemoryMiB(10));
+    cluster.accepted(batch().requiredNodes("n1").memoryMiB(1));
+    cluster.schedule();
+    assertEquals("n2:0", make(wish("apart").partition("shared").coreCount(1), null));
+    assertEquals(given, make(wish("beside").partition("shared").nodes("n1").coreCount(1), null));
   }
 
   @ParameterizedTest

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Cores for a reservation up to 23.02: the first that are free, of one node after the other. */
 final class CoresInOrder {
@@ -87,7 +88,7 @@ final class CoresInOrder {
     BitString free =
         NodeResources.offeredBy(node).cores().andNot(reserved.closedPart(name).cores());
     free = free.andNot(SystemCores.of(state.config()).keptBy(node.definition()));
-    return usedCores(name).map(free::andNot).orElse(free);
+    return usedCores(name, any -> true).map(free::andNot).orElse(free);
   }
 
   /** True if jobs will still use the node. */
@@ -95,19 +96,19 @@ final class CoresInOrder {
     return state.holdingsOn(name).stream().anyMatch(this::lasts);
   }
 
-  /** The cores that jobs will still use, for each of these nodes that has some. */
-  Map<NodeName, BitString> used(List<NodeName> among) {
+  /** The cores that some of the jobs will still use, for each of these nodes that has some. */
+  Map<NodeName, BitString> used(List<NodeName> among, Predicate<Holding> counts) {
     Map<NodeName, BitString> used = new HashMap<>();
     for (NodeName name : among) {
-      usedCores(name).ifPresent(cores -> used.put(name, cores));
+      usedCores(name, counts).ifPresent(cores -> used.put(name, cores));
     }
     return used;
   }
 
   /** Empty if no job will still use the node. */
-  private Optional<BitString> usedCores(NodeName name) {
+  private Optional<BitString> usedCores(NodeName name, Predicate<Holding> counts) {
     return state.holdingsOn(name).stream()
-        .filter(this::lasts)
+        .filter(counts.and(this::lasts))
         .map(holding -> holding.held().cores())
         .reduce(BitString::or);
   }

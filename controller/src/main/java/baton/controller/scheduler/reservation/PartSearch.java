@@ -235,7 +235,7 @@ public final class PartSearch {
     JobRequest request = request(partition, named, nodes);
     Allocation found =
         isCounted()
-            ? withMemory(seen, request, partition, unshared(reserved, cores, partition))
+            ? inAnyMode(seen, request, partition, unshared(reserved, cores, partition))
             : NodeSelector.find(
                 pool(seen),
                 request.toBuilder().excludedNodes(used(cores)).build(),
@@ -255,11 +255,39 @@ public final class PartSearch {
     return parts;
   }
 
-  /** Where a job could share busy cores, a reservation gets them only with IGNORE_JOBS. */
+  /**
+   * A job could get shared cores and those of suspended jobs. A reservation gets them only with
+   * IGNORE_JOBS.
+   */
   private ReservedNodes unshared(ReservedNodes reserved, CoresInOrder cores, Partition partition) {
-    return OverSubscribeFlag.jobCount(partition.maxShare()) > 1 && !has(ReservationFlag.IGNORE_JOBS)
-        ? reserved.alsoWithout(cores.used(partition.members()))
-        : reserved;
+    if (has(ReservationFlag.IGNORE_JOBS)) {
+      return reserved;
+    }
+    boolean shares = OverSubscribeFlag.jobCount(partition.maxShare()) > 1;
+    Map<NodeName, BitString> used =
+        cores.used(partition.members(), holding -> shares || holding.suspended());
+    return used.isEmpty() ? reserved : reserved.alsoWithout(used);
+  }
+
+  /**
+   * FORCE keeps a job off nodes with jobs that do not oversubscribe. A release that takes the
+   * soonest room looks beyond their ends, and so finds the free cores beside them.
+   */
+  private Allocation inAnyMode(
+      ClusterState seen, JobRequest request, Partition partition, ReservedNodes reserved) {
+    Allocation found = withMemory(seen, request, partition, reserved);
+    if (found != null
+        || !OverSubscribeFlag.FORCE.isIn(partition.maxShare())
+        || has(ReservationFlag.IGNORE_JOBS)
+        || !Behaviour.RESERVATIONS_TAKE_THE_SOONEST_ROOM.in(EmulatedRelease.of(state.config()))) {
+      return found;
+    }
+    ClusterState plain = seen.with(withoutSharing(seen.partitions().require(partition.name())));
+    return withMemory(plain, request, withoutSharing(partition), reserved);
+  }
+
+  private static Partition withoutSharing(Partition partition) {
+    return partition.toBuilder().maxShare(1).build();
   }
 
   /**
