@@ -25,6 +25,7 @@ final class Unsaved {
         job.toBuilder()
             .expectedNodes(null)
             .switchWaitStart(null)
+            .hadEarlierTrial(false)
             .clearedRooms(List.of())
             .triedPartitions(List.of());
     if (JobLifecycle.isPending(job) && job.allocation().isEmpty()) {

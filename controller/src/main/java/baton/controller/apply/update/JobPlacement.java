@@ -51,7 +51,7 @@ final class JobPlacement {
     if (wanted.shareMode() != NoVal.NO_VAL16
         && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(EmulatedRelease.of(change.config()))) {
       // The new value shows until the next trial replaces it with the partition's.
-      StoredCounts.waits(change, next.trialNodes(0));
+      StoredCounts.waits(change, next.trialNodes(0).hadEarlierTrial(false));
     }
     if (refusal == null) {
       refusal = features(change, job, wanted, request);

@@ -69,7 +69,9 @@ final class NewTres {
     // this also undoes the count of a resize by a node list
     next.requestedTres(job.requestedTres());
     if (!tres.equals(old.tres()) || !others.equals(old.others())) {
-      next.requestedTres(JobTres.billed(state, partition, tres, others).stored()).trialNodes(0);
+      next.requestedTres(JobTres.billed(state, partition, tres, others).stored());
+      // slurmctld forgets the size of the last trial, but not the sharing that it has settled.
+      next.hadEarlierTrial(next.hadEarlierTrial() || next.trialNodes() != 0).trialNodes(0);
       if (partition != null && change.feasibility().check(sized, partition) == null) {
         StoredCounts.waits(change, next);
       }

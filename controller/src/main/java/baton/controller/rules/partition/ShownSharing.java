@@ -41,7 +41,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
     boolean tried =
         !job.allocation().isEmpty()
             || job.lastRunNodes() != 0
-            || (job.trialNodes() != 0
+            || ((job.trialNodes() != 0 || job.hadEarlierTrial())
                 && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(
                     EmulatedRelease.of(state.config())));
     if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {

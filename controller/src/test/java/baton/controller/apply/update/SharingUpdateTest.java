@@ -14,6 +14,7 @@ import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.type.JobId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code scontrol update OverSubscribe=}, on a node of four cores. */
@@ -22,14 +23,18 @@ final class SharingUpdateTest {
 
   private JobId changed(JobRequest.Builder request) {
     JobId job = cluster.accepted(request);
+    update(job, JobChanges.builder().shareMode(0));
+    return job;
+  }
+
+  private void update(JobId job, JobChanges.Builder changes) {
     cluster.apply(
         UpdateJob.builder()
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .jobId(job)
-            .changes(JobChanges.builder().shareMode(0).build())
+            .changes(changes.build())
             .build());
-    return job;
   }
 
   @Test
@@ -102,6 +107,21 @@ final class SharingUpdateTest {
     cluster.schedule();
     setMaxShare(1);
     assertEquals("NODE", ShownSharing.of(cluster.state(), cluster.job(job)).exclusiveWord());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, NO", "24.11, YES"})
+  void aTrialSettlesTheSharingUntilThatIsUpdated(String release, String settled) {
+    cluster.configure(config -> config.release(release));
+    setMaxShare(0);
+    JobId job = cluster.accepted(Fixture.batch().shareMode(ShareMode.SHARED));
+    for (int cpus = 2; cpus <= 3; cpus++) {
+      update(job, JobChanges.builder().minCpus(cpus));
+      assertEquals(0, cluster.job(job).trialNodes());
+      assertEquals(settled, ShownSharing.of(cluster.state(), cluster.job(job)).sharedWord());
+    }
+    update(job, JobChanges.builder().shareMode(ShareMode.SHARED));
+    assertEquals("YES", ShownSharing.of(cluster.state(), cluster.job(job)).sharedWord());
   }
 
   private void setMaxShare(int most) {
