@@ -34,6 +34,12 @@ reset_cluster() {
     cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"
     event_reconfigure
   fi
+  # Before 23.11, a reconfiguration counts a suspended job twice, and its nodes then never reboot.
+  # Only a start counts anew.
+  if [[ $release < 23.11 && $played =~ reconfigure|event\ set ]] &&
+    { [[ $played = *'scontrol suspend'* ]] || grep -q '^PreemptMode=.*GANG' "$dir/conf/slurm.conf"; }; then
+    event_restart controller
+  fi
   # slurmctld leaves an MCS label on the nodes that a job gives up, until they go down.
   if [[ $played =~ NumNodes=|\ NodeList= ]] && grep -q '^MCSPlugin=' "$dir/conf/slurm.conf"; then
     quietly 'scontrol update NodeName=ALL State=DOWN Reason=reset'
