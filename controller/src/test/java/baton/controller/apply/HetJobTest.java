@@ -415,6 +415,13 @@ class HetJobTest {
         cluster.register(node);
       }
     }
+    assertBothRecordsShowANodeFailure();
+    cluster.state().jobs().values().forEach(job -> assertEquals(1, job.batchFailures()));
+    cleanUp();
+    assertAllRunAgain();
+  }
+
+  private void assertBothRecordsShowANodeFailure() {
     List<Long> ends =
         cluster.state().dbdMessages().values().stream()
             .map(one -> PersistentMessage.decode(one.message(), Release.V22_05).body())
@@ -422,13 +429,11 @@ class HetJobTest {
             .map(end -> ((DbdJobComplete) end).jobState() & JobFlag.BASE_STATE)
             .toList();
     assertEquals(List.of(JobState.NODE_FAIL.value(), JobState.NODE_FAIL.value()), ends);
-    cluster.state().jobs().values().forEach(job -> assertEquals(1, job.batchFailures()));
-    cleanUp();
-    assertAllRunAgain();
   }
 
   @Test
   void allWaitForTheReleaseOfAScriptThatMayHaveDiedWithItsNode() {
+    cluster.accounted();
     JobId leader = submitted(1, 1);
     cluster.schedule();
     Job job = cluster.job(leader);
@@ -439,6 +444,7 @@ class HetJobTest {
     cluster.register(job.batchHost(), said -> said.slurmdStartTime(cluster.now()));
     EffectId launch = cluster.state().effectsOf(leader).get(0).id();
     cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    assertBothRecordsShowANodeFailure();
     cleanUp();
     cluster.pass(200);
     assertTrue(cluster.schedule().starts().isEmpty());

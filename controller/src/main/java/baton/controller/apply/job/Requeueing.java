@@ -23,6 +23,7 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import java.util.function.Consumer;
 
 /** Putting a batch job back into the queue. */
 public final class Requeueing {
@@ -134,15 +135,22 @@ public final class Requeueing {
   /** The same for a script that was lost or could not end; held when that happens too often. */
   static void afterScriptFault(Change change, Job job) {
     afterNodeFault(change, withFailure(change, job).build());
+    failComponents(
+        change,
+        job,
+        one -> afterNodeFault(change, withFailure(change, one).exitCode(job.exitCode()).build()));
+  }
+
+  /** A leader that names no failed node would take its components along as in a plain requeue. */
+  static void failComponents(Change change, Job job, Consumer<Job> fail) {
     if (HetGroups.isLeader(job) && change.follows(HetJobRule.COMPONENTS_FAIL_TOGETHER)) {
-      // the leader names no failed node, so they would follow it as in a plain requeue
       change.each(
           "requeueing heterogeneous job component",
           HetGroups.components(change.state(), job).stream()
               .filter(JobLifecycle::isActive)
               .toList(),
           Job::id,
-          one -> afterNodeFault(change, withFailure(change, one).exitCode(job.exitCode()).build()));
+          fail);
     }
   }
 

@@ -186,6 +186,11 @@ public final class UnsavedWork {
             .stateDescription(job.unseen() ? DoubtfulHolds.UNSENT : DoubtfulHolds.INTERRUPTED)
             .accrueTime(null);
     JobEnd.requeue(change, held.build(), JobState.NODE_FAIL);
+    // the leader's hold keeps them all waiting
+    Requeueing.failComponents(
+        change,
+        job,
+        one -> JobEnd.requeue(change, NextRun.again(change, one).build(), JobState.NODE_FAIL));
     return true;
   }
 
