@@ -15,8 +15,10 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.PriorityConfig;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.limit.LimitedCluster;
+import baton.controller.rules.priority.TrialCpus;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -255,6 +257,23 @@ final class ExcludedJobsTest {
     assertEquals(JobReason.LICENSES, reason(id));
     limited.partition(main -> main.allowGroups("staff"));
     assertEquals(JobReason.PARTITION_CONFIG, reason(id));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sched/backfill, 0", "sched/builtin, 4"})
+  void onlyBuiltinSelectsForAJobWithADeniedQos(String scheduler, long cpus) {
+    cluster.configure(
+        config ->
+            config
+                .schedulerType(scheduler)
+                .priorityType("priority/multifactor")
+                .priority(PriorityConfig.builder().weightJobSize(1600).build()));
+    limited.partition(main -> main.denyQos("normal"));
+    JobId id = scheduled(Fixture.batch().shareMode(0));
+    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id)));
+    cluster.update(id, JobChanges.builder().comment("first"));
+    assertEquals(JobReason.QOS_NOT_ALLOWED, reason(id));
+    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id)));
   }
 
   @Test

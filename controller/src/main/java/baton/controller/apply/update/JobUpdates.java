@@ -10,6 +10,7 @@ import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.job.Priorities;
 import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
+import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -21,6 +22,8 @@ import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.OriginalRequest;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
@@ -159,12 +162,8 @@ final class JobUpdates {
   private static void endKeptReason(Change change, Job.Builder next) {
     boolean isKept =
         switch (next.reason()) {
-          case NODE_NOT_AVAILABLE,
-              LICENSES,
-              PARTITION_CONFIG,
-              ACCOUNT_NOT_ALLOWED,
-              QOS_NOT_ALLOWED ->
-              true;
+          case NODE_NOT_AVAILABLE, LICENSES, PARTITION_CONFIG, ACCOUNT_NOT_ALLOWED -> true;
+          case QOS_NOT_ALLOWED -> !backfillNamesQosAgain(change, next.build());
           default -> false;
         };
     if (isKept
@@ -172,6 +171,17 @@ final class JobUpdates {
         && change.follows(JobUpdateRule.UPDATES_END_KEPT_REASONS)) {
       next.reason(JobReason.PRIORITY).stateDescription(null);
     }
+  }
+
+  /** {@code Priority} in between would count as a trial selection, which backfill never makes. */
+  private static boolean backfillNamesQosAgain(Change change, Job job) {
+    PartitionAdmission admission = new PartitionAdmission(change.state());
+    return change.config().schedulerType().endsWith("backfill")
+        && !SchedulerParameters.BACKFILL_DISABLED.in(change.config())
+        && job.request().partitions().stream()
+            .map(change::partition)
+            .map(one -> one == null ? null : admission.accountAndQos(CountedFor.of(job), one))
+            .allMatch(denial -> denial != null && denial.reason() == JobReason.QOS_NOT_ALLOWED);
   }
 
   private static SlurmError priority(

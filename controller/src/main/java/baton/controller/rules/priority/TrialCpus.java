@@ -70,10 +70,15 @@ public final class TrialCpus {
             : StartLimits.followsSelection(job.reason()));
   }
 
-  /** Backfill checks a partition's groups and accounts only once it has found a place. */
+  /**
+   * Backfill checks a partition's groups and accounts only once it has found a place, but its QOS
+   * before. sched/builtin checks none of them for its estimates.
+   */
   private static boolean isDeniedAfterSelection(ClusterState state, Job job) {
+    boolean ignoresQos = state.config().schedulerType().endsWith("builtin");
     if (job.reason() != JobReason.PARTITION_CONFIG
-        && job.reason() != JobReason.ACCOUNT_NOT_ALLOWED) {
+        && job.reason() != JobReason.ACCOUNT_NOT_ALLOWED
+        && !(ignoresQos && job.reason() == JobReason.QOS_NOT_ALLOWED)) {
       return false;
     }
     PartitionAdmission admission = new PartitionAdmission(state);
@@ -83,7 +88,7 @@ public final class TrialCpus {
             JobsPartition.of(state, job, state.partitions().get(job.partition()).orElse(null)));
     return denial != null
         && admission.isFoundLate(denial)
-        && denial.reason() != JobReason.QOS_NOT_ALLOWED;
+        && (ignoresQos || denial.reason() != JobReason.QOS_NOT_ALLOWED);
   }
 
   /** sched/builtin has no bf_window, and also tries nodes outside the job's partition. */
