@@ -5,6 +5,7 @@ import baton.controller.command.Preemption;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.FirstAttempt;
@@ -71,22 +72,26 @@ public final class ImmediateStart {
 
   /** Looks for a place for a job with --immediate. */
   public static Decision of(ClusterState snapshot, Job job, Instant now) {
-    return decide(snapshot, job, now, false);
+    return decide(snapshot, job, job.request(), now, false);
   }
 
-  /** The same for a job that may wait. Its client is told of missing nodes even behind others. */
-  public static Decision orQueued(ClusterState snapshot, Job job, Instant now) {
-    return decide(snapshot, job, now, true);
-  }
-
-  private static Decision decide(ClusterState snapshot, Job job, Instant now, boolean mayWait) {
+  /**
+   * Looks for a place for a new job.
+   *
+   * @param asked the request as its client sent it
+   * @param mayWait false with --immediate. Otherwise the client is told of missing nodes even
+   *     behind other jobs
+   */
+  public static Decision decide(
+      ClusterState snapshot, Job job, JobRequest asked, Instant now, boolean mayWait) {
     SlurmError notNext = whyNotNext(snapshot, job, now, mayWait);
     if (notNext != null && !mayWait) {
       return hindered(notNext);
     }
     ImmediateSelection selection = new ImmediateSelection(snapshot, now);
     FirstAttempt.Result result =
-        new FirstAttempt(snapshot, selection).of(job, notNext == null && !needsPlan(snapshot, job));
+        new FirstAttempt(snapshot, selection)
+            .of(job, FirstAttempt.hasChoices(asked), notNext == null && !needsPlan(snapshot, job));
     if (result.error() == SlurmError.ESLURM_NODES_BUSY && !mayWait) {
       return new Decision(null, result.error(), selection.preemptions(job));
     }

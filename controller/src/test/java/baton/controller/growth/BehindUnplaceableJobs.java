@@ -44,7 +44,8 @@ final class BehindUnplaceableJobs {
           cluster.schedule();
           assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(last).reason());
           Job job = cluster.job(cluster.accepted(Fixture.batch()));
-          return () -> ImmediateStart.orQueued(cluster.state(), job, cluster.now());
+          return () ->
+              ImmediateStart.decide(cluster.state(), job, job.request(), cluster.now(), true);
         });
   }
 

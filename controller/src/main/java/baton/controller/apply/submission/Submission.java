@@ -159,7 +159,9 @@ public final class Submission {
     request = withinMinuteLimits(change, request, whose, isOpen);
     boolean follows =
         full.timeLimitMinutes() != open.timeLimitMinutes() || request.timeLimitMinutes() != minutes;
-    Reply reply = JobCreation.accept(change, request, follows, dependency, standing, mayStart);
+    boolean hadChoices = FirstAttempt.hasChoices(command.request());
+    Reply reply =
+        JobCreation.accept(change, request, follows, dependency, standing, hadChoices, mayStart);
     if (reply instanceof Reply.JobFailed failed) {
       return withFirstError(change, command, failed);
     }
@@ -206,7 +208,8 @@ public final class Submission {
       // An error about the queue comes before any trial, and so has no detail.
       String text =
           triesEach && FirstAttempt.letsJobWait(error)
-              ? TrialSelection.textAfter(change, job, error)
+              ? TrialSelection.textAfter(
+                  change, job, FirstAttempt.hasChoices(command.request()), error)
               : null;
       if (JobLifecycle.isPending(job)) { // else its dependency has killed it already
         command.preemptions().stream()

@@ -27,6 +27,8 @@ final class TrialSelection implements FirstAttempt.Selection {
   /** The answer of each partition that the job fits; null to leave it to the trial. */
   private final SlurmError whereItFits;
 
+  private final boolean hadChoices;
+
   private boolean checksLimits;
   private String text;
   private boolean hasFoundNodes;
@@ -55,25 +57,26 @@ final class TrialSelection implements FirstAttempt.Selection {
     }
   }
 
-  private TrialSelection(Change change, SlurmError whereItFits) {
+  private TrialSelection(Change change, SlurmError whereItFits, boolean hadChoices) {
     this.change = change;
     this.whereItFits = whereItFits;
+    this.hadChoices = hadChoices;
   }
 
   /**
    * Why no node suits the job in the last partition of a failed start; null if one does. Unlike a
    * trial, a start goes on after a partition whose cores are busy.
    */
-  static String textAfter(Change change, Job job, SlurmError failure) {
-    TrialSelection trial = new TrialSelection(change, failure);
+  static String textAfter(Change change, Job job, boolean hadChoices, SlurmError failure) {
+    TrialSelection trial = new TrialSelection(change, failure, hadChoices);
     trial.run(job, true);
     return trial.text;
   }
 
   /** Also stores in the job what the trial leaves behind, such as its current partition. */
-  static Verdict of(Change change, Job.Builder job, boolean mayStart) {
+  static Verdict of(Change change, Job.Builder job, boolean hadChoices, boolean mayStart) {
     PartitionOrder.submitted(change, job);
-    TrialSelection trial = new TrialSelection(change, null);
+    TrialSelection trial = new TrialSelection(change, null, hadChoices);
     FirstAttempt.Result result = trial.run(job.build(), mayStart);
     job.partition(result.partition());
     if (!result.isBarred()) {
@@ -115,7 +118,7 @@ final class TrialSelection implements FirstAttempt.Selection {
     JobRequest request = job.request();
     long mostNodes = request.maxNodes() == 0 ? request.minCpus() : request.maxNodes();
     if (request.batch() && request.partitions().size() == 1 && mostNodes <= 1) {
-      FirstAttempt.Result result = attempt.of(job, false);
+      FirstAttempt.Result result = attempt.of(job, hadChoices, false);
       if (!result.isFatal(change.config())) {
         return result;
       }
@@ -124,7 +127,7 @@ final class TrialSelection implements FirstAttempt.Selection {
     // An allocation may start before it meets a partition that would refuse it.
     boolean isEligible =
         job.priority() != 0 && job.dependencySatisfied() && request.beginTime() == null;
-    return attempt.of(job, mayStart && isEligible);
+    return attempt.of(job, hadChoices, mayStart && isEligible);
   }
 
   /** True if a limit that the shortcut left out prevents the trial, and clients could tell. */

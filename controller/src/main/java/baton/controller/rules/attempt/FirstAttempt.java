@@ -4,6 +4,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
@@ -13,6 +14,7 @@ import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.TierOrder;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
@@ -111,10 +113,20 @@ public final class FirstAttempt {
     return isPrinted ? error : null;
   }
 
-  /** Tries a job, all of whose partitions must exist. */
-  public Result of(Job job, boolean mayStart) {
+  /** True if a request, as its client sent it, names several partitions or reservations. */
+  public static boolean hasChoices(JobRequest asked) {
+    return asked.partitions().stream().distinct().count() > 1
+        || Reservations.namesOf(asked).size() > 1;
+  }
+
+  /**
+   * Tries a job, all of whose partitions must exist.
+   *
+   * @param hadChoices see {@link #hasChoices}; the job itself has lost its closed partitions
+   */
+  public Result of(Job job, boolean hadChoices, boolean mayStart) {
     List<Turn> turns = turns(job);
-    if (turns.size() > 1 || Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release)) {
+    if (hadChoices || turns.size() > 1 || Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release)) {
       return best(turns, mayStart);
     }
     Turn only = turns.get(0);

@@ -242,6 +242,19 @@ final class FirstAttemptTest {
     assertEquals(JobState.PENDING, planned(job("one,rest")).state());
   }
 
+  @Test
+  void aListIsTriedInItsOnlyOpenPartitionEvenIfThatBarsTheJob() {
+    one.maxTimeMinutes(10);
+    rest.stateUp(0);
+    configure("22.05", 0);
+    SlurmError unfit = SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+    assertEquals(unfit, error(cluster.submit(job("one,rest").excludedNodes("n1").build())));
+    assertEquals(unfit, error(salloc(job("one,rest").excludedNodes("n1"), true)));
+    assertEquals(JobState.PENDING, planned(job("one,one").excludedNodes("n1")).state());
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    assertEquals(SlurmError.ESLURM_NODE_NOT_AVAIL, error(salloc(job("one,rest"), true)));
+  }
+
   @ParameterizedTest
   @CsvSource({"24.11, ESLURM_PARTITION_NOT_AVAIL", "26.05, ESLURM_ACCESS_DENIED"})
   void aLaterPartitionDeniesAccess(String release, SlurmError expected) {
