@@ -62,6 +62,23 @@ public final class StoredCounts {
     }
   }
 
+  /**
+   * slurmctld tries a job at a limit on TRES in each pass. Baton counts only when the request has
+   * changed. If the new one fits nowhere, the last size stays.
+   */
+  public static void updated(Change change, Job before, Job.Builder next) {
+    if (!areKept(change)
+        || next.trialNodes() == 0
+        || !StartLimits.followsSelection(next.reason())
+        || next.request().equals(before.request())) {
+      return;
+    }
+    Partition partition = change.partition(next.partition());
+    if (partition != null && change.feasibility().check(next.request(), partition) == null) {
+      count(change, next, false);
+    }
+  }
+
   /** slurmctld selects nothing for a job whose lowest number of nodes exceeds a limit. */
   private static boolean asksForTooManyNodes(Change change, Job.Builder next) {
     return areKept(change)

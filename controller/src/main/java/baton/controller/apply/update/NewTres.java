@@ -75,6 +75,8 @@ final class NewTres {
       if (partition != null && change.feasibility().check(sized, partition) == null) {
         StoredCounts.waits(change, next);
       }
+    } else {
+      StoredCounts.updated(change, job, next);
     }
   }
 

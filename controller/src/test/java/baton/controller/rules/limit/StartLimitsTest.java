@@ -477,6 +477,21 @@ class StartLimitsTest {
   }
 
   @Test
+  void aJobAtALimitIsCountedAgainAfterAnUpdateThatFits() {
+    cluster.configure(config -> config.release("22.05"));
+    limited.alice(one -> one.maxTresPerJob(ONE));
+    JobId id = cluster.accepted(Fixture.batch().taskCount(2).minCpus(2));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(id).reason());
+    assertEquals(1, cluster.job(id).trialNodes());
+    cluster.update(id, JobChanges.builder().requiredNodes("n[1-2]"));
+    cluster.schedule();
+    assertEquals(2, cluster.job(id).trialNodes());
+    cluster.update(id, JobChanges.builder().requiredNodes("n1").minTmpDiskMiB(1_000_000));
+    assertEquals(2, cluster.job(id).trialNodes());
+  }
+
+  @Test
   void aSubmitLimitOfThePartitionsQosHidesThatOfTheJobs() {
     limited.qos(one -> one.groupSubmitJobs(1)).partitionQos(one -> one.groupSubmitJobs(2));
     cluster.accepted(Fixture.batch());
