@@ -11,7 +11,7 @@ public final class PairPattern {
   /** Stands for a field that one side did not print. */
   public static final String ABSENT = "ABSENT";
 
-  /** Stands for a field that slurmctld printed in fewer records of one name than Baton. */
+  /** Stands for a field that one side printed in fewer records of one name than the other. */
   public static final String NO_MORE = "NO_MORE";
 
   private static final String ANY = "ANY ";

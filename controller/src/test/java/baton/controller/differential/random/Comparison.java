@@ -134,12 +134,17 @@ final class Comparison {
   /** Drops those of slurmctld's fields that Baton may omit. */
   private List<String> withoutListedExtras(
       List<String> theirs, List<String> ours, Map<String, List<String>> agreed) {
-    Set<String> names = byName(ours).keySet();
-    return theirs.stream()
-        .filter(
-            field ->
-                names.contains(Fields.nameOf(field)) || !accepts(field, PairPattern.ABSENT, agreed))
-        .toList();
+    Map<String, Deque<String>> unpaired = byName(ours);
+    List<String> kept = new ArrayList<>();
+    for (String field : theirs) {
+      Deque<String> partners = unpaired.get(Fields.nameOf(field));
+      String missing = partners == null ? PairPattern.ABSENT : PairPattern.NO_MORE;
+      boolean isPaired = partners != null && partners.poll() != null;
+      if (isPaired || !accepts(field, missing, agreed)) {
+        kept.add(field);
+      }
+    }
+    return kept;
   }
 
   /**

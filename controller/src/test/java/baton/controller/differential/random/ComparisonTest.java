@@ -64,6 +64,16 @@ final class ComparisonTest {
   }
 
   @Test
+  void aRowMayAcceptAFurtherRecordOfSlurmctld() throws IOException {
+    row("*", "State=PENDING => NO_MORE");
+    String one = "Id|State;{a}|PENDING";
+    assertTrue(accepts(one + ";{a}|PENDING", one));
+    assertFalse(accepts(one, one + ";{a}|PENDING"));
+    assertFalse(accepts(one + ";{a}|RUNNING", one));
+    assertFalse(accepts(one, "Id|State"));
+  }
+
+  @Test
   void onlyARowAboutOrderAcceptsAnotherOrder() throws IOException {
     String sorted = "Id|State;{a}_1|PENDING;{a}_2|PENDING";
     String reversed = "Id|State;{a}_2|PENDING;{a}_1|PENDING";
