@@ -3,6 +3,7 @@ package baton.controller.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
@@ -429,6 +430,28 @@ class HetJobTest {
             .map(end -> ((DbdJobComplete) end).jobState() & JobFlag.BASE_STATE)
             .toList();
     assertEquals(List.of(JobState.NODE_FAIL.value(), JobState.NODE_FAIL.value()), ends);
+  }
+
+  @Test
+  void onlyTheLeaderNamesTheNodeThatLostItsScript() {
+    cluster.configure(config -> config.release("24.11"));
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.sendLaunch(leader);
+    Job job = cluster.job(leader);
+    Job running =
+        job.toBuilder()
+            .request(job.request().toBuilder().requeue(false).build())
+            .launchState(LaunchState.ACCEPTED)
+            .launchAnswerTime(cluster.now())
+            .build();
+    cluster.show(state -> state.with(running));
+    cluster.pass(60);
+    cluster.register(job.batchHost(), said -> said.slurmdStartTime(cluster.now()));
+    Job second = cluster.job(JobId.of(leader.value() + 1));
+    assertEquals(job.batchHost(), cluster.job(leader).failedNode());
+    assertEquals(JobState.NODE_FAIL, second.state());
+    assertNull(second.failedNode());
   }
 
   @Test

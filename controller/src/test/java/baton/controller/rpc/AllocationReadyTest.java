@@ -20,6 +20,7 @@ import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,12 +33,14 @@ final class AllocationReadyTest {
 
   @BeforeEach
   void allocate() {
+    // client handlers read the system's clock, unless the state's time is later
+    controller.advance(Duration.ofDays(40 * 365));
     controller.apply(
         Configure.builder()
             .time(controller.now())
             .config(
                 RpcFixture.config().toBuilder()
-                    .release("24.11")
+                    .release("22.05")
                     .hasProlog(true)
                     .prologFlags(PrologFlag.ALLOC.bit())
                     .build())
@@ -62,13 +65,29 @@ final class AllocationReadyTest {
   }
 
   @Test
-  void afterAFailedPrologOnlyTheCancellationEndsTheWait() {
+  void afterAFailedPrologTheClientAwaitsTheCancellation() {
     prologEnds("n1", SlurmError.ESLURMD_PROLOG_FAILED);
     prologEnds("n2", SlurmError.SLURM_SUCCESS);
     assertEquals(MessageType.RESPONSE_PROLOG_EXECUTING, answer());
     controller.apply(
         SignalJob.builder().time(controller.now()).caller(ROOT).jobId(id).signal(9).build());
     assertEquals(MessageType.RESPONSE_JOB_READY, answer());
+  }
+
+  @Test
+  void theWaitEndsIfSlurmdDiesBeforeItCancels() {
+    pass(300);
+    prologEnds("n1", SlurmError.ESLURMD_PROLOG_FAILED);
+    pass(10);
+    assertEquals(MessageType.RESPONSE_PROLOG_EXECUTING, answer());
+    pass(20);
+    assertEquals(MessageType.RESPONSE_JOB_READY, answer());
+  }
+
+  /** The other node's report carries the time into the state. */
+  private void pass(int seconds) {
+    controller.advance(Duration.ofSeconds(seconds));
+    prologEnds("n2", SlurmError.SLURM_SUCCESS);
   }
 
   private void prologEnds(String node, SlurmError result) {

@@ -11,7 +11,16 @@ public enum LaunchRule implements FormatRule {
   STARTING_RUNS_OUTLIVE_LATE_REPORTS(Format.V5),
 
   /** A --no-requeue job is held if its launch is unanswered and its node has restarted since. */
-  INTERRUPTED_LAUNCHES_MAY_HAVE_RUN(Format.V5);
+  INTERRUPTED_LAUNCHES_MAY_HAVE_RUN(Format.V5),
+
+  /** A slurmd's start is dated once, so that a later step of a clock does not make it new. */
+  SLURMD_STARTS_ARE_DATED_ONCE(Format.V5),
+
+  /** No job waits for good for a message about its prolog from a slurmd that has ended. */
+  PROLOGS_END_WITH_THEIR_SLURMD(Format.V5),
+
+  /** The node that misses a job's script is recorded as its failed node. */
+  LOST_SCRIPTS_NAME_THEIR_NODE(Format.V5);
 
   private final Format since;
 

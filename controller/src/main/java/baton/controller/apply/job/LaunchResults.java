@@ -191,6 +191,9 @@ public final class LaunchResults {
         if (Behaviour.FAILED_PROLOGS_HAVE_EXIT_CODES.in(EmulatedRelease.of(change.config()))) {
           change.put(change.job(job.id()).toBuilder().exitCode(command.returnCode()));
         }
+        if (!job.request().batch() && change.follows(LaunchRule.PROLOGS_END_WITH_THEIR_SLURMD)) {
+          change.put(change.job(job.id()).toBuilder().prologTime(change.now()));
+        }
         if (left.size() != job.prologNodes().size()) {
           FailedLaunch.prologFailed(change, change.job(job.id()), command.node());
         }

@@ -115,6 +115,7 @@ public final class NextRun {
         .missedTime(null)
         .unseen(false)
         .mayBeUnsent(false)
+        .prologTime(null)
         .prologRepeated(false)
         .restored(false)
         .timeLimitSignalTime(null)

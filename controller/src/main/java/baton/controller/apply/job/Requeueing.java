@@ -141,7 +141,7 @@ public final class Requeueing {
         one -> afterNodeFault(change, withFailure(change, one).exitCode(job.exitCode()).build()));
   }
 
-  /** A leader that names no failed node would take its components along as in a plain requeue. */
+  /** A leader whose node has not failed would take its components along as in a plain requeue. */
   static void failComponents(Change change, Job job, Consumer<Job> fail) {
     if (HetGroups.isLeader(job) && change.follows(HetJobRule.COMPONENTS_FAIL_TOGETHER)) {
       change.each(
@@ -172,13 +172,25 @@ public final class Requeueing {
    * A batch script that its node does not know any more: requeued, held, or ended as a node
    * failure.
    */
-  public static void lost(Change change, Job job) {
+  public static void lost(Change change, Job missed) {
+    Job job = withFailedNode(change, missed);
     if (UnsavedWork.runsAgain(change, job)) {
       afterScriptFault(change, job.toBuilder().exitCode(1).build());
     } else if (!UnsavedWork.holdIfUnsent(change, job)) {
       Job failed = job.toBuilder().exitCode(1).launchState(LaunchState.ENDED).build();
       JobEnd.end(change, failed, JobState.NODE_FAIL, EffectKind.TERMINATE_JOB);
     }
+  }
+
+  /** A restored job's loss is a guess, which must not overwrite its true end in slurmdbd. */
+  private static Job withFailedNode(Change change, Job job) {
+    boolean isNamed =
+        change.follows(LaunchRule.LOST_SCRIPTS_NAME_THEIR_NODE)
+            && Behaviour.LOST_SCRIPTS_NAME_THEIR_NODE.in(EmulatedRelease.of(change.config()))
+            && !job.restored();
+    return isNamed
+        ? job.toBuilder().failedNode(job.batchHost()).missedTime(change.now()).build()
+        : job;
   }
 
   /** SLURM_SUCCESS if there is nothing to do. */

@@ -73,7 +73,7 @@ final class BootTimes {
         .anyMatch(id -> ReportedWork.isAfter(said.bootTime(), change.job(id).startTime()));
   }
 
-  private static boolean isSameSlurmd(NodeRegistration said, NodeRegistration last) {
+  static boolean isSameSlurmd(NodeRegistration said, NodeRegistration last) {
     return said.slurmdStartTime() != null && said.slurmdStartTime().equals(last.slurmdStartTime());
   }
 

@@ -42,6 +42,9 @@ public final class EffectResponses {
     if (effect.kind() == EffectKind.SIGNAL_JOB) {
       Signalling.passed(change, effect);
     }
+    if (effect.kind() == EffectKind.LAUNCH_PROLOG) {
+      DroppedPrologs.ordered(change, effect);
+    }
     if (LostReboots.isSentOnce(change.state(), effect) && command.returnCode() != 0) {
       nodes.forEach(node -> LostReboots.doubt(change, effect, node));
     }

@@ -63,6 +63,6 @@ final class InterruptedLaunches {
         before.registration().stream()
             .map(NodeRegistration::slurmdStartTime)
             .anyMatch(last -> last != null && !last.equals(said.slurmdStartTime()));
-    return isAnother || !ReportedWork.isAfter(launch, ReportedWork.latestSlurmdStart(change, said));
+    return isAnother || !ReportedWork.isAfter(launch, SlurmdStarts.latest(change, said));
   }
 }

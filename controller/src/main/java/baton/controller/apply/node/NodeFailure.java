@@ -62,7 +62,8 @@ public final class NodeFailure {
 
   /** A job that runs loses a node that it cannot do without. */
   private static void fail(Change change, Job job, NodeName name, boolean again) {
-    Job.Builder failed = job.toBuilder().failedNode(name);
+    // a script that was missed before is not the cause
+    Job.Builder failed = job.toBuilder().failedNode(name).missedTime(null);
     if (again) {
       MailOfV1.failed(change, failed.build(), JobState.NODE_FAIL);
       boolean expedites =

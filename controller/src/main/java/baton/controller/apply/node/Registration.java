@@ -71,6 +71,7 @@ public final class Registration {
     Node.Builder next =
         change.node(node.name()).toBuilder()
             .registration(List.of(said))
+            .slurmdSince(SlurmdStarts.toKeep(change, said))
             .registrationOwed(askedAgain)
             .cpuLoad(said.cpuLoad())
             .freeMemoryMiB(said.freeMemoryMiB())
@@ -103,9 +104,7 @@ public final class Registration {
     }
     change.put(next.lastResponse(change.now()).powerTime(null).build());
     if (fault != null) {
-      if (NodeLifecycle.isOff(node)
-          && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)
-          && Behaviour.INVALID_NODES_LOSE_WAITING_JOBS.in(EmulatedRelease.of(change.config()))) {
+      if (losesWaitingJobsIfInvalid(change, node)) {
         NodeFailure.endJobsOn(change, node.name());
       }
       refuse(change, node.name(), fault);
@@ -119,6 +118,12 @@ public final class Registration {
     spare(change, node, said);
     NodePower.cameUp(change, node.name());
     return Reply.ACCEPTED;
+  }
+
+  private static boolean losesWaitingJobsIfInvalid(Change change, Node node) {
+    return NodeLifecycle.isOff(node)
+        && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)
+        && Behaviour.INVALID_NODES_LOSE_WAITING_JOBS.in(EmulatedRelease.of(change.config()));
   }
 
   private static int leastMemoryPercent(Change change, Node node) {

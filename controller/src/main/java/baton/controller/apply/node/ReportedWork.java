@@ -25,7 +25,6 @@ import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -106,6 +105,7 @@ final class ReportedWork {
           }
         });
     compareSteps(change, node, said, alive);
+    DroppedPrologs.check(change, said);
     return !missed.isEmpty();
   }
 
@@ -156,10 +156,11 @@ final class ReportedWork {
    * next routine registration may be half an hour away.
    */
   private static boolean mayHaveDiedWithSlurmd(Change change, Job job, NodeRegistration said) {
+    Instant start = SlurmdStarts.likely(change, said);
     return change.follows(JobRule.SCRIPTS_ARE_MISSED_TWICE)
         && isLaunchedOn(job, said.node())
-        && said.slurmdStartTime() != null
-        && !latestSlurmdStart(change, said).isBefore(job.launchAnswerTime());
+        && start != null
+        && !start.isBefore(job.launchAnswerTime());
   }
 
   /** The node has it: if it is the script, its launch is answered with that. */
@@ -169,7 +170,7 @@ final class ReportedWork {
         && !LaunchLifecycle.isAnEarlierRuns(
             job, change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT))
         && job.launchTime() != null
-        && !job.launchTime().isAfter(seen)) {
+        && (!job.launchTime().isAfter(seen) || isFirstRunOfImport(change, job))) {
       change.put(job.toBuilder().launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now()));
       settleLaunch(change, job.id());
     } else if (change.facts().restoredAt() != null
@@ -178,6 +179,13 @@ final class ReportedWork {
       // Two steps with one id share a cgroup, and the first to end kills the other.
       change.put(job.toBuilder().nextStepId(Counts.kept(step.stepId() + 1)));
     }
+  }
+
+  /** Its launch time is that of the takeover, which a node's slow clock may not have reached. */
+  private static boolean isFirstRunOfImport(Change change, Job job) {
+    return change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT)
+        && LaunchLifecycle.isOwedSinceImport(job)
+        && job.restartCount() == 0;
   }
 
   /** How long what was launched may take until a registration must show it. */
@@ -215,7 +223,7 @@ final class ReportedWork {
 
   /** Whether this slurmd was started since the job's launch was taken. */
   private static boolean isNewer(Change change, NodeRegistration said, Job job) {
-    return isAfter(earliestSlurmdStart(change, said), job.launchAnswerTime())
+    return isAfter(SlurmdStarts.earliest(change, said), job.launchAnswerTime())
         || bootedSinceLaunch(change, said, job);
   }
 
@@ -231,26 +239,6 @@ final class ReportedWork {
     Instant boot = said.bootTime();
     boolean lenient = boot != null && change.follows(NodeRule.ONLY_REBOOTS_ADVANCE_BOOT_TIMES);
     return isAfter(lenient ? boot.minus(NodeLifecycle.BOOT_DRIFT) : boot, job.launchAnswerTime());
-  }
-
-  /**
-   * When slurmd started at the earliest. A node's clock that is ahead must not move that past a
-   * launch, and its lead is known only to a second.
-   */
-  private static Instant earliestSlurmdStart(Change change, NodeRegistration said) {
-    Instant start = said.slurmdStartTime();
-    return start != null
-            && isAfter(said.madeAt(), change.now())
-            && change.follows(NodeRule.FAST_CLOCKS_RESTART_NO_SLURMD)
-        ? latestSlurmdStart(change, said).minusSeconds(1)
-        : start;
-  }
-
-  /** The same at the latest: the registration may be late, or the node's clock may be behind. */
-  static Instant latestSlurmdStart(Change change, NodeRegistration said) {
-    return said.madeAt() != null && change.follows(NodeRule.FAST_CLOCKS_RESTART_NO_SLURMD)
-        ? said.slurmdStartTime().plus(Duration.between(said.madeAt(), change.now()))
-        : said.slurmdStartTime();
   }
 
   static boolean isAfter(Instant time, Instant other) {

@@ -20,6 +20,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.limit.SubmitLimits;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
@@ -198,7 +199,8 @@ public final class HetJobs {
       }
       return;
     }
-    boolean lostNode = inAnyState && leader.failedNode() != null;
+    boolean lostNode =
+        inAnyState && leader.failedNode() != null && !LaunchLifecycle.hasLostScript(leader);
     if (lostNode) {
       next.failedNode(leader.failedNode());
     }

@@ -2,6 +2,7 @@ package baton.controller.dispatch.node;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.command.LaunchDoubted;
+import baton.controller.dispatch.credential.Credentials;
 import baton.controller.dispatch.node.ScriptSearch.Evidence;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
@@ -10,6 +11,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.rules.job.UnseenScript;
 import java.time.Duration;
 import java.time.Instant;
@@ -142,7 +144,23 @@ final class LaunchRecovery {
     }
     boolean isOver = inquiry.doubt.isOver(state, now);
     inquiry.doubtNanos = inquiry.doubt.nextNanos();
-    return isOver ? Evidence.NOWHERE : Evidence.OPEN;
+    if (!isOver) {
+      return Evidence.OPEN;
+    }
+    return isShown(state, launch) ? Evidence.THERE : Evidence.NOWHERE;
+  }
+
+  /**
+   * A registration that shows the script settles the launch only if it is dated after it. That
+   * fails while the node's clock is behind the cluster's time.
+   */
+  private static boolean isShown(ClusterState state, Launch launch) {
+    NodeRegistration last = JobGoneCheck.lastWord(state, launch.node);
+    return last != null
+        && last.runningSteps().stream()
+            .anyMatch(
+                step ->
+                    step.jobId().equals(launch.jobId) && step.stepId() == Credentials.BATCH_STEP);
   }
 
   /**

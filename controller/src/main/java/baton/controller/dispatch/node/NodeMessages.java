@@ -18,6 +18,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.ReportedCpus;
@@ -201,7 +202,9 @@ final class NodeMessages {
 
   /** slurmd takes the cause that it writes into the job's output from this state. */
   private static JobState stateOfRun(Job job) {
-    if (job.state() != JobState.PENDING || job.failedNode() == null) {
+    if (job.state() != JobState.PENDING
+        || job.failedNode() == null
+        || LaunchLifecycle.hasLostScript(job)) {
       return job.state();
     }
     // A job that survived the failure with --no-kill no longer has that node.

@@ -45,6 +45,7 @@ public final class AllocationHandlers {
   private static final int NODE_READY = 1;
   private static final int JOB_READY = 2;
   private static final int PROLOG_DONE = 4;
+  private static final long MESSAGES_TO_CANCEL = 3;
 
   private final RpcContext context;
   private final SubmissionScreening screening;
@@ -145,7 +146,8 @@ public final class AllocationHandlers {
 
   private Answer ready(Request request) {
     JobIdMessage asked = (JobIdMessage) request.body();
-    Job job = context.snapshots().current().jobs().get(asked.jobId()).orElse(null);
+    ClusterState state = context.snapshots().current();
+    Job job = state.jobs().get(asked.jobId()).orElse(null);
     if (job == null) {
       return Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID);
     }
@@ -154,7 +156,7 @@ public final class AllocationHandlers {
     boolean up = !JobFlag.POWER_UP_NODE.isIn(job.stateFlags());
     bits |= holds ? JOB_READY | (up ? NODE_READY : 0) : 0;
     MessageType type =
-        job.reason() == JobReason.PROLOG || awaitsCancellation(job)
+        job.reason() == JobReason.PROLOG || awaitsCancellation(state, job)
             ? MessageType.RESPONSE_PROLOG_EXECUTING
             : MessageType.RESPONSE_JOB_READY;
     return Answer.of(type, ReturnCode.builder().returnCode(bits).build());
@@ -162,12 +164,15 @@ public final class AllocationHandlers {
 
   /**
    * True from a failed prolog until its node cancels the allocation, three messages later. Baton
-   * commits each, so a client that was told "ready" would often start its command in between.
+   * commits each, so a client that was told "ready" would often start its command in between. If
+   * slurmd ends before it cancels, the client goes on at last, as it does with slurmctld.
    */
-  private static boolean awaitsCancellation(Job job) {
+  private boolean awaitsCancellation(ClusterState state, Job job) {
+    long longestSeconds = MESSAGES_TO_CANCEL * state.config().messageTimeoutSeconds();
     return JobLifecycle.isActive(job)
         && !job.request().batch()
-        && job.exitCode() == SlurmError.ESLURMD_PROLOG_FAILED.number();
+        && job.prologTime() != null
+        && context.now().isBefore(job.prologTime().plusSeconds(longestSeconds));
   }
 
   private Answer described(Request request, boolean asList) {

@@ -10,8 +10,10 @@ public final class DeferredLaunch {
 
   private DeferredLaunch() {}
 
+  /** With NoHold no node reports its prolog, and slurmctld defers nothing. */
   public static boolean isOn(ClusterConfig config) {
-    return PrologFlag.DEFER_BATCH.isIn(config.prologFlags());
+    return PrologFlag.DEFER_BATCH.isIn(config.prologFlags())
+        && !PrologFlag.NO_HOLD.isIn(config.prologFlags());
   }
 
   /** Whether a job's script is not to be sent yet. */
@@ -26,7 +28,7 @@ public final class DeferredLaunch {
 
   /** Whether slurmctld has not sent a job's script, as it last knew of prologs that run. */
   public static boolean isHeld(ClusterConfig config, Job job) {
-    return isOn(config)
+    return PrologFlag.DEFER_BATCH.isIn(config.prologFlags())
         && JobLifecycle.isRunningOrGangSuspended(job)
         && job.reason() == JobReason.PROLOG
         && job.batchHost() != null;

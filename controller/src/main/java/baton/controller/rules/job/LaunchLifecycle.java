@@ -25,6 +25,13 @@ public final class LaunchLifecycle {
     return job.launchState() == LaunchState.OWED || job.launchState() == LaunchState.SENDING;
   }
 
+  /** True if the job's failed node has only lost its script, and has not failed itself. */
+  public static boolean hasLostScript(Job job) {
+    return job.missedTime() != null
+        && job.failedNode() != null
+        && job.failedNode().equals(job.batchHost());
+  }
+
   /** True for a job that is being ended, while its script may run and has not told its end. */
   public static boolean awaitsEnd(Job job) {
     return JobLifecycle.isCompleting(job)
@@ -45,7 +52,7 @@ public final class LaunchLifecycle {
   }
 
   /** True if slurmctld started the run, and seems not to have sent its script. */
-  static boolean isOwedSinceImport(Job job) {
+  public static boolean isOwedSinceImport(Job job) {
     // only an import gives a time of its answer to a launch that is still owed
     return job.launchState() == LaunchState.OWED && job.launchAnswerTime() != null;
   }

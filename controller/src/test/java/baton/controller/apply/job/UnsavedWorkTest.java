@@ -37,6 +37,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -383,6 +384,42 @@ final class UnsavedWorkTest {
     cluster.pass(61);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(JobState.PENDING, cluster.job(ID).state());
+  }
+
+  /** A reconfiguration after the takeover has ended the slurmd that ran the prolog. */
+  @Test
+  void soIsOneWhosePrologWasDropped() {
+    cluster.configure(config -> config.prologFlags(0x21));
+    Instant old = cluster.now().minusSeconds(900);
+    take(heldBack(), false);
+    cluster.pass(10);
+    cluster.register(N1, said -> said.slurmdStartTime(old));
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
+    cluster.pass(10);
+    cluster.register(N1, said -> said.slurmdStartTime(cluster.now()));
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+  }
+
+  /** With an old reason, its script may have run and died with an earlier slurmd. */
+  @Test
+  void butNotIfTheSlurmdOfItsStartNeverRegistered() {
+    cluster.configure(config -> config.prologFlags(0x21));
+    take(heldBack(), false);
+    for (int i = 0; i < 2; i++) {
+      cluster.pass(10);
+      cluster.register(N1, said -> said.slurmdStartTime(cluster.now()));
+      assertEquals(JobState.RUNNING, cluster.job(ID).state());
+    }
+  }
+
+  @Test
+  void aScriptWithAnOldReasonIsFoundOnANodeWhoseClockIsBehind() {
+    cluster.configure(config -> config.prologFlags(0x21));
+    take(heldBack(), false);
+    RunningStep script = RunningStep.builder().jobId(ID).stepId(BATCH_STEP).build();
+    cluster.register(
+        N1, said -> said.madeAt(cluster.now().minusSeconds(5)).runningSteps(List.of(script)));
+    assertEquals(LaunchState.ACCEPTED, cluster.job(ID).launchState());
   }
 
   /** Each srun of the script was refused. */

@@ -10,13 +10,22 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.RunningStep;
+import baton.controller.rules.EmulatedRelease;
+import baton.protocol.message.DbdJobComplete;
+import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node registers, and runs less than it should, or more. */
 final class MissingScriptTest {
@@ -34,7 +43,11 @@ final class MissingScriptTest {
 
   /** A job on both nodes, whose script the first has taken. */
   private JobId launched() {
-    JobId id = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2));
+    return launched(Fixture.batch());
+  }
+
+  private JobId launched(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request.minNodes(2).minCpus(2));
     cluster.schedule();
     cluster.sendLaunch(id);
     Effect launch = cluster.state().effectsOf(id).get(0);
@@ -170,6 +183,75 @@ final class MissingScriptTest {
     Instant now = cluster.now().plusSeconds(2);
     cluster.register(N1, told -> told.slurmdStartTime(started).madeAt(now));
     assertEquals(JobState.RUNNING, state(id));
+  }
+
+  /** NTP corrects a node's clock after slurmd has started, before or after the launch. */
+  @ParameterizedTest
+  @ValueSource(ints = {5, 60, 250})
+  void norDoesAClockThatIsSteppedBack(int ahead) {
+    cluster.configure(config -> config.hasProlog(true));
+    Instant started = cluster.now().plusSeconds(ahead);
+    cluster.register(N1, told -> told.slurmdStartTime(started).madeAt(started));
+    cluster.pass(2);
+    JobId id = launched();
+    for (int i = 0; i < 10; i++) {
+      cluster.pass(30);
+      cluster.register(N1, told -> told.slurmdStartTime(started).madeAt(cluster.now()));
+      assertEquals(JobState.RUNNING, state(id));
+      assertFalse(cluster.state().nodes().require(N1).registrationOwed());
+    }
+    cluster.register(N1, told -> told.slurmdStartTime(cluster.now()).madeAt(cluster.now()));
+    assertEquals(JobState.PENDING, state(id), "this one is new");
+  }
+
+  /** As after a takeover, where the step may precede the first registration. */
+  @Test
+  void aStartInTheFutureOfItsOwnClockProvesNothing() {
+    cluster.configure(config -> config.hasProlog(true));
+    Instant boot = cluster.now().minusSeconds(30);
+    Instant started = cluster.now().plusSeconds(100);
+    JobId id = launched();
+    for (int i = 0; i < 2; i++) {
+      cluster.pass(60);
+      cluster.register(
+          N1, told -> told.bootTime(boot).slurmdStartTime(started).madeAt(cluster.now()));
+      assertEquals(JobState.RUNNING, state(id));
+    }
+  }
+
+  /** The cluster's time then runs at half speed. It jumps when that clock is corrected. */
+  @Test
+  void aControllersClockThatIsSteppedBackMakesNoSlurmdNew() {
+    cluster.configure(config -> config.hasProlog(true));
+    Instant started = cluster.now().plusSeconds(40);
+    cluster.register(N1, told -> told.slurmdStartTime(started).madeAt(started));
+    JobId id = launched();
+    cluster.pass(30);
+    cluster.register(N1, told -> told.slurmdStartTime(started).madeAt(started.plusSeconds(60)));
+    assertEquals(JobState.RUNNING, state(id), "while it is behind");
+    cluster.pass(70);
+    cluster.register(N1, told -> told.slurmdStartTime(started).madeAt(cluster.now()));
+    assertEquals(JobState.RUNNING, state(id), "after its correction");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.02,true,", "23.11,true,n1", "24.11,true,n1", "24.11,false,n1"})
+  void theRecordOfALostRunNamesItsNode(String release, boolean requeue, String failedNode) {
+    cluster.accounted().configure(config -> config.release(release));
+    JobId id = launched(Fixture.batch().requeue(requeue));
+    for (int i = 0; i < 2; i++) {
+      cluster.pass(60);
+      cluster.register(N1);
+    }
+    Release spoken = EmulatedRelease.of(cluster.state().config());
+    List<String> recorded =
+        cluster.state().dbdMessages().values().stream()
+            .map(one -> PersistentMessage.decode(one.message(), spoken).body())
+            .filter(DbdJobComplete.class::isInstance)
+            .map(end -> ((DbdJobComplete) end).failedNode())
+            .toList();
+    assertEquals(requeue ? JobState.PENDING : JobState.NODE_FAIL, state(id));
+    assertEquals(Collections.singletonList(failedNode), recorded);
   }
 
   @Test

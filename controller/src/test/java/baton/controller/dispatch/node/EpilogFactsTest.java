@@ -55,6 +55,8 @@ class EpilogFactsTest {
     assertEquals(JobState.PENDING.value(), termination(requeued.build()).jobState());
     requeued.failedNode(job.batchHost());
     assertEquals(JobState.NODE_FAIL.value(), termination(requeued.build()).jobState());
+    requeued.missedTime(cluster.now());
+    assertEquals(JobState.PENDING.value(), termination(requeued.build()).jobState(), "only lost");
   }
 
   private KillJob termination(Job ended) {

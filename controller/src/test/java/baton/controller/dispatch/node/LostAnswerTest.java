@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.command.Configure;
+import baton.controller.command.NodeRegistered;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.dispatch.DispatcherScene;
 import baton.controller.dispatch.RecordedChannel.Sent;
+import baton.controller.dispatch.credential.Credentials;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeRegistration;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.JobLifecycle;
@@ -19,6 +23,7 @@ import baton.protocol.message.SignalTasks;
 import baton.protocol.net.client.SendFailure.Reason;
 import baton.protocol.type.JobId;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -189,6 +194,29 @@ final class LostAnswerTest extends DispatcherScene {
     register();
     pass(3);
     assertEquals(JobState.PENDING, job(id).state());
+  }
+
+  /** Its registrations seem older than the launch, so they do not settle it by themselves. */
+  @Test
+  void aScriptIsFoundOnANodeWhoseClockIsBehind() {
+    log.apply(
+        Configure.builder()
+            .time(time.now())
+            .config(log.state().config().toBuilder().hasProlog(true).build())
+            .build());
+    JobId id = launchAndFail();
+    RunningStep script = RunningStep.builder().jobId(id).stepId(Credentials.BATCH_STEP).build();
+    for (int i = 0; i < 30; i++) {
+      pass(3);
+      NodeRegistration said =
+          JobGoneCheck.lastWord(log.state(), job(id).batchHost()).toBuilder()
+              .madeAt(log.now().minusSeconds(200))
+              .runningSteps(List.of(script))
+              .build();
+      log.apply(NodeRegistered.builder().time(log.now()).registration(said).build());
+    }
+    assertEquals(JobState.RUNNING, job(id).state());
+    assertEquals(LaunchState.ACCEPTED, job(id).launchState());
   }
 
   /** A kill that was given up may come late, and would end the next run. */

@@ -279,6 +279,8 @@ public enum Behaviour {
 
   /** A job that lost a node has the exit status 1, whatever its script did. */
   FAILED_NODES_ARE_EXIT_CODES(V24_11),
+  /** A node that misses a job's script is its failed node (_purge_missing_jobs, from 23.11.5). */
+  LOST_SCRIPTS_NAME_THEIR_NODE(V23_11),
   /** A job that makes way for reservations (--signal=R:) wants a PreemptMode (job_mgr.c). */
   YIELDING_JOBS_WANT_PREEMPTION(V24_11),
   /** A reservation's job preempts one with --signal=R: even under preempt/none. */

@@ -1,0 +1,98 @@
+package baton.controller.apply.node;
+
+import static baton.controller.apply.node.ReportedWork.isAfter;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.LaunchRule;
+import baton.controller.apply.job.Requeueing;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
+import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.DeferredLaunch;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
+import baton.protocol.type.StepId;
+import java.util.List;
+
+/**
+ * Requeues a job whose script waits for a prolog that nobody will report (PrologFlags=DeferBatch).
+ * Only the slurmd that took the order reports, and from 23.11 a reconfiguration replaces it.
+ *
+ * <p>The script was never sent, so --no-requeue does not matter. A repeated order would not do: the
+ * new slurmd remembers the job, and reports success whatever became of the prolog.
+ */
+final class DroppedPrologs {
+  /** A new slurmd may take an order just before it dates its start. */
+  private static final long STARTING_SECONDS = 2;
+
+  private DroppedPrologs() {}
+
+  /** Nodes have answered an order for a prolog. */
+  static void ordered(Change change, Effect order) {
+    Job job = change.job(order.jobId());
+    if (job != null && waits(change, job) && !LaunchLifecycle.isOwedSinceImport(job)) {
+      change.put(job.toBuilder().prologTime(change.now()));
+    }
+  }
+
+  static void check(Change change, NodeRegistration said) {
+    if (!DeferredLaunch.isOn(change.config())) {
+      return;
+    }
+    change.each(
+        "checking a node's report of job",
+        List.copyOf(change.holdingsOn(said.node())),
+        Holding::jobId,
+        holding -> {
+          Job job = change.job(holding.jobId());
+          if (!waits(change, job)) {
+            return;
+          }
+          if (job.prologTime() == null) {
+            if (showsImportUnsent(change, job, said)) {
+              change.put(job.toBuilder().prologTime(change.now()));
+            }
+          } else if (isDropped(change, job, said)) {
+            Requeueing.afterFailedProlog(change, job);
+          }
+        });
+  }
+
+  private static boolean waits(Change change, Job job) {
+    return change.follows(LaunchRule.PROLOGS_END_WITH_THEIR_SLURMD)
+        && job.launchState() == LaunchState.OWED
+        && JobLifecycle.isRunningOrGangSuspended(job)
+        && DeferredLaunch.waits(change.config(), job);
+  }
+
+  /**
+   * slurmctld may have saved the wait of a script that it has sent. Only a slurmd that has run
+   * since the job's start can rule that out.
+   */
+  private static boolean showsImportUnsent(Change change, Job job, NodeRegistration said) {
+    return LaunchLifecycle.isOwedSinceImport(job)
+        && change.facts().unsavedAt() == null
+        && said.node().equals(job.batchHost())
+        && said.slurmdStartTime() != null
+        && isAfter(job.launchAnswerTime(), SlurmdStarts.latest(change, said))
+        && said.runningSteps().stream()
+            .noneMatch(
+                step -> step.jobId().equals(job.id()) && step.stepId() == StepId.BATCH.value());
+  }
+
+  private static boolean isDropped(Change change, Job job, NodeRegistration said) {
+    return isAfter(
+            SlurmdStarts.earliest(change, said), job.prologTime().plusSeconds(STARTING_SECONDS))
+        && job.prologNodes().contains(said.node())
+        && !isOrderOwed(change, job, said.node());
+  }
+
+  private static boolean isOrderOwed(Change change, Job job, NodeName node) {
+    return change.effectsOf(job.id()).stream()
+        .anyMatch(one -> one.kind() == EffectKind.LAUNCH_PROLOG && one.nodes().contains(node));
+  }
+}

@@ -1,0 +1,124 @@
+package baton.controller.apply.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.EffectAnswered;
+import baton.controller.command.PrologCompleted;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.PrologFlag;
+import baton.controller.rules.job.DeferredLaunch;
+import baton.protocol.type.JobId;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** slurmd restarts while a script waits for the prologs of two nodes (PrologFlags=DeferBatch). */
+final class DroppedPrologsTest {
+  private static final NodeName N1 = NodeName.of("n1");
+  private static final NodeName N2 = NodeName.of("n2");
+  private static final int DEFERRED = PrologFlag.ALLOC.bit() | PrologFlag.DEFER_BATCH.bit();
+
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  private JobId started(int prologFlags) {
+    cluster.configure(config -> config.hasProlog(true).prologFlags(prologFlags));
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).requeue(false));
+    cluster.schedule();
+    return id;
+  }
+
+  private void takeOrder(JobId id, NodeName... nodes) {
+    Effect order =
+        cluster.state().effectsOf(id).stream()
+            .filter(effect -> effect.kind() == EffectKind.LAUNCH_PROLOG)
+            .findFirst()
+            .orElseThrow();
+    cluster.apply(
+        EffectAnswered.builder()
+            .time(cluster.now())
+            .effectId(order.id())
+            .nodes(List.of(nodes))
+            .build());
+  }
+
+  private void register(NodeName node, Instant slurmdStart) {
+    cluster.register(node, said -> said.slurmdStartTime(slurmdStart).madeAt(cluster.now()));
+  }
+
+  private void restart(NodeName node) {
+    cluster.pass(10);
+    register(node, cluster.now());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void theJobIsQueuedAgainBecauseNoReportWillCome(String node) {
+    JobId id = started(DEFERRED);
+    takeOrder(id, N1, N2);
+    restart(NodeName.of(node));
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertEquals(1, cluster.job(id).restartCount());
+  }
+
+  @Test
+  void aNodeThatHasReportedMayRestart() {
+    JobId id = started(DEFERRED);
+    takeOrder(id, N1, N2);
+    cluster.apply(PrologCompleted.builder().time(cluster.now()).jobId(id).node(N1).build());
+    restart(N1);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void soMayOneThatIsStillOwedTheOrder() {
+    JobId id = started(DEFERRED);
+    takeOrder(id, N1);
+    restart(N2);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  /** slurmd serves the orders in its socket before it dates its start. */
+  @Test
+  void aNewSlurmdMayTakeTheOrderBeforeItRegisters() {
+    JobId id = started(DEFERRED);
+    takeOrder(id, N1);
+    cluster.pass(8);
+    takeOrder(id, N2);
+    cluster.pass(1);
+    register(N2, cluster.now());
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void aClockThatIsSteppedBackDropsNoProlog() {
+    Instant ahead = cluster.now().plusSeconds(60);
+    cluster.register(N1, said -> said.slurmdStartTime(ahead).madeAt(ahead));
+    JobId id = started(DEFERRED);
+    takeOrder(id, N1, N2);
+    cluster.pass(100);
+    register(N1, ahead);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void aScriptThatIsSentIsLeftAlone() {
+    JobId id = started(PrologFlag.ALLOC.bit());
+    takeOrder(id, N1, N2);
+    cluster.sendLaunch(id);
+    restart(N2);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void noScriptWaitsForTheReportsThatNoHoldTurnsOff() {
+    JobId id = started(DEFERRED | PrologFlag.NO_HOLD.bit());
+    assertFalse(DeferredLaunch.waits(cluster.state().config(), cluster.job(id)));
+  }
+}
