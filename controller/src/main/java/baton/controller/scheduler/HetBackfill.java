@@ -452,8 +452,7 @@ final class HetBackfill {
         PendingReasons.isNew(component) || component.reason() == JobReason.PRIORITY;
     PendingReasons.Shown plain =
         mayBeBehind ? new PendingReasons.Shown(ofAll, null) : PendingReasons.RESOURCES;
-    PendingReasons.Shown missed =
-        reasons.missedAtSubmission(component, run.triedAtSubmission(component));
+    PendingReasons.Shown missed = leftFromEarlier(component);
     if (missed != null || ofAll == JobReason.PRIORITY) {
       return Objects.requireNonNullElse(missed, plain);
     }
@@ -465,6 +464,14 @@ final class HetBackfill {
     return alone.reason() == JobReason.RESOURCES
         ? PendingReasons.RESOURCES
         : new PendingReasons.Shown(alone.reason(), alone.text());
+  }
+
+  /** A reason that slurmctld's backfill finds on a queued component and keeps; null for none. */
+  private PendingReasons.Shown leftFromEarlier(Job component) {
+    PendingReasons.Shown left = run.leftByOtherPartition(component);
+    return left != null
+        ? left
+        : reasons.missedAtSubmission(component, run.triedAtSubmission(component));
   }
 
   private Partition lastPartition(Job component) {
@@ -543,8 +550,7 @@ final class HetBackfill {
       pendingReport.put(job, denied.reason(), denied.text());
       return;
     }
-    PendingReasons.Shown missed =
-        limit == null ? reasons.missedAtSubmission(job, run.triedAtSubmission(job)) : null;
+    PendingReasons.Shown missed = limit == null ? leftFromEarlier(job) : null;
     if (missed != null) {
       pendingReport.put(job, missed.reason(), missed.text());
     } else {

@@ -13,7 +13,6 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.limit.WallLimits;
-import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.ExtraFilter;
@@ -139,8 +138,7 @@ final class HetPlacement {
 
   /** True if the reservation that it has asked for has not begun, or has no nodes. */
   boolean awaitsReservation(Job component) {
-    JobRequest asked = MagneticReservations.left(component.request());
-    return !Reservations.areUsable(snapshot.reservations(), asked, now);
+    return !Reservations.areUsable(snapshot.reservations(), component.request(), now);
   }
 
   /** True if the component is in no queue, so that the job must have its turn with another. */
@@ -154,6 +152,20 @@ final class HetPlacement {
     return partitionsOf(job).isEmpty()
         ? Optional.of(partitionFilter.waiting(job))
         : Optional.empty();
+  }
+
+  /**
+   * The reason that one partition leaves on a component that another admits; null for none. Only
+   * slurmctld's main scheduler would replace it, and that gives components no turn.
+   */
+  PendingReasons.Shown leftByOtherPartition(Job job) {
+    if (!PendingJob.hasSeveralPartitions(job)
+        || JobQueue.byTier(snapshot, job).stream()
+            .anyMatch(partition -> partitionFilter.exclusion(job, partition) != null)) {
+      return null;
+    }
+    PendingJob told = partitionFilter.waiting(job);
+    return told.reason() == null ? null : new PendingReasons.Shown(told.reason(), told.text());
   }
 
   /** The limit that a component with a {@link #denial} meets first; null for none. */

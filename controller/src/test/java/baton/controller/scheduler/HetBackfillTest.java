@@ -513,6 +513,58 @@ class HetBackfillTest {
   }
 
   @Test
+  void aFutureMagneticReservationKeepsNoComponentOutOfTheQueue() {
+    reserve("n[1-2]", ReservationFlag.MAGNETIC.bit(), 25, 45);
+    started(wholeNodes("side", 2, 5));
+    List<JobId> ids = submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10));
+    JobId longer = cluster.accepted(wholeNodes("main", 1, 20));
+    cluster.schedule();
+    each(ids).forEach(job -> assertEquals(JobReason.RESOURCES, job.reason()));
+    each(ids).forEach(job -> assertEquals(cluster.now().plusSeconds(300), job.expectedStart()));
+    assertEquals(JobState.PENDING, cluster.job(longer).state());
+  }
+
+  @Test
+  void aFutureMagneticReservationDelaysNoComponent() {
+    reserve("n[1-2]", ReservationFlag.MAGNETIC.bit(), 25, 45);
+    List<JobId> ids = submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10));
+    cluster.schedule();
+    each(ids).forEach(job -> assertEquals(JobState.RUNNING, job.state()));
+    each(ids).forEach(job -> assertNull(job.request().reservation()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, 1, 60, MAX_MEMORY_PER_LIMIT",
+    "0, 1, 60, MAX_MEMORY_PER_LIMIT",
+    "2, 0, 5, RESOURCES",
+    "0, 0, 5, PARTITION_TIME_LIMIT"
+  })
+  void aComponentShowsWhyAnotherOfItsPartitionsDeniesIt(
+      int tier, long maxMemoryMiB, long maxMinutes, JobReason reason) {
+    JobId running = started(wholeNodes("side", 1, 10));
+    List<PartitionName> names = List.of(PartitionName.of("main"), PartitionName.of("side"));
+    List<JobId> ids =
+        submitted(
+            wholeNodes("side", 1, 10).partitions(names).memoryMiB(2), wholeNodes("side", 1, 10));
+    List<Partition> both = cluster.state().config().partitions();
+    Partition denying =
+        both.get(0).toBuilder()
+            .priorityTier(tier)
+            .maxMemoryMiB(maxMemoryMiB)
+            .maxTimeMinutes(maxMinutes)
+            .build();
+    Partition admitting = both.get(1).toBuilder().priorityTier(1).build();
+    cluster.configure(config -> config.partitions(List.of(denying, admitting)));
+    cluster.schedule();
+    assertEquals(List.of(reason, JobReason.RESOURCES), each(ids).map(Job::reason).toList());
+
+    cluster.end(running, 0);
+    cluster.schedule();
+    each(ids).forEach(job -> assertEquals(JobState.RUNNING, job.state()));
+  }
+
+  @Test
   void itPreemptsNobodyBeforeTheReservationOfAComponent() {
     List<Partition> both = cluster.state().config().partitions();
     Partition low =
