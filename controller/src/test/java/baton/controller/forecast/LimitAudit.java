@@ -119,12 +119,24 @@ final class LimitAudit {
   /** A running job has booked all its time that is not in the usage yet. */
   private void checkTresBudgets(TresKind kind) {
     for (Budget budget : budgets(kind).toList()) {
-      long booked =
-          Stream.concat(others.stream().filter(budget.whose()), Stream.of(job))
-              .mapToLong(
-                  one -> amount(one, kind) * (uncountedSeconds(state, one, now) + secondsLeft(one)))
-              .sum();
-      checkBudget("GrpTRESMins " + kind.type(), budget, booked / 60);
+      List<Job> jobs =
+          Stream.concat(others.stream().filter(budget.whose()), Stream.of(job)).toList();
+      ToLongFunction<Job> seconds = one -> uncountedSeconds(state, one, now) + secondsLeft(one);
+      String name = "GrpTRESMins " + kind.type();
+      boolean leavesDevices =
+          job.allocation().get(0).oversubscribed() && amount(job, kind) > held(job, kind);
+      if (leavesDevices) {
+        Budget unused = new Budget(budget.name(), budget.limit(), 0, budget.whose());
+        checkBudget(name, unused, amount(job, kind) * seconds.applyAsLong(job) / 60);
+      }
+      if (!leavesDevices || held(job, kind) > 0) {
+        ToLongFunction<Job> counted = one -> leavesDevices ? held(one, kind) : amount(one, kind);
+        long booked =
+            jobs.stream()
+                .mapToLong(one -> counted.applyAsLong(one) * seconds.applyAsLong(one))
+                .sum();
+        checkBudget(name, budget, booked / 60);
+      }
     }
   }
 

@@ -260,9 +260,10 @@ final class TresLimits {
         Kind.GROUP_MINUTES,
         limits,
         (id, limit) -> {
-          long used = limited.isFree() ? 0 : past.applyAsLong(id);
+          // devices that it leaves to others use up no minutes
+          long used = limited.isFree() || kept.of(id) == 0 ? 0 : past.applyAsLong(id);
           long booked = limited.isFree() ? 0 : running.bookedMinutes(id);
-          boolean unsafe = books.isSafe() && used + booked + time.of(id) > limit;
+          boolean unsafe = books.isSafe() && sum(time, id, used + booked) > limit;
           return asked.of(id) > 0 && (used >= limit || unsafe);
         },
         reasons);

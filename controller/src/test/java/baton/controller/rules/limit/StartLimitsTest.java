@@ -37,6 +37,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.EnforceFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.QosFlag;
@@ -47,6 +48,7 @@ import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.ShownSharing;
+import baton.controller.rules.tres.JobTres;
 import baton.controller.scheduler.ImmediateStart;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -55,6 +57,7 @@ import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -801,6 +804,73 @@ class StartLimitsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"19, ASSOC_GRP_GRES_MIN", "20, NONE"})
+  void onlyTheirOwnGpusBookMinutesForJobsThatShareALinearNode(int limit, JobReason reason) {
+    shareLinearNodes(false);
+    limited.configure(
+        config ->
+            config.accountingStorageEnforce(
+                config.accountingStorageEnforce() | EnforceFlag.SAFE.bit()));
+    limited.qos(one -> one.usageFactor(1));
+    limited.alice(one -> one.groupTresMinutes(TresAmounts.of("1003=" + limit)));
+    List<JobId> ids =
+        Stream.of(1, 1, 0)
+            .map(gpus -> cluster.accepted(withGpus(gpus).timeLimitMinutes(10)))
+            .toList();
+    cluster.schedule();
+    for (JobId id : ids) {
+      assertEquals(reason, cluster.job(id).reason());
+      assertEquals(reason == JobReason.NONE, cluster.job(id).state() == JobState.RUNNING);
+    }
+  }
+
+  @Test
+  void spentGpuMinutesHoldNoJobWithoutGpusThatSharesALinearNode() {
+    shareLinearNodes(false);
+    limited.configure(config -> config.priorityType("priority/multifactor"));
+    limited.qos(one -> one.usageFactor(1));
+    passed(0);
+    JobId first = cluster.accepted(withGpus(1).timeLimitMinutes(20));
+    cluster.schedule();
+    cluster.sendLaunch(first);
+    passed(600);
+    cluster.end(first, 0);
+    limited.alice(one -> one.groupTresMinutes(TresAmounts.of("1003=5")));
+    JobId with = cluster.accepted(withGpus(1).timeLimitMinutes(1));
+    JobId without = cluster.accepted(withGpus(0).timeLimitMinutes(1));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_GRP_GRES_MIN, cluster.job(with).reason());
+    assertEquals(JobState.RUNNING, cluster.job(without).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, -1, -1, ASSOC_MAX_GRES_PER_JOB",
+    "-1, 1, -1, ASSOC_GRP_GRES",
+    "-1, -1, 1, QOS_MAX_GRES_PER_USER",
+    "2, 2, 2, NONE"
+  })
+  void limitsCountTheGpuThatASecondNodeAdds(int perJob, int group, int perUser, JobReason reason) {
+    limited.configure(config -> config.release("22.05"));
+    addGpus("n1", 0);
+    addGpus("n2", 0);
+    limited.alice(one -> one.maxTresPerJob(gpus(perJob)).groupTres(gpus(group)));
+    limited.qos(one -> one.maxTresPerUser(gpus(perUser)));
+    JobId id =
+        cluster.accepted(
+            Fixture.batch().taskCount(4).minCpus(4).tresPerJob("gres:gpu:1").tasksPerGpu(2));
+    cluster.schedule();
+    assertEquals(reason, cluster.job(id).reason());
+    if (reason == JobReason.NONE) {
+      assertEquals(2, JobTres.held(cluster.state(), cluster.job(id)).of(1003));
+    }
+  }
+
+  private static TresAmounts gpus(int limit) {
+    return TresAmounts.of(limit < 0 ? "" : "1003=" + limit);
+  }
+
   private static JobRequest.Builder withGpus(int count) {
     return Fixture.batch()
         .requiredNodes("n1")
@@ -815,9 +885,13 @@ class StartLimitsTest {
   }
 
   private void addGpus(long flags) {
+    addGpus("n1", flags);
+  }
+
+  private void addGpus(String name, long flags) {
     Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
     limited.configure(config -> config.parameters(List.of(Fixture.SLURMDBD, types)));
-    redefine("n1", node -> node.gres("gpu:a100:2"));
+    redefine(name, node -> node.gres("gpu:a100:2"));
     GresLine gpus =
         GresLine.builder()
             .name("gpu")
@@ -825,7 +899,7 @@ class StartLimitsTest {
             .count(2)
             .flags(GresFlag.HAS_FILE.bit() | GresFlag.HAS_TYPE.bit() | flags)
             .build();
-    cluster.register(NodeName.of("n1"), told -> told.gres(List.of(gpus)));
+    cluster.register(NodeName.of(name), told -> told.gres(List.of(gpus)));
   }
 
   private void redefine(String name, UnaryOperator<NodeDefinition.Builder> changes) {
