@@ -3,7 +3,9 @@ package baton.controller.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.UpdateReservation;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
@@ -11,6 +13,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.tres.TresOption;
+import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -178,6 +181,23 @@ final class CountedNodesTest {
     }
     cluster.schedule();
     assertEquals(jobs, cluster.state().holdingsOn(NodeName.of("n1")).size());
+    submit(wish().start(cluster.now().plusSeconds(25 * 60)).nodeCount(1), true);
+    assertEquals(expected, nodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, n1", "0, n2"})
+  void linearFindsRoomBesideASuspendedJobThatLeavesMemory(long memoryMiB, String expected) {
+    useLinear("24.11");
+    cluster.configure(
+        config ->
+            config.defaultMemoryMiB(1).selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+    JobId id =
+        cluster.accepted(
+            Fixture.batch().requiredNodes("n1").memoryMiB(memoryMiB).timeLimitMinutes(10L));
+    cluster.schedule();
+    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    assertEquals(JobState.SUSPENDED, cluster.job(id).state());
     submit(wish().start(cluster.now().plusSeconds(25 * 60)).nodeCount(1), true);
     assertEquals(expected, nodes());
   }

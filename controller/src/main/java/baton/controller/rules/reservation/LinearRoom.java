@@ -19,7 +19,7 @@ import java.util.List;
 /**
  * The nodes among which select/linear places a reservation's trial job. It lets jobs end one by one
  * until enough nodes have room, whenever the reservation starts. Unlike a real job, the trial has
- * room beside one job that shares its node.
+ * room beside one job that shares its node, and beside suspended jobs that leave it memory.
  *
  * <p>Source of the behaviour: 23.11-26.05 src/plugins/select/linear.
  */
@@ -48,23 +48,22 @@ final class LinearRoom {
     List<Holding> jobs =
         state.holdingsOn(name).stream()
             .filter(holding -> JobLifecycle.isActive(job(holding)))
-            .sorted(Comparator.comparing(this::end, ORDER))
+            .sorted(Comparator.comparing(this::end, ORDER.reversed()))
             .toList();
-    if (jobs.isEmpty()) {
-      return NOW;
+    NodeDefinition node = state.nodes().require(name).definition();
+    Resources free = NodeResources.offeredBy(node);
+    int running = 0;
+    // From the latest end backwards: the first job that cannot stay decides.
+    for (Holding holding : jobs) {
+      free = free.minus(holding.held().withoutCores());
+      boolean isInTheWay =
+          !holding.suspended()
+              && (++running > 1 || !job(holding).allocation().get(0).oversubscribed());
+      if (isInTheWay || LinearFit.share(state.config(), trial, node, free) == null) {
+        return end(holding);
+      }
     }
-    Holding last = jobs.get(jobs.size() - 1);
-    if (!leavesRoom(last)) {
-      return end(last);
-    }
-    return jobs.size() == 1 ? NOW : end(jobs.get(jobs.size() - 2));
-  }
-
-  private boolean leavesRoom(Holding holding) {
-    NodeDefinition node = state.nodes().require(holding.node()).definition();
-    Resources free = NodeResources.offeredBy(node).minus(holding.held().withoutCores());
-    return job(holding).allocation().get(0).oversubscribed()
-        && LinearFit.share(state.config(), trial, node, free) != null;
+    return NOW;
   }
 
   private End end(Holding holding) {
