@@ -10,6 +10,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.CreateStep;
+import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.LaunchLost;
@@ -33,6 +34,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.BackedUpRuns;
@@ -624,6 +626,34 @@ class HetJobTest {
     JobId second = JobId.of(leader.value() + 1);
     cluster.schedule();
     prologEnds(second, true);
+    assertEquals(JobState.PENDING, cluster.job(leader).state());
+    assertEquals(JobState.PENDING, cluster.job(second).state());
+  }
+
+  /** The leader's node takes its order while the script still waits for another component. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDroppedPrologOfAnEarlyLeaderQueuesAllAgain(boolean othersAreReady) {
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/bin/true").build();
+    int deferred = PrologFlag.ALLOC.bit() | PrologFlag.DEFER_BATCH.bit();
+    cluster.configure(config -> config.parameters(List.of(prolog)).prologFlags(deferred));
+    JobId leader = submitted(1, 1);
+    JobId second = JobId.of(leader.value() + 1);
+    cluster.schedule();
+    prologEnds(leader);
+    Effect order = cluster.state().effectsOf(leader).get(0);
+    assertEquals(EffectKind.LAUNCH_PROLOG, order.kind());
+    cluster.apply(
+        EffectAnswered.builder()
+            .time(cluster.now())
+            .effectId(order.id())
+            .nodes(order.nodes())
+            .build());
+    if (othersAreReady) {
+      prologEnds(second);
+    }
+    cluster.pass(10);
+    cluster.register(order.nodes().get(0), said -> said.slurmdStartTime(cluster.now()));
     assertEquals(JobState.PENDING, cluster.job(leader).state());
     assertEquals(JobState.PENDING, cluster.job(second).state());
   }

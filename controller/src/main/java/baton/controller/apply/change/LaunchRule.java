@@ -13,7 +13,7 @@ public enum LaunchRule implements FormatRule {
   /** A --no-requeue job is held if its launch is unanswered and its node has restarted since. */
   INTERRUPTED_LAUNCHES_MAY_HAVE_RUN(Format.V5),
 
-  /** A slurmd's start is dated once, so that a later step of a clock does not make it new. */
+  /** A slurmd's start never moves forward, so that a step of a clock does not make it new. */
   SLURMD_STARTS_ARE_DATED_ONCE(Format.V5),
 
   /** No job waits for good for a message about its prolog from a slurmd that has ended. */

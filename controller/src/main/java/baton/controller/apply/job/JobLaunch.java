@@ -222,7 +222,8 @@ public final class JobLaunch {
     return change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT) ? null : job.launchAnswerTime();
   }
 
-  static boolean isHeldBack(Job leader) {
+  /** True for a script that is not owed yet. */
+  public static boolean isHeldBack(Job leader) {
     return leader.request().batch()
         && leader.launchState() == LaunchState.NONE
         && leader.batchHost() != null;

@@ -4,6 +4,7 @@ import static baton.controller.apply.node.ReportedWork.isAfter;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.LaunchRule;
+import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -13,6 +14,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DeferredLaunch;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.protocol.type.StepId;
@@ -34,7 +36,11 @@ final class DroppedPrologs {
   /** Nodes have answered an order for a prolog. */
   static void ordered(Change change, Effect order) {
     Job job = change.job(order.jobId());
-    if (job != null && waits(change, job) && !LaunchLifecycle.isOwedSinceImport(job)) {
+    if (job == null || !waits(change, job)) {
+      return;
+    }
+    // an imported script must first be shown to be unsent
+    if (job.prologTime() != null || !LaunchLifecycle.isOwedSinceImport(job)) {
       change.put(job.toBuilder().prologTime(change.now()));
     }
   }
@@ -49,7 +55,8 @@ final class DroppedPrologs {
         Holding::jobId,
         holding -> {
           Job job = change.job(holding.jobId());
-          if (!waits(change, job)) {
+          // a suspended job has no priority, so a requeue would leave it held
+          if (!waits(change, job) || !JobLifecycle.isRunningOrGangSuspended(job)) {
             return;
           }
           if (job.prologTime() == null) {
@@ -64,9 +71,14 @@ final class DroppedPrologs {
 
   private static boolean waits(Change change, Job job) {
     return change.follows(LaunchRule.PROLOGS_END_WITH_THEIR_SLURMD)
-        && job.launchState() == LaunchState.OWED
-        && JobLifecycle.isRunningOrGangSuspended(job)
+        && (job.launchState() == LaunchState.OWED || awaitsComponents(job))
+        && JobLifecycle.isActive(job)
         && DeferredLaunch.waits(change.config(), job);
+  }
+
+  /** A leader's prologs may begin before its script is owed. An import's script may be sent. */
+  private static boolean awaitsComponents(Job job) {
+    return HetGroups.isLeader(job) && JobLaunch.isHeldBack(job) && job.launchAnswerTime() == null;
   }
 
   /**

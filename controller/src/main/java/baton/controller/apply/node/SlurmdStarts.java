@@ -25,7 +25,7 @@ final class SlurmdStarts {
     return change.follows(LaunchRule.SLURMD_STARTS_ARE_DATED_ONCE) ? likely(change, said) : null;
   }
 
-  /** The best estimate: by the two clocks as they were at its first registration. */
+  /** The best estimate: the earliest of all its registrations, because any of them may be late. */
   static Instant likely(Change change, NodeRegistration said) {
     if (said.slurmdStartTime() == null) {
       return null;
@@ -36,7 +36,8 @@ final class SlurmdStarts {
     Node node = change.node(said.node());
     if (node.slurmdSince() != null
         && node.registration().stream().anyMatch(last -> BootTimes.isSameSlurmd(said, last))) {
-      return node.slurmdSince();
+      Instant latest = latest(change, said);
+      return latest.isBefore(node.slurmdSince()) ? latest : node.slurmdSince();
     }
     // the clock has gone back already, by an unknown amount
     boolean isStepped = isAfter(said.slurmdStartTime(), said.madeAt());

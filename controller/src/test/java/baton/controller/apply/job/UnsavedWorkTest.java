@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Configure;
+import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
 import baton.controller.command.LaunchLost;
@@ -398,6 +399,36 @@ final class UnsavedWorkTest {
     cluster.pass(10);
     cluster.register(N1, said -> said.slurmdStartTime(cluster.now()));
     assertEquals(JobState.PENDING, cluster.job(ID).state());
+  }
+
+  /** The second node's slurmd was away at the takeover, and takes the repeated order later. */
+  @Test
+  void butNotIfTheNewSlurmdTookTheOrder() {
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/bin/true").build();
+    cluster.configure(config -> config.prologFlags(0x21).parameters(List.of(prolog)));
+    NodeName second = NodeName.of("n2");
+    NodeAllocation share = heldBack().build().allocation().get(0).nodes().get(0);
+    List<NodeAllocation> shares = List.of(share, share.toBuilder().node(second).build());
+    take(
+        heldBack()
+            .allocation(List.of(Allocation.builder().nodes(shares).build()))
+            .prologNodes(List.of(N1, second)),
+        false);
+    cluster.register(N1, said -> said.slurmdStartTime(cluster.now().minusSeconds(900)));
+    cluster.pass(10);
+    Effect order =
+        cluster.state().effectsOf(ID).stream()
+            .filter(effect -> effect.kind() == EffectKind.LAUNCH_PROLOG)
+            .findFirst()
+            .orElseThrow();
+    cluster.apply(
+        EffectAnswered.builder()
+            .time(cluster.now())
+            .effectId(order.id())
+            .nodes(order.nodes())
+            .build());
+    cluster.register(second, said -> said.slurmdStartTime(cluster.now()));
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
   }
 
   /** With an old reason, its script may have run and died with an earlier slurmd. */

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.EffectAnswered;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.command.PrologCompleted;
+import baton.controller.command.SuspendJob;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.JobState;
@@ -52,6 +54,17 @@ final class DroppedPrologsTest {
     cluster.register(node, said -> said.slurmdStartTime(slurmdStart).madeAt(cluster.now()));
   }
 
+  private void suspend(JobId id, boolean suspend) {
+    cluster.apply(
+        SuspendJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .resume(!suspend)
+            .build());
+    assertEquals(suspend ? JobState.SUSPENDED : JobState.RUNNING, cluster.job(id).state());
+  }
+
   private void restart(NodeName node) {
     cluster.pass(10);
     register(node, cluster.now());
@@ -94,6 +107,36 @@ final class DroppedPrologsTest {
     cluster.pass(1);
     register(N2, cluster.now());
     assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void anOrderThatIsTakenDuringASuspensionCountsToo() {
+    JobId id = started(DEFERRED);
+    takeOrder(id, N1);
+    suspend(id, true);
+    cluster.pass(10);
+    Instant restarted = cluster.now();
+    takeOrder(id, N2);
+    suspend(id, false);
+    register(N2, restarted);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void aSuspendedJobIsQueuedAgainOnlyAfterItsResumption() {
+    JobId id = started(DEFERRED);
+    takeOrder(id, N1, N2);
+    suspend(id, true);
+    restart(N2);
+    Instant restarted = cluster.now();
+    suspend(id, false);
+    register(N2, restarted);
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    for (NodeName node : List.of(N1, N2)) {
+      cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
+    }
+    cluster.pass(200);
+    assertEquals(1, cluster.schedule().starts().size());
   }
 
   @Test

@@ -204,6 +204,23 @@ final class MissingScriptTest {
     assertEquals(JobState.PENDING, state(id), "this one is new");
   }
 
+  /** The new slurmd took the launch while its first registration was still on its way. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 60})
+  void aLateFirstRegistrationMakesNoSlurmdNew(int ahead) {
+    cluster.configure(config -> config.hasProlog(true));
+    Instant started = cluster.now().plusSeconds(ahead);
+    cluster.pass(1);
+    JobId id = launched(Fixture.batch().requeue(false));
+    cluster.pass(4);
+    cluster.register(N1, told -> told.slurmdStartTime(started).madeAt(started));
+    cluster.pass(30);
+    cluster.register(
+        N1, told -> told.slurmdStartTime(started).madeAt(cluster.now().plusSeconds(ahead)));
+    assertEquals(JobState.RUNNING, state(id));
+    assertFalse(cluster.state().nodes().require(N1).registrationOwed());
+  }
+
   /** As after a takeover, where the step may precede the first registration. */
   @Test
   void aStartInTheFutureOfItsOwnClockProvesNothing() {
