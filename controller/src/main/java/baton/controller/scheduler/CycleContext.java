@@ -32,7 +32,7 @@ final class CycleContext {
   final ArrayRun arrays;
   final PlannedStarts starts;
   final PlannedPreemptions preemptions;
-  final PendingReport pendingReport = new PendingReport();
+  final PendingReport pendingReport;
   final BlockedPartitions blocked;
   final PendingReasons reasons;
   final HetBackfill hetTurns;
@@ -72,6 +72,7 @@ final class CycleContext {
     this.config = snapshot.config();
     this.now = now;
     this.pool = pool;
+    this.pendingReport = new PendingReport(snapshot, now);
     IdleClusterFit idle = new IdleClusterFit(pool);
     this.schedule =
         new BackfillSchedule(

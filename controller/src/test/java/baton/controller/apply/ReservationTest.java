@@ -221,6 +221,28 @@ class ReservationTest {
   }
 
   @Test
+  void aJobThatKeepsItsReasonIsEligibleOnceItsReservationBegins() {
+    fixture.show(
+        state ->
+            state.toBuilder().config(state.config().toBuilder().release("24.11").build()).build());
+    made(wish("hers", "n[1-2]").start(fixture.now().plusSeconds(HOUR)));
+    JobId waits =
+        fixture.accepted(
+            batch().userName("alice").reservation("hers").timeLimitMinutes(10).requiredNodes("n2"));
+    assertEquals(Reply.ACCEPTED, update(ReservationChanges.builder().nodes("n1")));
+    assertNull(scheduled(waits).eligibleTime());
+
+    fixture.pass(HOUR);
+
+    Job eligible = scheduled(waits);
+    assertEquals(JobReason.RESERVATION, eligible.reason());
+    assertEquals(fixture.now(), eligible.eligibleTime());
+    assertEquals(fixture.now(), eligible.accrueTime());
+    fixture.pass(1);
+    assertEquals(eligible, scheduled(waits), "it is reported once");
+  }
+
+  @Test
   void theEndOfADependencyMakesNoJobEligibleBeforeItsReservation() {
     made(wish("hers", "n1").start(fixture.now().plusSeconds(HOUR)));
     JobId waits =

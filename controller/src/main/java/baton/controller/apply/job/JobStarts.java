@@ -31,6 +31,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.fit.BatchFeatures;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.EligibleTime;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -48,7 +49,6 @@ import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,14 +57,6 @@ import java.util.Set;
 
 /** Applies a plan: what the state has outrun is left out, and the scheduler will look again. */
 public final class JobStarts {
-  private static final Set<JobReason> NOT_ELIGIBLE =
-      EnumSet.of(
-          JobReason.HELD_BY_ADMIN,
-          JobReason.HELD_BY_USER,
-          JobReason.BEGIN_TIME,
-          JobReason.DEPENDENCY,
-          JobReason.DEPENDENCY_NEVER_SATISFIED);
-
   private JobStarts() {}
 
   public static Reply applyPlan(Change change, ApplyPlan command) {
@@ -306,7 +298,7 @@ public final class JobStarts {
 
   private static void waitOn(Change change, Job job, JobWait wait) {
     boolean eligible =
-        !NOT_ELIGIBLE.contains(wait.reason()) && Priorities.mayAge(change, job.request());
+        !EligibleTime.isDeferredBy(wait.reason()) && Priorities.mayAge(change, job.request());
     Job.Builder next =
         job.toBuilder()
             .reason(wait.reason())
@@ -332,7 +324,7 @@ public final class JobStarts {
     if (eligible && job.accrueTime() == null && !AccrueTurns.isQueued(change, next.build())) {
       next.accrueTime(change.now());
     }
-    if ((wait.reason() == JobReason.INVALID_QOS || wait.reason() == JobReason.INVALID_ACCOUNT)
+    if (EligibleTime.isRevokedBy(wait.reason())
         && change.follows(AccountingRule.INVALID_JOBS_ARE_NOT_ELIGIBLE)) {
       next.eligibleTime(null).accrueTime(null);
     }

@@ -2,10 +2,12 @@ package baton.controller.scheduler.queue;
 
 import baton.controller.command.JobWait;
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.job.EligibleTime;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -22,7 +24,14 @@ public final class PendingReport {
   /** An expected start that moved by less is not worth telling. */
   private static final Duration SAME_START = Duration.ofSeconds(60);
 
+  private final ClusterState snapshot;
+  private final Instant now;
   private final Map<JobId, JobWait> told = new LinkedHashMap<>();
+
+  public PendingReport(ClusterState snapshot, Instant now) {
+    this.snapshot = snapshot;
+    this.now = now;
+  }
 
   /** The first of them, which are then forgotten. */
   public List<JobWait> take(int most) {
@@ -73,7 +82,8 @@ public final class PendingReport {
             && Objects.equals(job.expectedNodes(), nodes)
             && (tried == null || tried.equals(job.partition()))
             && isNear(job.expectedStart(), start);
-    if (same) {
+    // only a report makes a job eligible, and its reason may outlast its reservation's start
+    if (same && !EligibleTime.isDue(snapshot, job, now)) {
       told.remove(job.id());
       return;
     }
