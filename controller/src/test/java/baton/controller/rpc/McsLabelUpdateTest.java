@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
@@ -73,10 +74,27 @@ final class McsLabelUpdateTest {
             .require(controller.state().arrays().task(JobId.of(1), 2).orElseThrow());
     controller.put(
         task.toBuilder().request(task.request().toBuilder().account("biology").build()).build());
-    assertEquals(refused(SlurmError.ESLURM_INVALID_MCS_LABEL), label("1", "physics", OWNER));
+    assertEquals(
+        refused("1_[0-3]", SlurmError.ESLURM_INVALID_MCS_LABEL), label("1", "physics", OWNER));
     label("1_2", "biology", OWNER);
     assertEquals("biology", labelOf(task.id().value()));
     assertNull(labelOf(1));
+  }
+
+  @Test
+  void aTaskOfAPlainJobIsRefusedAsATask() {
+    controller.apply(submission(job("physics")));
+    assertEquals(refused("1_[1]", SlurmError.ESLURM_INVALID_JOB_ID), label("1_1", "one", OWNER));
+  }
+
+  @Test
+  void anArrayIsRefusedByTaskAndStaysWhole() {
+    controller.apply(submission(job("physics").arrayIndexes("0-3")));
+    assertEquals(
+        refused("1_[0-3]", SlurmError.ESLURM_USER_ID_MISSING), label("1", "physics", STRANGER));
+    assertEquals(
+        refused("1_[1-2]", SlurmError.ESLURM_INVALID_MCS_LABEL), label("1_1-2", "one", OWNER));
+    assertEquals(1, controller.state().jobs().size());
   }
 
   private static JobRequest.Builder job(String account) {
@@ -106,6 +124,10 @@ final class McsLabelUpdateTest {
 
   private String labelOf(long job) {
     return controller.state().jobs().require(JobId.of(job)).request().mcsLabel();
+  }
+
+  private static Answer refused(String tasks, SlurmError error) {
+    return Replies.done(new Reply.ByTask(List.of(new Reply.TaskOutcome(tasks, error, null))));
   }
 
   private static Answer refused(SlurmError error) {

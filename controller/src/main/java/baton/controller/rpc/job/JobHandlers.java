@@ -205,6 +205,7 @@ public final class JobHandlers {
     if (asked.mcsLabel() != null
         && Behaviour.MCS_LABELS_CAN_CHANGE.in(EmulatedRelease.of(state.config()))) {
       return updateWithLabel(
+          state,
           Access.of(state, user),
           target.get().records(state),
           command,
@@ -222,24 +223,27 @@ public final class JobHandlers {
 
   /** The label is checked before the log, because mcs/group needs the name service. */
   private CompletionStage<Answer> updateWithLabel(
+      ClusterState state,
       Access caller,
       List<Job> records,
       UpdateJob command,
       String wanted,
       Function<UpdateJob, CompletionStage<Answer>> submit) {
     if (records.isEmpty()) {
-      return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
+      return McsLabels.refuse(state, command, SlurmError.ESLURM_INVALID_JOB_ID);
     }
     // Permission comes first: whether a label is valid reveals the job's account, user or group.
     List<Job> permitted =
         records.stream().filter(job -> caller.may(Permission.MANAGE_JOB, job)).toList();
     if (permitted.isEmpty()) {
-      return Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
+      return McsLabels.refuse(state, command, SlurmError.ESLURM_USER_ID_MISSING);
     }
     List<JobRequest> pending =
         permitted.stream().filter(JobLifecycle::isPending).map(Job::request).toList();
     if (pending.isEmpty()) {
-      return Replies.refusedNow(
+      return McsLabels.refuse(
+          state,
+          command,
           permitted.stream().allMatch(JobLifecycle::isFinished)
               ? SlurmError.ESLURM_JOB_FINISHED
               : SlurmError.ESLURM_JOB_NOT_PENDING);
@@ -252,7 +256,7 @@ public final class JobHandlers {
               String label = labels.updated(first, wanted);
               if (label == null
                   || !pending.stream().allMatch(job -> label.equals(labels.updated(job, wanted)))) {
-                return Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL);
+                return McsLabels.refuse(state, command, SlurmError.ESLURM_INVALID_MCS_LABEL);
               }
               JobChanges changes = command.changes().toBuilder().mcsLabel(label).build();
               return submit.apply(command.toBuilder().changes(changes).build());

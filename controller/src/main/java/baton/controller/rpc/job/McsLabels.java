@@ -2,7 +2,9 @@ package baton.controller.rpc.job;
 
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateJob;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -29,6 +32,14 @@ import java.util.concurrent.CompletionStage;
  */
 final class McsLabels {
   private static final int FOR_LABEL = 3;
+
+  /** The refusals of an update that precede the check of its label. */
+  private static final Set<SlurmError> BEFORE_THE_LABEL =
+      Set.of(
+          SlurmError.ESLURM_INVALID_JOB_ID,
+          SlurmError.ESLURM_USER_ID_MISSING,
+          SlurmError.ESLURM_JOB_FINISHED,
+          SlurmError.ESLURM_JOB_NOT_PENDING);
 
   private final ClusterConfig config;
   private final Accounting accounting;
@@ -117,6 +128,28 @@ final class McsLabels {
                     ? first
                     : Reply.rejected(SlurmError.ESLURM_INVALID_MCS_LABEL))
         .thenApply(reply -> Replies.submitted(reply, job, state));
+  }
+
+  /**
+   * Refuses an update of a label. slurmctld answers for each task of an array, so a trial with only
+   * the label groups the tasks. Nothing is logged, because the label has not passed its check.
+   */
+  static CompletionStage<Answer> refuse(ClusterState state, UpdateJob update, SlurmError error) {
+    UpdateJob trial = update.toBuilder().changes(JobChanges.builder().mcsLabel("").build()).build();
+    return CompletableFuture.supplyAsync(() -> StateMachine.apply(state, trial).reply())
+        .<Reply>thenApply(
+            reply ->
+                reply instanceof Reply.ByTask tasks
+                    ? new Reply.ByTask(
+                        tasks.outcomes().stream().map(one -> refused(one, error)).toList())
+                    : Reply.rejected(error))
+        .thenApply(Replies::done);
+  }
+
+  private static Reply.TaskOutcome refused(Reply.TaskOutcome group, SlurmError error) {
+    return group.error() != null && BEFORE_THE_LABEL.contains(group.error())
+        ? group
+        : new Reply.TaskOutcome(group.tasks(), error, null);
   }
 
   /**
