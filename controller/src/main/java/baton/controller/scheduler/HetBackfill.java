@@ -368,7 +368,9 @@ final class HetBackfill {
   private Map<JobId, BackfillSchedule.PlannedStart> reserveOneByOne(
       List<Job> components, Function<Job, BackfillSchedule> views, Instant last) {
     Map<JobId, BackfillSchedule.PlannedStart> kept = new HashMap<>();
-    List<Job> ranked = run.ranked(components);
+    // One that awaits its reservation is in no queue, so it cannot end the turns of the others.
+    List<Job> ranked =
+        run.ranked(components.stream().filter(job -> !run.awaitsReservation(job)).toList());
     if (ownPlace(ranked.get(0), views.apply(ranked.get(0)), now, last) == null) {
       return kept;
     }

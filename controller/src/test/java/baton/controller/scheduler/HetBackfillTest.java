@@ -25,6 +25,7 @@ import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
+import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ReservationFlag;
@@ -501,6 +502,31 @@ class HetBackfillTest {
     cluster.pass(25 * 60);
     cluster.schedule();
     each(ids).forEach(job -> assertEquals(JobState.RUNNING, job.state()));
+  }
+
+  @Test
+  void aComponentKeepsItsNodesForAReservationBeyondTheWindow() {
+    reserve("n5", 0, 3 * 24 * 60, 45);
+    List<JobId> ids =
+        submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10).reservation("r"));
+    JobId longer = cluster.accepted(wholeNodes("main", 1, 5 * 24 * 60));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(longer).state());
+
+    cluster.pass(3 * 24 * 3600);
+    cluster.schedule();
+    each(ids).forEach(job -> assertEquals(JobState.RUNNING, job.state()));
+  }
+
+  @Test
+  void itKeepsNoNodesWhileTheReservationOfAComponentHasNone() {
+    reserve("n5", 0, 0, 600);
+    submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10).reservation("r"));
+    Reservation whole = cluster.state().reservations().values().iterator().next();
+    cluster.show(state -> state.with(whole.toBuilder().nodes(List.of()).build()));
+    JobId later = cluster.accepted(wholeNodes("main", 1, 120));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(later).state());
   }
 
   @Test
