@@ -39,6 +39,6 @@ final class MissedDeadline {
         && job.request().reservation() != null
         && job.dependencySatisfied()
         && (begin == null || !begin.isAfter(now))
-        && Reservations.haveBegun(state.reservations(), job.request(), now);
+        && Reservations.areUsable(state.reservations(), job.request(), now);
   }
 }

@@ -81,7 +81,7 @@ public final class PriorityAnswers {
     // an eligible time from before its reservation was set or moved stays valid
     return !pending
         || (job.eligibleTime() != null && !job.eligibleTime().isAfter(requester.now()))
-        || Reservations.haveBegun(state.reservations(), job.request(), requester.now());
+        || Reservations.areUsable(state.reservations(), job.request(), requester.now());
   }
 
   /** One record for each partition and QOS of the job, by PriorityTier and the QOS's priority. */

@@ -243,6 +243,47 @@ class ReservationTest {
   }
 
   @Test
+  void noJobIsEligibleWhileItsReservationHasNoNodes() {
+    made(wish("hers", "n1").start(fixture.now().plusSeconds(HOUR)));
+    JobId early = job("hers", 10);
+    assertNull(scheduled(early).eligibleTime());
+    fixture.show(state -> state.with(only(state).toBuilder().nodes(List.of()).build()));
+
+    fixture.pass(HOUR);
+
+    Job waiting = scheduled(early);
+    assertNull(waiting.eligibleTime());
+    assertNull(waiting.accrueTime());
+    fixture.pass(1);
+    assertEquals(waiting, scheduled(early), "no plan reports it again");
+    JobId late = job("hers", 10);
+    assertNull(scheduled(late).eligibleTime());
+
+    assertEquals(Reply.ACCEPTED, update(ReservationChanges.builder().nodes("n1")));
+    assertEquals(JobState.RUNNING, scheduled(early).state());
+    assertEquals(fixture.now(), fixture.job(late).eligibleTime());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.02, PENDING", "23.11, DEADLINE"})
+  void onlyAPeriodicCheckFindsADeadlineOutOfReachInAReservationWithoutNodes(
+      String release, JobState expected) {
+    fixture.configure(config -> config.release(release));
+    made(wish("hers", "n1").start(fixture.now().plusSeconds(HOUR)));
+    JobId waits =
+        fixture.accepted(
+            batch()
+                .userName("alice")
+                .reservation("hers")
+                .timeLimitMinutes(10)
+                .deadline(fixture.now().plusSeconds(HOUR + 300)));
+    fixture.show(state -> state.with(only(state).toBuilder().nodes(List.of()).build()));
+    fixture.pass(HOUR);
+    passed();
+    assertEquals(expected, scheduled(waits).state());
+  }
+
+  @Test
   void theEndOfADependencyMakesNoJobEligibleBeforeItsReservation() {
     made(wish("hers", "n1").start(fixture.now().plusSeconds(HOUR)));
     JobId waits =

@@ -23,6 +23,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.Qos;
+import baton.controller.model.Reservation;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.PriorityFlag;
 import baton.controller.model.flag.ShareMode;
@@ -131,6 +132,10 @@ final class PriorityAnswersTest {
     assertEquals(List.of(), shown(cluster));
     cluster.pass(600);
     assertEquals(1, shown(cluster).size());
+
+    Reservation begun = cluster.state().reservations().values().iterator().next();
+    cluster.show(state -> state.with(begun.toBuilder().nodes(List.of()).build()));
+    assertEquals(List.of(), shown(cluster), "one without nodes counts as one that has not begun");
   }
 
   @Test

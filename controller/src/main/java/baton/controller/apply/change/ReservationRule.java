@@ -18,7 +18,7 @@ public enum ReservationRule implements FormatRule {
    */
   RESERVED_FEATURES_ARE_CHECKED(Format.V5),
 
-  /** A job is not eligible, and does not age, before its reservation begins. */
+  /** A job is not eligible, and does not age, before its reservation has begun and has nodes. */
   RESERVATIONS_MAKE_ELIGIBLE(Format.V5),
 
   /** A job is refused that could never run on the nodes of its reservation. */

@@ -194,12 +194,10 @@ public final class Priorities {
     return Math.max(1, Math.min(NoVal.NO_VAL - 1, lowest - nice));
   }
 
-  /**
-   * False before the reservation of a job begins: until then it is not eligible, and stays young.
-   */
+  /** False until a job's reservation has begun and has nodes. It is not eligible before that. */
   public static boolean mayAge(Change change, JobRequest request) {
     return !change.follows(ReservationRule.RESERVATIONS_MAKE_ELIGIBLE)
-        || Reservations.haveBegun(change.reservations(), request, change.now());
+        || Reservations.areUsable(change.reservations(), request, change.now());
   }
 
   /** The priority that the scheduler would give now. */

@@ -29,7 +29,7 @@ public final class EligibleTime {
     return reason == JobReason.INVALID_QOS || reason == JobReason.INVALID_ACCOUNT;
   }
 
-  /** True if the job's reservation has begun, and no plan has made the job eligible since. */
+  /** True if the job's reservation has begun with nodes, but no plan has made it eligible. */
   public static boolean isDue(ClusterState state, Job job, Instant now) {
     return job.eligibleTime() == null
         && job.priority() != 0
@@ -37,6 +37,6 @@ public final class EligibleTime {
         && !isDeferredBy(job.reason())
         && !isRevokedBy(job.reason())
         && !Reservations.namesOf(job.request()).isEmpty()
-        && Reservations.haveBegun(state.reservations(), job.request(), now);
+        && Reservations.areUsable(state.reservations(), job.request(), now);
   }
 }
