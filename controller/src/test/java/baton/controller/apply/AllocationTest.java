@@ -132,6 +132,47 @@ class AllocationTest {
         assertInstanceOf(Reply.JobFailed.class, cluster.apply(command).reply()).error());
   }
 
+  @ParameterizedTest
+  @CsvSource({"22.05, 1, false", "22.05, 2, true", "24.11, 1, true"})
+  void anAllocationAfterATrialInAllPartitionsShowsTheLastFirst(
+      String release, int enforced, boolean isByTier) {
+    List<PartitionName> names = withHigherPartition(release, enforced);
+    SubmitJob asked = command(1, false);
+    JobRequest request =
+        asked.request().toBuilder()
+            .partitions(names)
+            .deadline(cluster.now().plusSeconds(259_200))
+            .build();
+    SubmitJob command = StartNow.with(cluster.state(), asked.toBuilder().request(request).build());
+    Reply.JobAccepted reply =
+        assertInstanceOf(Reply.JobAccepted.class, cluster.apply(command).reply());
+    assertEquals(
+        isByTier ? names : List.of(names.get(1), names.get(0)),
+        cluster.job(reply.jobId()).request().partitions());
+  }
+
+  @Test
+  void anAllocationThatNeedsAllPartitionsStartsInTheFirst() {
+    List<PartitionName> names = withHigherPartition("22.05", 1);
+    SubmitJob asked = command(1, false);
+    JobRequest request = asked.request().toBuilder().partitions(names).build();
+    SubmitJob command = StartNow.with(cluster.state(), asked.toBuilder().request(request).build());
+    Job job = assertInstanceOf(Reply.JobStarted.class, cluster.apply(command).reply()).job();
+    assertEquals(names.get(0), job.partition());
+    assertEquals(names, job.request().partitions());
+  }
+
+  /** Returns both partitions by tier. */
+  private List<PartitionName> withHigherPartition(String release, int enforced) {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition high =
+        main.toBuilder().name(PartitionName.of("high")).flags(0).priorityTier(4).build();
+    cluster.configure(
+        config ->
+            config.release(release).partitions(List.of(main, high)).enforcePartLimits(enforced));
+    return List.of(high.name(), main.name());
+  }
+
   @Test
   void aWaitingJobOfHigherPriorityGoesFirst() {
     Job running = started(1);

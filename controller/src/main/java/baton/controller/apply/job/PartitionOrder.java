@@ -6,6 +6,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.partition.TierOrder;
 import baton.protocol.type.Behaviour;
@@ -31,6 +32,23 @@ public final class PartitionOrder {
     } else {
       showCurrentFirst(change, job);
     }
+  }
+
+  /**
+   * As {@link #sort}, for a new allocation that has only had a trial. Under EnforcePartLimits=ALL
+   * that ends in the last partition, whereas a start would have ended in the first that fits.
+   */
+  public static void sortAllocation(Change change, Job.Builder job) {
+    if (!FirstAttempt.needsAllPartitions(change.config())
+        || Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
+      sort(change, job);
+      return;
+    }
+    PartitionName current = job.partition();
+    List<PartitionName> tried = TierOrder.tried(job.build());
+    showCurrentFirst(change, job.partition(tried.get(tried.size() - 1)));
+    // The leader also comes here before it looks for a start, and judges the job by this one.
+    job.partition(current);
   }
 
   /** Fixes the order in which a new job tries its partitions. */

@@ -231,7 +231,7 @@ public final class Submission {
     }
     if (triesEach && accepted.note() == null && job.request().partitions().size() > 1) {
       Job.Builder sorted = job.toBuilder();
-      PartitionOrder.sort(change, sorted);
+      PartitionOrder.sortAllocation(change, sorted);
       change.put(sorted);
     }
     boolean worthTelling =
