@@ -3,6 +3,7 @@ package baton.controller.apply.job;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobUpdateRule;
+import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.command.SuspendJob;
@@ -16,6 +17,8 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Step;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.DeferredLaunch;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
@@ -96,7 +99,22 @@ public final class Suspension {
     } else if (job.priority() == 0) {
       change.put(Priorities.renew(change, job.toBuilder())); // it awaits its turn
     }
+    askAboutPrologs(change, job);
     return Reply.ACCEPTED;
+  }
+
+  /**
+   * A slurmd may have restarted during the suspension, and dropped a prolog that the script waits
+   * for. Only a registration shows that, and the next routine one may be half an hour away.
+   */
+  private static void askAboutPrologs(Change change, Job job) {
+    if (change.follows(LaunchRule.PROLOGS_END_WITH_THEIR_SLURMD)
+        && HetGroups.hasScript(job)
+        && DeferredLaunch.waits(change.config(), job)) {
+      for (NodeName name : job.prologNodes()) {
+        change.put(change.node(name).toBuilder().registrationOwed(true).build());
+      }
+    }
   }
 
   /**

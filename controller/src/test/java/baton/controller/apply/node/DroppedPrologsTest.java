@@ -2,6 +2,7 @@ package baton.controller.apply.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.EffectAnswered;
@@ -137,6 +138,24 @@ final class DroppedPrologsTest {
     }
     cluster.pass(200);
     assertEquals(1, cluster.schedule().starts().size());
+  }
+
+  @Test
+  void aResumptionAsksOnlyTheNodesThatHaveNotReported() {
+    JobId id = started(DEFERRED);
+    takeOrder(id, N1, N2);
+    cluster.apply(PrologCompleted.builder().time(cluster.now()).jobId(id).node(N1).build());
+    suspend(id, true);
+    restart(N1);
+    restart(N2);
+    assertFalse(isAsked(N2));
+    suspend(id, false);
+    assertFalse(isAsked(N1));
+    assertTrue(isAsked(N2));
+  }
+
+  private boolean isAsked(NodeName node) {
+    return cluster.state().nodes().get(node).orElseThrow().registrationOwed();
   }
 
   @Test
