@@ -1,10 +1,6 @@
 package baton.controller.rules.job;
 
-import baton.controller.model.ClusterState;
-import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.rules.reservation.Reservations;
-import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -27,16 +23,5 @@ public final class EligibleTime {
 
   public static boolean isRevokedBy(JobReason reason) {
     return reason == JobReason.INVALID_QOS || reason == JobReason.INVALID_ACCOUNT;
-  }
-
-  /** True if the job's reservation has begun with nodes, but no plan has made it eligible. */
-  public static boolean isDue(ClusterState state, Job job, Instant now) {
-    return job.eligibleTime() == null
-        && job.priority() != 0
-        && job.dependencySatisfied()
-        && !isDeferredBy(job.reason())
-        && !isRevokedBy(job.reason())
-        && !Reservations.namesOf(job.request()).isEmpty()
-        && Reservations.areUsable(state.reservations(), job.request(), now);
   }
 }

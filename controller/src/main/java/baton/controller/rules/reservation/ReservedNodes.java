@@ -333,7 +333,7 @@ public final class ReservedNodes {
     return goByTrial(config, wanted) && !SelectPlugin.isLinear(config);
   }
 
-  /** Whether it gets the nodes of a trial job, and not simply the first ({@link TrialNodes}). */
+  /** Whether it gets the nodes of a trial job, and not simply the first ({@code TrialNodes}). */
   public static boolean goByTrial(ClusterConfig config, Reservation wanted) {
     Release release = EmulatedRelease.of(config);
     return Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(release)

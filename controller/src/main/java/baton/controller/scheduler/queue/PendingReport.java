@@ -8,6 +8,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.job.EligibleTime;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -83,7 +84,7 @@ public final class PendingReport {
             && (tried == null || tried.equals(job.partition()))
             && isNear(job.expectedStart(), start);
     // only a report makes a job eligible, and its reason may outlast its reservation's start
-    if (same && !EligibleTime.isDue(snapshot, job, now)) {
+    if (same && !becomesEligible(job)) {
       told.remove(job.id());
       return;
     }
@@ -98,6 +99,17 @@ public final class PendingReport {
             .expectedNodes(nodes)
             .partition(tried)
             .build());
+  }
+
+  /** True if the job's reservation has begun with nodes, but no plan has made it eligible. */
+  private boolean becomesEligible(Job job) {
+    return job.eligibleTime() == null
+        && job.priority() != 0
+        && job.dependencySatisfied()
+        && !EligibleTime.isDeferredBy(job.reason())
+        && !EligibleTime.isRevokedBy(job.reason())
+        && !Reservations.namesOf(job.request()).isEmpty()
+        && Reservations.areUsable(snapshot.reservations(), job.request(), now);
   }
 
   private static boolean isNear(Instant before, Instant after) {

@@ -27,7 +27,7 @@ import baton.controller.rules.partition.DefaultPartition;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
-import baton.controller.rules.reservation.TrialMoments;
+import baton.controller.rules.reservation.trial.TrialMoments;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;

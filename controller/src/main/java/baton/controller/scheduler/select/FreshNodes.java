@@ -17,7 +17,7 @@ import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
-import baton.controller.rules.reservation.TrialNodes;
+import baton.controller.rules.reservation.trial.TrialNodes;
 import baton.controller.rules.topology.Topologies;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;

@@ -17,7 +17,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.ReservationOverlap;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
-import baton.controller.rules.reservation.TrialNodes;
+import baton.controller.rules.reservation.trial.TrialNodes;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.Comparator;

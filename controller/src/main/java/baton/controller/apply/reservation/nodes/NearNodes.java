@@ -16,7 +16,7 @@ import baton.controller.rules.placement.Placement;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.placement.Supply;
 import baton.controller.rules.reservation.ReservedNodes;
-import baton.controller.rules.reservation.TrialNodes;
+import baton.controller.rules.reservation.trial.TrialNodes;
 import baton.controller.rules.topology.Topologies;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;

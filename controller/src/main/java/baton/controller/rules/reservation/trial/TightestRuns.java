@@ -1,4 +1,4 @@
-package baton.controller.rules.reservation;
+package baton.controller.rules.reservation.trial;
 
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;

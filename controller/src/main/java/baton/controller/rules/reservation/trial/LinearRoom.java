@@ -1,4 +1,4 @@
-package baton.controller.rules.reservation;
+package baton.controller.rules.reservation.trial;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;

@@ -1,4 +1,4 @@
-package baton.controller.rules.reservation;
+package baton.controller.rules.reservation.trial;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -11,6 +11,7 @@ import baton.controller.model.Reservation;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.placement.PlacementPolicy;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.ArrayList;
