@@ -8,7 +8,6 @@ import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
-import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
@@ -18,7 +17,6 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.protocol.type.StepId;
-import java.util.List;
 
 /**
  * Requeues a job whose script waits for a prolog that nobody will report (PrologFlags=DeferBatch).
@@ -49,12 +47,10 @@ final class DroppedPrologs {
     if (!DeferredLaunch.isOn(change.config())) {
       return;
     }
-    change.each(
-        "checking a node's report of job",
-        List.copyOf(change.holdingsOn(said.node())),
-        Holding::jobId,
-        holding -> {
-          Job job = change.job(holding.jobId());
+    ReportedWork.checkJobsOn(
+        change,
+        said.node(),
+        job -> {
           // a suspended job has no priority, so a requeue would leave it held
           if (!waits(change, job) || !JobLifecycle.isRunningOrGangSuspended(job)) {
             return;

@@ -2,13 +2,11 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.LaunchRule;
-import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.job.LaunchState;
 import java.time.Instant;
-import java.util.List;
 
 /** Unconfirmed launches of --no-requeue scripts that may have died with their node (ADR 0002). */
 final class InterruptedLaunches {
@@ -25,12 +23,10 @@ final class InterruptedLaunches {
     if (!change.follows(LaunchRule.INTERRUPTED_LAUNCHES_MAY_HAVE_RUN)) {
       return;
     }
-    change.each(
-        "checking a node's report of job",
-        List.copyOf(change.holdingsOn(said.node())),
-        Holding::jobId,
-        holding -> {
-          Job job = change.job(holding.jobId());
+    ReportedWork.checkJobsOn(
+        change,
+        said.node(),
+        job -> {
           if (!isUnconfirmed(change, job)
               || job.request().requeue()
               || !said.node().equals(job.batchHost())) {

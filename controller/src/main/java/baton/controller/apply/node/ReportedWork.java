@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** What runs on a node, as its registration tells, beside what should. */
 final class ReportedWork {
@@ -79,12 +80,10 @@ final class ReportedWork {
           }
         });
     InterruptedLaunches.doubt(change, node, said, rawBoot);
-    change.each(
-        "checking a node's report of job",
-        List.copyOf(change.holdingsOn(node.name())),
-        Holding::jobId,
-        holding -> {
-          Job job = change.job(holding.jobId());
+    checkJobsOn(
+        change,
+        node.name(),
+        job -> {
           // its external step may be there, and its script never have been sent
           boolean isToShow = job.unseen() && node.name().equals(job.batchHost());
           if ((isToShow ? scripts : alive).contains(job.id())) {
@@ -239,6 +238,15 @@ final class ReportedWork {
     Instant boot = said.bootTime();
     boolean lenient = boot != null && change.follows(NodeRule.ONLY_REBOOTS_ADVANCE_BOOT_TIMES);
     return isAfter(lenient ? boot.minus(NodeLifecycle.BOOT_DRIFT) : boot, job.launchAnswerTime());
+  }
+
+  /** Checks each job that holds a node. A bug in one job's check spares the others. */
+  static void checkJobsOn(Change change, NodeName node, Consumer<Job> check) {
+    change.each(
+        "checking a node's report of job",
+        List.copyOf(change.holdingsOn(node)),
+        Holding::jobId,
+        holding -> check.accept(change.job(holding.jobId())));
   }
 
   static boolean isAfter(Instant time, Instant other) {

@@ -5,7 +5,6 @@ import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Resizing;
 import baton.controller.apply.step.Steps;
 import baton.controller.model.EffectKind;
-import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
@@ -15,7 +14,6 @@ import baton.controller.model.machine.ConfSource;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -39,12 +37,10 @@ final class UnannouncedReboot {
     if (change.state().machines().settings().source() != ConfSource.GROUP) {
       return;
     }
-    change.each(
-        "checking a node's report of job",
-        List.copyOf(change.holdingsOn(said.node())),
-        Holding::jobId,
-        holding -> {
-          Job job = change.job(holding.jobId());
+    ReportedWork.checkJobsOn(
+        change,
+        said.node(),
+        job -> {
           if (JobLifecycle.isActive(job) && !alive.contains(job.id())) {
             recover(change, job, said);
           }
