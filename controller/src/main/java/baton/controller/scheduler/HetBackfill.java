@@ -8,6 +8,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.CycleContext.Held;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.PendingReport;
@@ -225,7 +226,8 @@ final class HetBackfill {
    * for each component, whatever holds the others. The last partition that has a place decides.
    */
   private JobReason limitOfPlace(Job component) {
-    if (!AccountingSettings.enforcesLimits(run.config()) || !SlotPolicy.hasBackfill(run.config())) {
+    if (!AccountingSettings.enforcesLimits(run.config())
+        || !SchedulerParameters.hasBackfill(run.config())) {
       return null;
     }
     List<Partition> partitions = run.partitionsOf(component);
@@ -501,7 +503,7 @@ final class HetBackfill {
 
   /** After a component at a limit on jobs or wall time, slurmctld's backfill skips the others. */
   private boolean endsTurns(Job component) {
-    if (!SlotPolicy.hasBackfill(run.config()) || !isQueued(component)) {
+    if (!SchedulerParameters.hasBackfill(run.config()) || !isQueued(component)) {
       return false;
     }
     JobReason limit =
@@ -519,7 +521,7 @@ final class HetBackfill {
   private boolean isOutOfSight(Job component, JobReason limit) {
     return StartLimits.followsSelection(limit)
         && limit != component.reason()
-        && SlotPolicy.hasBackfill(run.config())
+        && SchedulerParameters.hasBackfill(run.config())
         && run.partitionsOf(component).stream()
             .allMatch(partition -> reasons.surelyLacksPlace(component, partition));
   }

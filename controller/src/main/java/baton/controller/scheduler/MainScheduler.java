@@ -99,7 +99,7 @@ final class MainScheduler {
     this.heldBack = cycle.heldBack;
     this.waiting = waiting;
     this.blocked = cycle.blocked;
-    this.backfill = SlotPolicy.hasBackfill(config);
+    this.backfill = SchedulerParameters.hasBackfill(config);
     // Backfill alone would start the same jobs, so sched_interval=-1 matters only without it.
     this.paused =
         !backfill && SchedulerParameters.MAIN_SCHEDULER_DISABLED.in(config)

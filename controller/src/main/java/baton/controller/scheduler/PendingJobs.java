@@ -5,6 +5,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.PendingReasons.Stage;
 import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.JobQueue;
@@ -57,7 +58,7 @@ final class PendingJobs {
     this.pendingReport = cycle.pendingReport;
     this.reasons = cycle.reasons;
     this.failures = cycle.failures;
-    this.backfill = SlotPolicy.hasBackfill(cycle.config);
+    this.backfill = SchedulerParameters.hasBackfill(cycle.config);
   }
 
   /** Saves the searches that only find a reason, for a cycle that reports none. */

@@ -5,6 +5,7 @@ import baton.controller.command.JobWait;
 import baton.controller.command.NodeReplacement;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.reservation.PartSearch;
 import baton.controller.scheduler.select.NodePool;
@@ -196,7 +197,7 @@ final class SchedulingCycle implements Plan.Sequel {
     List<Job> jobs = arrived.stream().flatMap(id -> current.jobs().get(id).stream()).toList();
     // an earlier arrival that a limit or license holds has no place here, and would be overtaken
     boolean mayStart =
-        SlotPolicy.hasBackfill(cycle.config)
+        SchedulerParameters.hasBackfill(cycle.config)
             && !isBackfillOver
             && !SlotPolicy.plansHeldJobs(cycle.config);
     Map<JobId, List<JobQueue.Entry>> missed = new HashMap<>();

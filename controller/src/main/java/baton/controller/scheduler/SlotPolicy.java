@@ -19,13 +19,8 @@ import java.time.Instant;
 final class SlotPolicy {
   private SlotPolicy() {}
 
-  static boolean hasBackfill(ClusterConfig config) {
-    return config.schedulerType().endsWith("backfill")
-        && !SchedulerParameters.BACKFILL_DISABLED.in(config);
-  }
-
   static boolean plansLicenses(ClusterConfig config) {
-    return SchedulerParameters.BF_LICENSES.in(config) && hasBackfill(config);
+    return SchedulerParameters.BF_LICENSES.in(config) && SchedulerParameters.hasBackfill(config);
   }
 
   /** Applies bf_min_age_reserve. The age counts from eligibility, not from submission. */

@@ -176,8 +176,7 @@ final class JobUpdates {
   /** {@code Priority} in between would count as a trial selection, which backfill never makes. */
   private static boolean backfillNamesQosAgain(Change change, Job job) {
     PartitionAdmission admission = new PartitionAdmission(change.state());
-    return change.config().schedulerType().endsWith("backfill")
-        && !SchedulerParameters.BACKFILL_DISABLED.in(change.config())
+    return SchedulerParameters.hasBackfill(change.config())
         && job.request().partitions().stream()
             .map(change::partition)
             .map(one -> one == null ? null : admission.accountAndQos(CountedFor.of(job), one))

@@ -1,5 +1,6 @@
 package baton.controller.rules.setting;
 
+import baton.controller.model.ClusterConfig;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -123,4 +124,9 @@ public final class SchedulerParameters {
       Setting.optionNumber(KEY, "sched_interval", 60, 0, Integer.MAX_VALUE);
 
   private SchedulerParameters() {}
+
+  /** True under sched/backfill, unless {@code bf_interval=-1} turns it off. */
+  public static boolean hasBackfill(ClusterConfig config) {
+    return config.schedulerType().endsWith("backfill") && !BACKFILL_DISABLED.in(config);
+  }
 }
