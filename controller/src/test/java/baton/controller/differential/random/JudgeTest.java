@@ -57,6 +57,13 @@ final class JudgeTest {
   }
 
   @Test
+  void thePlayerWaitsUntilSlurmctldHasReturnedADownNode() throws IOException {
+    String down = "root scontrol update NodeName=n1 State=DOWN Reason=one";
+    assertTrue(pausesIn("conf ReturnToService=2", down));
+    assertFalse(pausesIn("conf ReturnToService=1", down));
+  }
+
+  @Test
   void thePlayerWaitsForTheNextSecondWhereThatDecidesTheResult() throws IOException {
     String update = "root scontrol update ReservationName=one Flags+=FLEX";
     assertTrue(pausesIn("conf AccountingStorageType=accounting_storage/slurmdbd", update));

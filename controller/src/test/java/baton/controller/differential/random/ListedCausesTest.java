@@ -28,6 +28,20 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aNewMaxTimeExcusesAStartOnlyWithinTheLimitOnMinutes() throws IOException {
+    Results start = earlyStart("24.11", "QOSMaxCpuMinutesPerJobLimit");
+    String update = "root scontrol update PartitionName=main MaxTime=";
+    String steps =
+        "root sacctmgr -i modify qos low set MaxTRESMinsPerJob=cpu=100;a = alice sbatch %s x;"
+            + update
+            + "%s";
+    assertTrue(start.passAfter(steps.formatted("--qos=low", "30")));
+    assertFalse(start.passAfter(steps.formatted("--qos=low --ntasks=4", "30")));
+    assertFalse(start.passAfter(steps.formatted("--qos=low", "300")));
+    assertFalse(start.passAfter(steps.formatted("--qos=low", "30;" + update + "300")));
+  }
+
+  @Test
   void onlyAClosedFirstPartitionExcusesAStartInAllPartitions() throws IOException {
     Results start = earlyStart("22.05", "PartitionConfig");
     String steps =

@@ -49,6 +49,12 @@ final class Player {
   private static final int BACKGROUND_MILLIS = 1200;
 
   /**
+   * A down node returns when it confirms the end of its jobs. From 23.11, slurmctld reads such
+   * responses every two seconds.
+   */
+  private static final int RESPONSE_MILLIS = 2500;
+
+  /**
    * Some results depend on whether the clock's second has changed: a job's SecsPreSuspend is 0 or
    * not, and a reservation's update overwrites its last record or adds one.
    */
@@ -237,6 +243,9 @@ final class Player {
           || succeeded != outputs.actual().contains(SUCCESS)
           || !expected.jobs().equals(actual.jobs())) {
         return diverged();
+      }
+      if (succeeded && step.setsNodesDown() && session.returnsDownNodes()) {
+        sleepMillis.accept(RESPONSE_MILLIS);
       }
       if (succeeded
           && step.setsNodeState()

@@ -155,6 +155,11 @@ record Session(List<String> site, List<Step> steps) {
     return site.stream().anyMatch(line -> ACCOUNTING.matcher(line).lookingAt());
   }
 
+  /** True if any response brings a down node back. */
+  boolean returnsDownNodes() {
+    return site.contains("conf ReturnToService=2");
+  }
+
   Session withSteps(List<Step> others) {
     return new Session(site, List.copyOf(others));
   }

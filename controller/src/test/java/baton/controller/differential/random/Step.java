@@ -95,6 +95,10 @@ record Step(String text) {
     return command().matches("scontrol update NodeName=.* State=(RESUME|UNDRAIN)\\b.*");
   }
 
+  boolean setsNodesDown() {
+    return command().matches("scontrol update NodeName=.* State=DOWN\\b.*");
+  }
+
   boolean suspendsJobs() {
     return command().startsWith("scontrol suspend ");
   }
