@@ -7,6 +7,7 @@ import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Caller;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
+import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.LaunchesSending;
@@ -248,6 +249,17 @@ public final class Fixture {
     return apply(
             UpdateJob.builder().time(now).caller(ALICE).jobId(id).changes(changes.build()).build())
         .reply();
+  }
+
+  /** Some nodes take the order for a job's prolog. If none is named, all that are owed it do. */
+  public void takePrologOrder(JobId id, NodeName... nodes) {
+    Effect order =
+        state.effectsOf(id).stream()
+            .filter(effect -> effect.kind() == EffectKind.LAUNCH_PROLOG)
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("no prolog is owed for job " + id));
+    List<NodeName> takers = nodes.length == 0 ? order.nodes() : List.of(nodes);
+    apply(EffectAnswered.builder().time(now).effectId(order.id()).nodes(takers).build());
   }
 
   /** Marks the launch of a job as sent, if it is owed: a script that was not cannot end. */

@@ -10,7 +10,6 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.CreateStep;
-import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.LaunchLost;
@@ -641,19 +640,12 @@ class HetJobTest {
     JobId second = JobId.of(leader.value() + 1);
     cluster.schedule();
     prologEnds(leader);
-    Effect order = cluster.state().effectsOf(leader).get(0);
-    assertEquals(EffectKind.LAUNCH_PROLOG, order.kind());
-    cluster.apply(
-        EffectAnswered.builder()
-            .time(cluster.now())
-            .effectId(order.id())
-            .nodes(order.nodes())
-            .build());
+    cluster.takePrologOrder(leader);
     if (othersAreReady) {
       prologEnds(second);
     }
     cluster.pass(10);
-    cluster.register(order.nodes().get(0), said -> said.slurmdStartTime(cluster.now()));
+    cluster.register(cluster.job(leader).batchHost(), said -> said.slurmdStartTime(cluster.now()));
     assertEquals(JobState.PENDING, cluster.job(leader).state());
     assertEquals(JobState.PENDING, cluster.job(second).state());
   }

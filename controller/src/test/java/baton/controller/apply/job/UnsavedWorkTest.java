@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Configure;
-import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
 import baton.controller.command.LaunchLost;
@@ -416,17 +415,7 @@ final class UnsavedWorkTest {
         false);
     cluster.register(N1, said -> said.slurmdStartTime(cluster.now().minusSeconds(900)));
     cluster.pass(10);
-    Effect order =
-        cluster.state().effectsOf(ID).stream()
-            .filter(effect -> effect.kind() == EffectKind.LAUNCH_PROLOG)
-            .findFirst()
-            .orElseThrow();
-    cluster.apply(
-        EffectAnswered.builder()
-            .time(cluster.now())
-            .effectId(order.id())
-            .nodes(order.nodes())
-            .build());
+    cluster.takePrologOrder(ID);
     cluster.register(second, said -> said.slurmdStartTime(cluster.now()));
     assertEquals(JobState.RUNNING, cluster.job(ID).state());
   }

@@ -5,12 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
-import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.SuspendJob;
-import baton.controller.model.Effect;
-import baton.controller.model.EffectKind;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.PrologFlag;
@@ -37,20 +34,6 @@ final class DroppedPrologsTest {
     return id;
   }
 
-  private void takeOrder(JobId id, NodeName... nodes) {
-    Effect order =
-        cluster.state().effectsOf(id).stream()
-            .filter(effect -> effect.kind() == EffectKind.LAUNCH_PROLOG)
-            .findFirst()
-            .orElseThrow();
-    cluster.apply(
-        EffectAnswered.builder()
-            .time(cluster.now())
-            .effectId(order.id())
-            .nodes(List.of(nodes))
-            .build());
-  }
-
   private void register(NodeName node, Instant slurmdStart) {
     cluster.register(node, said -> said.slurmdStartTime(slurmdStart).madeAt(cluster.now()));
   }
@@ -75,7 +58,7 @@ final class DroppedPrologsTest {
   @ValueSource(strings = {"n1", "n2"})
   void theJobIsQueuedAgainBecauseNoReportWillCome(String node) {
     JobId id = started(DEFERRED);
-    takeOrder(id, N1, N2);
+    cluster.takePrologOrder(id, N1, N2);
     restart(NodeName.of(node));
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertEquals(1, cluster.job(id).restartCount());
@@ -84,7 +67,7 @@ final class DroppedPrologsTest {
   @Test
   void aNodeThatHasReportedMayRestart() {
     JobId id = started(DEFERRED);
-    takeOrder(id, N1, N2);
+    cluster.takePrologOrder(id, N1, N2);
     cluster.apply(PrologCompleted.builder().time(cluster.now()).jobId(id).node(N1).build());
     restart(N1);
     assertEquals(JobState.RUNNING, cluster.job(id).state());
@@ -93,7 +76,7 @@ final class DroppedPrologsTest {
   @Test
   void soMayOneThatIsStillOwedTheOrder() {
     JobId id = started(DEFERRED);
-    takeOrder(id, N1);
+    cluster.takePrologOrder(id, N1);
     restart(N2);
     assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
@@ -102,9 +85,9 @@ final class DroppedPrologsTest {
   @Test
   void aNewSlurmdMayTakeTheOrderBeforeItRegisters() {
     JobId id = started(DEFERRED);
-    takeOrder(id, N1);
+    cluster.takePrologOrder(id, N1);
     cluster.pass(8);
-    takeOrder(id, N2);
+    cluster.takePrologOrder(id, N2);
     cluster.pass(1);
     register(N2, cluster.now());
     assertEquals(JobState.RUNNING, cluster.job(id).state());
@@ -113,11 +96,11 @@ final class DroppedPrologsTest {
   @Test
   void anOrderThatIsTakenDuringASuspensionCountsToo() {
     JobId id = started(DEFERRED);
-    takeOrder(id, N1);
+    cluster.takePrologOrder(id, N1);
     suspend(id, true);
     cluster.pass(10);
     Instant restarted = cluster.now();
-    takeOrder(id, N2);
+    cluster.takePrologOrder(id, N2);
     suspend(id, false);
     register(N2, restarted);
     assertEquals(JobState.RUNNING, cluster.job(id).state());
@@ -126,7 +109,7 @@ final class DroppedPrologsTest {
   @Test
   void aSuspendedJobIsQueuedAgainOnlyAfterItsResumption() {
     JobId id = started(DEFERRED);
-    takeOrder(id, N1, N2);
+    cluster.takePrologOrder(id, N1, N2);
     suspend(id, true);
     restart(N2);
     Instant restarted = cluster.now();
@@ -143,7 +126,7 @@ final class DroppedPrologsTest {
   @Test
   void aResumptionAsksOnlyTheNodesThatHaveNotReported() {
     JobId id = started(DEFERRED);
-    takeOrder(id, N1, N2);
+    cluster.takePrologOrder(id, N1, N2);
     cluster.apply(PrologCompleted.builder().time(cluster.now()).jobId(id).node(N1).build());
     suspend(id, true);
     restart(N1);
@@ -163,7 +146,7 @@ final class DroppedPrologsTest {
     Instant ahead = cluster.now().plusSeconds(60);
     cluster.register(N1, said -> said.slurmdStartTime(ahead).madeAt(ahead));
     JobId id = started(DEFERRED);
-    takeOrder(id, N1, N2);
+    cluster.takePrologOrder(id, N1, N2);
     cluster.pass(100);
     register(N1, ahead);
     assertEquals(JobState.RUNNING, cluster.job(id).state());
@@ -172,7 +155,7 @@ final class DroppedPrologsTest {
   @Test
   void aScriptThatIsSentIsLeftAlone() {
     JobId id = started(PrologFlag.ALLOC.bit());
-    takeOrder(id, N1, N2);
+    cluster.takePrologOrder(id, N1, N2);
     cluster.sendLaunch(id);
     restart(N2);
     assertEquals(JobState.RUNNING, cluster.job(id).state());
