@@ -199,10 +199,14 @@ final class MainScheduler {
         && !HetGroups.isComponent(entry.job());
   }
 
+  /** A named reservation without nodes counts as one that has not begun. */
   private boolean isBeforeItsReservation(Job job) {
-    return job.request().reservation() != null
-        && !Reservations.haveBegun(snapshot.reservations(), job.request(), now)
-        && !arrays.isFull(job);
+    if (job.request().reservation() == null || arrays.isFull(job)) {
+      return false;
+    }
+    return MagneticReservations.of(job.request()) == null
+        ? !Reservations.areUsable(snapshot.reservations(), job.request(), now)
+        : !Reservations.haveBegun(snapshot.reservations(), job.request(), now);
   }
 
   /**

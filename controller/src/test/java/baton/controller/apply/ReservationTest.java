@@ -264,6 +264,30 @@ class ReservationTest {
     assertEquals(fixture.now(), fixture.job(late).eligibleTime());
   }
 
+  @Test
+  void noJobIsHeldForItsPartitionWhileItsReservationHasNoNodes() {
+    made(wish("hers", "n1"));
+    JobId waits =
+        fixture.accepted(batch().userName("alice").reservation("hers").requiredNodes("n1"));
+    Partition main = fixture.state().partitions().values().iterator().next();
+    Partition without = main.toBuilder().members(List.of(NodeName.of("n2"))).build();
+    fixture.show(state -> state.with(only(state).toBuilder().nodes(List.of()).build()));
+    fixture.show(state -> state.with(without));
+
+    assertEquals(JobReason.RESERVATION, scheduled(waits).reason());
+
+    fixture.show(state -> state.with(main));
+    assertEquals(Reply.ACCEPTED, update(ReservationChanges.builder().nodes("n1")));
+    assertEquals(JobState.RUNNING, scheduled(waits).state());
+  }
+
+  @Test
+  void aNewJobShowsAtOnceThatItsReservationHasNoNodes() {
+    made(wish("hers", "n1"));
+    fixture.show(state -> state.with(only(state).toBuilder().nodes(List.of()).build()));
+    assertEquals(JobReason.RESERVATION, fixture.job(job("hers", 10)).reason());
+  }
+
   @ParameterizedTest
   @CsvSource({"23.02, PENDING", "23.11, DEADLINE"})
   void onlyAPeriodicCheckFindsADeadlineOutOfReachInAReservationWithoutNodes(

@@ -221,7 +221,7 @@ final class JobCreation {
     } else {
       boolean begun =
           !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)
-              || Reservations.haveBegun(change.reservations(), request, change.now());
+              || Reservations.areUsable(change.reservations(), request, change.now());
       reason = begun ? JobReason.NONE : JobReason.RESERVATION;
     }
     job.reason(reason);
