@@ -192,7 +192,7 @@ public final class LaunchResults {
           change.put(change.job(job.id()).toBuilder().exitCode(command.returnCode()));
         }
         if (!job.request().batch() && change.follows(LaunchRule.PROLOGS_END_WITH_THEIR_SLURMD)) {
-          change.put(change.job(job.id()).toBuilder().prologTime(change.now()));
+          change.put(change.job(job.id()).toBuilder().prologFailureTime(change.now()));
         }
         if (left.size() != job.prologNodes().size()) {
           FailedLaunch.prologFailed(change, change.job(job.id()), command.node());

@@ -38,8 +38,8 @@ final class DroppedPrologs {
       return;
     }
     // an imported script must first be shown to be unsent
-    if (job.prologTime() != null || !LaunchLifecycle.isOwedSinceImport(job)) {
-      change.put(job.toBuilder().prologTime(change.now()));
+    if (job.prologOrderTime() != null || !LaunchLifecycle.isOwedSinceImport(job)) {
+      change.put(job.toBuilder().prologOrderTime(change.now()));
     }
   }
 
@@ -55,9 +55,9 @@ final class DroppedPrologs {
           if (!waits(change, job) || !JobLifecycle.isRunningOrGangSuspended(job)) {
             return;
           }
-          if (job.prologTime() == null) {
+          if (job.prologOrderTime() == null) {
             if (showsImportUnsent(change, job, said)) {
-              change.put(job.toBuilder().prologTime(change.now()));
+              change.put(job.toBuilder().prologOrderTime(change.now()));
             }
           } else if (isDropped(change, job, said)) {
             Requeueing.afterFailedProlog(change, job);
@@ -94,7 +94,8 @@ final class DroppedPrologs {
 
   private static boolean isDropped(Change change, Job job, NodeRegistration said) {
     return isAfter(
-            SlurmdStarts.earliest(change, said), job.prologTime().plusSeconds(STARTING_SECONDS))
+            SlurmdStarts.earliest(change, said),
+            job.prologOrderTime().plusSeconds(STARTING_SECONDS))
         && job.prologNodes().contains(said.node())
         && !isOrderOwed(change, job, said.node());
   }

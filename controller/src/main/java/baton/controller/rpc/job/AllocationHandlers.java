@@ -170,9 +170,8 @@ public final class AllocationHandlers {
   private boolean awaitsCancellation(ClusterState state, Job job) {
     long longestSeconds = MESSAGES_TO_CANCEL * state.config().messageTimeoutSeconds();
     return JobLifecycle.isActive(job)
-        && !job.request().batch()
-        && job.prologTime() != null
-        && context.now().isBefore(job.prologTime().plusSeconds(longestSeconds));
+        && job.prologFailureTime() != null
+        && context.now().isBefore(job.prologFailureTime().plusSeconds(longestSeconds));
   }
 
   private Answer described(Request request, boolean asList) {
