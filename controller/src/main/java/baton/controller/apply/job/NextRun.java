@@ -116,6 +116,7 @@ public final class NextRun {
         .unseen(false)
         .mayBeUnsent(false)
         .prologOrderTime(null)
+        .prologDropped(false)
         .prologFailureTime(null)
         .prologRepeated(false)
         .restored(false)

@@ -51,18 +51,26 @@ final class DroppedPrologs {
         change,
         said.node(),
         job -> {
-          // a suspended job has no priority, so a requeue would leave it held
-          if (!waits(change, job) || !JobLifecycle.isRunningOrGangSuspended(job)) {
-            return;
-          }
-          if (job.prologOrderTime() == null) {
-            if (showsImportUnsent(change, job, said)) {
-              change.put(job.toBuilder().prologOrderTime(change.now()));
-            }
-          } else if (isDropped(change, job, said)) {
-            Requeueing.afterFailedProlog(change, job);
+          if (waits(change, job)) {
+            check(change, job, said);
           }
         });
+  }
+
+  private static void check(Change change, Job job, NodeRegistration said) {
+    if (!JobLifecycle.isRunningOrGangSuspended(job)) {
+      // A suspended job has no priority, so a requeue would leave it held. Note the restart,
+      // because an order that another node takes later would hide it.
+      if (job.prologOrderTime() != null && isDropped(change, job, said)) {
+        change.put(job.toBuilder().prologDropped(true));
+      }
+    } else if (job.prologOrderTime() == null) {
+      if (showsImportUnsent(change, job, said)) {
+        change.put(job.toBuilder().prologOrderTime(change.now()));
+      }
+    } else if (job.prologDropped() || isDropped(change, job, said)) {
+      Requeueing.afterFailedProlog(change, job);
+    }
   }
 
   private static boolean waits(Change change, Job job) {

@@ -124,6 +124,29 @@ final class DroppedPrologsTest {
   }
 
   @Test
+  void aLateOrderHidesNoRestartDuringASuspension() {
+    JobId id = started(DEFERRED);
+    cluster.takePrologOrder(id, N1);
+    suspend(id, true);
+    restart(N1);
+    Instant restarted = cluster.now();
+    cluster.pass(10);
+    cluster.takePrologOrder(id, N2);
+    suspend(id, false);
+    register(N1, restarted);
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+
+    for (NodeName node : List.of(N1, N2)) {
+      cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
+    }
+    cluster.pass(200);
+    cluster.schedule();
+    cluster.takePrologOrder(id);
+    register(N1, restarted);
+    assertEquals(JobState.RUNNING, cluster.job(id).state(), "its next run is not affected");
+  }
+
+  @Test
   void aResumptionAsksOnlyTheNodesThatHaveNotReported() {
     JobId id = started(DEFERRED);
     cluster.takePrologOrder(id, N1, N2);
