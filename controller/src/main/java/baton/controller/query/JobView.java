@@ -9,6 +9,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.PriorityPlugin;
@@ -37,6 +38,8 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.WireTimes;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -86,7 +89,7 @@ public final class JobView {
   /**
    * The CPUs that MaxMemPerCPU adds are stored only at the start if a job has several partitions,
    * or if the limit has changed. The same holds for a new default memory. slurmctld shows those of
-   * the partition that it tried last.
+   * the last partition whose limits and state admit the job.
    */
   private static JobRequest fitted(ClusterState state, Job job) {
     JobRequest asked = job.request();
@@ -104,18 +107,31 @@ public final class JobView {
   }
 
   /** The partition to which a pending job's request is fitted for showing; null for none. */
-  public static Partition lastPartition(ClusterState state, Job job) {
+  private static Partition lastPartition(ClusterState state, Job job) {
     List<PartitionName> names = TierOrder.tried(job);
     if (!JobLifecycle.isPending(job) || names.isEmpty()) {
       return null;
     }
-    // slurmctld tries no other partition once a start has filled an array's throttle. The record
-    // does not say where that task started, and the first is the most likely.
-    PartitionName last =
-        job.reason() == JobReason.ARRAY_TASK_LIMIT
-            ? names.stream().min(TierOrder.names(state)).orElseThrow()
-            : names.get(names.size() - 1);
-    return state.partitions().get(isTried(job) ? last : job.partition()).orElse(null);
+    if (!isTried(job) || names.size() == 1) {
+      return state.partitions().get(isTried(job) ? names.get(0) : job.partition()).orElse(null);
+    }
+    List<PartitionName> likeliestFirst = new ArrayList<>(names);
+    if (job.reason() == JobReason.ARRAY_TASK_LIMIT) {
+      // slurmctld tries no other partition once a start has filled an array's throttle. The record
+      // does not say where that task started, and the first is the most likely.
+      likeliestFirst.sort(TierOrder.names(state));
+    } else {
+      Collections.reverse(likeliestFirst);
+    }
+    // A partition that bars the job leaves the request as the one before has fitted it. So does
+    // one whose MaxTime the job passes only because an operator has set its limit.
+    Job plain = job.toBuilder().liftedLimits(job.liftedLimits() & ~LiftedLimit.TIME).build();
+    PartitionAdmission admission = new PartitionAdmission(state);
+    return likeliestFirst.stream()
+        .flatMap(name -> state.partitions().get(name).stream())
+        .filter(partition -> admission.fitsMemory(plain, partition))
+        .findFirst()
+        .orElse(null);
   }
 
   /** False while slurmctld's schedulers skip a pending job before they look at its partitions. */

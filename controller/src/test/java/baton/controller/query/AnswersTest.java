@@ -420,6 +420,32 @@ class AnswersTest {
     assertEquals(100, JobView.of(cluster.state(), cluster.job(held), asker).minMemory());
   }
 
+  @ParameterizedTest
+  @CsvSource({"5, 300", "30, 200", "90, 100"})
+  void aPendingJobShowsTheDefaultMemoryOfTheLastPartitionThatAdmitsIt(long minutes, long shown) {
+    Fixture cluster = Fixture.withNodes(1);
+    Partition main =
+        cluster.state().config().partitions().get(0).toBuilder().defaultMemoryMiB(100).build();
+    Partition.Builder other = main.toBuilder().flags(0);
+    List<Partition> all =
+        List.of(
+            main,
+            other.name(PartitionName.of("hour")).maxTimeMinutes(60).defaultMemoryMiB(200).build(),
+            other.name(PartitionName.of("brief")).maxTimeMinutes(10).defaultMemoryMiB(300).build(),
+            other.name(PartitionName.of("small")).maxMemoryMiB(350).defaultMemoryMiB(400).build());
+    cluster.configure(config -> config.partitions(all));
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .memoryMiB(NoVal.NO_VAL64)
+                .timeLimitMinutes(minutes)
+                .partitions(all.stream().map(Partition::name).toList()));
+    JobInfo info = JobView.of(cluster.state(), cluster.job(id), asker(Release.V24_11, 0));
+    assertEquals(shown, info.minMemory());
+    Job lifted = cluster.job(id).toBuilder().liftedLimits(LiftedLimit.TIME).build();
+    assertEquals(shown, JobView.of(cluster.state(), lifted, asker(Release.V24_11, 0)).minMemory());
+  }
+
   @Test
   void aPendingJobWithoutALimitShowsMaxTimeDespiteANewDefaultTime() {
     Fixture cluster = Fixture.withNodes(1);

@@ -6,6 +6,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.Step;
 import baton.controller.model.accounting.QosId;
@@ -17,6 +18,7 @@ import baton.controller.query.LargestNodes;
 import baton.controller.query.Requester;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.ResponseCache;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.message.JobInfo;
 import baton.protocol.net.frame.EncodedBody;
@@ -119,13 +121,13 @@ final class JobInfoCache {
   /**
    * Good for as long as all that the record was made from is the same.
    *
-   * @param last the last partition that the job names, which gives a pending one its memory
+   * @param all all partitions, if any of several may give a pending job its memory; else null
    * @param steps the job's steps, where what they use is told
    */
   private record KeptJob(
       Job job,
       Partition partition,
-      Partition last,
+      SortedTable<PartitionName, Partition> all,
       ClusterConfig config,
       SortedTable<QosId, Qos> qos,
       List<Step> steps,
@@ -306,13 +308,16 @@ final class JobInfoCache {
         return encode(JobView.of(state, job, requester, largestNodes), requester);
       }
       Partition partition = state.partitions().get(job.partition()).orElse(null);
-      Partition last = JobView.lastPartition(state, job);
+      SortedTable<PartitionName, Partition> all =
+          JobLifecycle.isPending(job) && job.request().partitions().size() > 1
+              ? state.partitions()
+              : null;
       List<Step> steps = requester.detail() ? List.copyOf(state.stepsOf(job.id())) : List.of();
       KeptJob known = shelf.jobs.get(job.id());
       if (known != null
           && known.job() == job
           && known.partition() == partition
-          && known.last() == last
+          && known.all() == all
           && known.config() == state.config()
           && known.qos() == state.accounting().qos()
           && known.steps().equals(steps)) {
@@ -322,7 +327,7 @@ final class JobInfoCache {
       keep(
           shelf,
           job.id(),
-          new KeptJob(job, partition, last, state.config(), state.accounting().qos(), steps, made));
+          new KeptJob(job, partition, all, state.config(), state.accounting().qos(), steps, made));
       return made;
     } catch (RuntimeException | StackOverflowError cause) {
       quarantine.failed(TASK, job.id(), job, cause);
