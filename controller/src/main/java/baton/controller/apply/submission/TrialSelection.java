@@ -14,6 +14,7 @@ import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.limit.SubmitLimits;
+import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.reservation.Reservations;
@@ -105,11 +106,21 @@ final class TrialSelection implements FirstAttempt.Selection {
   private static void countNodes(Change change, Job.Builder job, boolean isBarred) {
     JobRequest stored = job.request();
     if (isBarred) {
+      Partition partition =
+          JobsPartition.of(change.state(), job.build(), change.partition(job.partition()));
       job.request(
-          PartitionMemory.whileBarred(change.state(), change.partition(job.partition()), stored));
+          withMinNodes(PartitionMemory.whileBarred(change.state(), partition, stored), partition));
     }
     StoredCounts.tried(change, job);
     job.request(stored);
+  }
+
+  /** A job that another of its partitions takes with fewer nodes is still tried with MinNodes. */
+  private static JobRequest withMinNodes(JobRequest request, Partition partition) {
+    return request.minNodes() >= partition.minNodes()
+            || NodeTrial.hasNoNodeCount(request, partition)
+        ? request
+        : request.toBuilder().minNodes(partition.minNodes()).build();
   }
 
   /** For most batch jobs, limits matter only if they avert a refusal. Checking them is costly. */

@@ -82,6 +82,19 @@ final class TrialSizeTest {
   }
 
   @Test
+  void aNewJobIsTriedWithTheMinNodesOfItsFirstPartition() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition wide = main.toBuilder().name(PartitionName.of("wide")).flags(0).minNodes(2).build();
+    cluster.configure(config -> config.release("24.11").partitions(List.of(main, wide)));
+    JobRequest.Builder open = Fixture.batch().maxNodes(0);
+    JobId wideFirst = cluster.accepted(open.partitions(List.of(wide.name(), main.name())));
+    JobId mainFirst = cluster.accepted(open.partitions(List.of(main.name(), wide.name())));
+    assertEquals(2, cluster.job(wideFirst).trialNodes());
+    assertEquals(1, cluster.job(wideFirst).request().minNodes());
+    assertEquals(1, cluster.job(mainFirst).trialNodes());
+  }
+
+  @Test
   void aJobIsNotTriedWhileAnotherPartitionAwaitsItsNodes() {
     Partition main = cluster.state().config().partitions().get(0);
     Partition high =
