@@ -10,6 +10,7 @@ import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.job.EligibleTime;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
@@ -233,7 +234,7 @@ public final class ImmediateStart {
         && snapshot.partitions().get(other.partition()).isPresent()
         && Reservations.areUsable(snapshot.reservations(), other.request(), now)
         && Eligibility.reason(snapshot.config(), other, now) == null
-        && SlotPolicy.isOldEnough(snapshot.config(), other, now)
+        && EligibleTime.isOldEnoughForSlot(snapshot.config(), other, now)
         && !isKeptBack(snapshot, other.reason())
         && (other.request().partitions().size() > 1
             || !isKeptOutOfItsPartition(snapshot, partitionFilter, other));

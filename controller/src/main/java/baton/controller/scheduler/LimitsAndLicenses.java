@@ -10,6 +10,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.EligibleTime;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
@@ -150,12 +151,13 @@ final class LimitsAndLicenses {
 
   /** True if nodes may be kept free for a job that must wait. */
   boolean mayReserve(Job job) {
-    return limits.mayReserve(job) && SlotPolicy.isOldEnough(config, job, now);
+    return limits.mayReserve(job) && EligibleTime.isOldEnoughForSlot(config, job, now);
   }
 
   /** True if the other jobs of its partition queue behind a job that must wait. */
   boolean blocksPartition(Job job) {
-    return limits.reachesThreshold(job) && SlotPolicy.isOldEnough(config, job, now);
+    return StartLimits.reachesThreshold(snapshot, job)
+        && EligibleTime.isOldEnoughForSlot(config, job, now);
   }
 
   /** A job starts: the next one finds less left. */

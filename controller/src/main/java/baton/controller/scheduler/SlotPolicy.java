@@ -9,7 +9,6 @@ import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.type.Behaviour;
-import java.time.Instant;
 
 /**
  * The options of SchedulerParameters that decide which pending jobs get a backfill slot.
@@ -21,13 +20,6 @@ final class SlotPolicy {
 
   static boolean plansLicenses(ClusterConfig config) {
     return SchedulerParameters.BF_LICENSES.in(config) && SchedulerParameters.hasBackfill(config);
-  }
-
-  /** Applies bf_min_age_reserve. The age counts from eligibility, not from submission. */
-  static boolean isOldEnough(ClusterConfig config, Job job, Instant now) {
-    long seconds = SchedulerParameters.BF_MIN_AGE_RESERVE_SECONDS.in(config);
-    return seconds == 0
-        || (job.eligibleTime() != null && !job.eligibleTime().plusSeconds(seconds).isAfter(now));
   }
 
   /**

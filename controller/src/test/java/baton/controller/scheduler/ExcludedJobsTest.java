@@ -270,10 +270,10 @@ final class ExcludedJobsTest {
                 .priority(PriorityConfig.builder().weightJobSize(1600).build()));
     limited.partition(main -> main.denyQos("normal"));
     JobId id = scheduled(Fixture.batch().shareMode(0));
-    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id)));
+    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
     cluster.update(id, JobChanges.builder().comment("first"));
     assertEquals(JobReason.QOS_NOT_ALLOWED, reason(id));
-    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id)));
+    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
   }
 
   @Test

@@ -305,7 +305,7 @@ public final class JobStarts {
             .stateDescription(wait.stateDescription())
             .expectedStart(wait.expectedStart())
             .expectedNodes(wait.expectedNodes())
-            .trialCpus(TrialCpus.of(change.state(), job))
+            .trialCpus(TrialCpus.of(change.state(), job, change.now()))
             .lastScheduleTime(change.now());
     if (wait.partition() != null && change.partition(wait.partition()) != null) {
       next.partition(wait.partition());

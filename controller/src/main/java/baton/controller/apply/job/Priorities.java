@@ -113,7 +113,7 @@ public final class Priorities {
   }
 
   private static void recalculate(Change change, Multifactor factors, Job old) {
-    long cpus = TrialCpus.of(change.state(), old);
+    long cpus = TrialCpus.of(change.state(), old, change.now());
     Job job = cpus == old.trialCpus() ? old : old.toBuilder().trialCpus(cpus).build();
     Multifactor.Factors current = factors.of(job, change.partition(job.partition()), change.now());
     long priority = factors.recalculated(job, current);
@@ -153,7 +153,7 @@ public final class Priorities {
     if (!storesFactors(change)) {
       return next.priority(now(change, updated));
     }
-    next.trialCpus(TrialCpus.of(change.state(), before));
+    next.trialCpus(TrialCpus.of(change.state(), before, change.now()));
     return Multifactor.weighs(updated) ? renew(change, next) : next;
   }
 

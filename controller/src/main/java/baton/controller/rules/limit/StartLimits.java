@@ -414,18 +414,19 @@ public final class StartLimits {
   /** False for a job that may start at once, but for which no nodes are kept free. */
   public boolean mayReserve(Job job) {
     Qos own = accounting.qos().get(job.qosId()).orElse(null);
-    return (own == null || !QosFlag.NO_RESERVE.isIn(own.flags())) && reachesThreshold(job);
+    return (own == null || !QosFlag.NO_RESERVE.isIn(own.flags())) && reachesThreshold(state, job);
   }
 
   /** False if its priority is below MinPrioThreshold or, without one, bf_min_prio_reserve. */
-  public boolean reachesThreshold(Job job) {
-    if (on) {
+  public static boolean reachesThreshold(ClusterState state, Job job) {
+    if (AccountingSettings.enforcesLimits(state.config())) {
       for (Qos one : QosOrder.of(state, job.partition(), job.qosId())) {
         if (isThreshold(one.minPriorityThreshold())) {
           return job.priority() >= one.minPriorityThreshold();
         }
       }
-      Association association = accounting.associations().get(job.associationId()).orElse(null);
+      Association association =
+          state.accounting().associations().get(job.associationId()).orElse(null);
       if (association != null && isThreshold(association.minPriorityThreshold())) {
         return job.priority() >= association.minPriorityThreshold();
       }

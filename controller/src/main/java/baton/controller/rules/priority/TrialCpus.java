@@ -14,13 +14,16 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.EligibleTime;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.protocol.type.Behaviour;
+import java.time.Instant;
 
 /**
  * The CPUs by which a pending job's size is ranked. Once slurmctld has found a place for a job, it
@@ -34,10 +37,10 @@ public final class TrialCpus {
   private TrialCpus() {}
 
   /** The job's stored count, unless it now waits for a reason that a selection gives. */
-  public static long of(ClusterState state, Job job) {
+  public static long of(ClusterState state, Job job, Instant now) {
     if (state.config().priority().weightJobSize() == 0
         || !state.facts().format().atLeast(Format.V5)
-        || !isSelectedFor(state, job)) {
+        || !isSelectedFor(state, job, now)) {
       return job.trialCpus();
     }
     return state
@@ -52,22 +55,31 @@ public final class TrialCpus {
   }
 
   /** Both sched/backfill and sched/builtin find a place on busy nodes, to estimate the start. */
-  private static boolean isSelectedFor(ClusterState state, Job job) {
+  private static boolean isSelectedFor(ClusterState state, Job job, Instant now) {
     // select/linear counts CPUs in every trial, even in that at submission
     boolean followsTrials = job.restartCount() == 0 && SelectPlugin.isLinear(state.config());
     if (followsTrials && job.trialNodes() != 0) {
       return JobLifecycle.isPending(job);
     }
-    boolean awaitsNodes =
+    boolean startsLater =
         job.reason() == JobReason.RESOURCES
             || job.reason() == JobReason.PRIORITY
-            || isDeniedAfterSelection(state, job)
             || (job.reason() == JobReason.NODE_NOT_AVAILABLE
                 && isTriedBehindReservations(state, job));
+    boolean awaitsNodes =
+        (startsLater && !isTriedOnlyForNow(state, job, now)) || isDeniedAfterSelection(state, job);
     return JobLifecycle.isPending(job)
         && (awaitsNodes
             ? !(followsTrials && NodeTrial.staysUntried(state, job))
             : StartLimits.followsSelection(job.reason()));
+  }
+
+  /** Backfill looks for no later place if a job is too young, or ranks too low, to keep one. */
+  private static boolean isTriedOnlyForNow(ClusterState state, Job job, Instant now) {
+    return SchedulerParameters.hasBackfill(state.config())
+        && !SelectPlugin.isLinear(state.config())
+        && !(EligibleTime.isOldEnoughForSlot(state.config(), job, now)
+            && StartLimits.reachesThreshold(state, job));
   }
 
   /**

@@ -163,9 +163,11 @@ class MultifactorTest {
             .toList();
     cluster.configure(config -> config.nodes(threaded));
     Job job = cluster.job(cluster.accepted(Fixture.batch().minCpus(3)));
-    assertEquals(0, TrialCpus.of(cluster.state(), job));
+    assertEquals(0, TrialCpus.of(cluster.state(), job, cluster.now()));
     assertEquals(
-        4, TrialCpus.of(cluster.state(), job.toBuilder().reason(JobReason.PRIORITY).build()));
+        4,
+        TrialCpus.of(
+            cluster.state(), job.toBuilder().reason(JobReason.PRIORITY).build(), cluster.now()));
   }
 
   @ParameterizedTest
@@ -197,7 +199,30 @@ class MultifactorTest {
     JobId id = cluster.accepted(Fixture.batch().shareMode(0));
     cluster.schedule();
     assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
-    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id)));
+    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sched/backfill, bf_min_age_reserve=600, 0, 4",
+    "sched/backfill, bf_min_prio_reserve=100000, 0, 0",
+    "sched/backfill, bf_min_prio_reserve=1, 4, 4",
+    "sched/builtin, bf_min_age_reserve=600, 4, 4"
+  })
+  void aJobThatMayKeepNoSlotGetsNoTrialOnBusyNodes(
+      String scheduler, String option, long young, long old) {
+    Fixture cluster = weighingSize();
+    cluster.configure(config -> config.schedulerType(scheduler).schedulerParameters(option));
+    cluster.accepted(Fixture.batch().minNodes(2).minCpus(8));
+    cluster.schedule();
+    JobId id = cluster.accepted(Fixture.batch().shareMode(0));
+    cluster.schedule();
+    cluster.update(id, JobChanges.builder().comment("first"));
+    assertEquals(young, cluster.job(id).trialCpus());
+    cluster.pass(600);
+    cluster.schedule();
+    cluster.update(id, JobChanges.builder().comment("second"));
+    assertEquals(old, cluster.job(id).trialCpus());
   }
 
   @Test
@@ -208,7 +233,7 @@ class MultifactorTest {
     cluster.configure(config -> config.release("26.05").partitions(List.of(closed)));
     JobId id = cluster.accepted(Fixture.batch().shareMode(0));
     cluster.schedule();
-    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(id)));
+    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
   }
 
   @Test
@@ -217,8 +242,8 @@ class MultifactorTest {
     cluster.configure(config -> config.selectType("select/linear"));
     JobId later = cluster.accepted(Fixture.batch().beginTime(cluster.now().plusSeconds(60)));
     JobId held = cluster.accepted(Fixture.batch().priorityAsked(0));
-    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(later)));
-    assertEquals(0, TrialCpus.of(cluster.state(), cluster.job(held)));
+    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(later), cluster.now()));
+    assertEquals(0, TrialCpus.of(cluster.state(), cluster.job(held), cluster.now()));
   }
 
   @ParameterizedTest
@@ -235,7 +260,7 @@ class MultifactorTest {
       cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
       cluster.schedule();
       assertEquals(reason, cluster.job(id).reason());
-      assertEquals(counted, TrialCpus.of(cluster.state(), cluster.job(id)));
+      assertEquals(counted, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
     }
   }
 
@@ -257,7 +282,7 @@ class MultifactorTest {
     JobId id = cluster.accepted(Fixture.batch().partitions(both).priorityAsked(0));
     cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
     cluster.schedule();
-    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(id)));
+    assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
   }
 
   @ParameterizedTest
@@ -271,7 +296,9 @@ class MultifactorTest {
     Job job =
         cluster.job(cluster.accepted(Fixture.batch().shareMode(0).minNodes(nodes).minCpus(cpus)));
     assertEquals(
-        counted, TrialCpus.of(cluster.state(), job.toBuilder().reason(JobReason.PRIORITY).build()));
+        counted,
+        TrialCpus.of(
+            cluster.state(), job.toBuilder().reason(JobReason.PRIORITY).build(), cluster.now()));
   }
 
   private static Fixture weighingSize() {
