@@ -566,6 +566,32 @@ final class ListedCausesTest {
   }
 
   @Test
+  void gangSchedulingExcusesARunningJobOnlyOnANewNode() throws IOException {
+    String steps = "conf PreemptMode=SUSPEND,GANG;b = bob sbatch x;event join n0 Sockets=1;";
+    String job = "a = bob sbatch x";
+    Results runs = new Results("26.05", STATES + "SUSPENDED|n0|None", STATES + "RUNNING|n0|None");
+    assertTrue(runs.passAfter(steps + job));
+    assertFalse(runs.passAfter(steps + "root scontrol update PartitionName=main MaxTime=9;" + job));
+    assertFalse(
+        new Results("26.05", STATES + "SUSPENDED|n1|None", STATES + "RUNNING|n1|None")
+            .passAfter(steps + job));
+  }
+
+  @Test
+  void partitionConfigExcusesAStartOnlyBehindAnExcludedAccount() throws IOException {
+    String ahead = ";{b}|PENDING||PartitionConfig";
+    Results start =
+        new Results(
+            "26.05", STATES + "PENDING||Priority" + ahead, STATES + "RUNNING|n1|None" + ahead);
+    String steps =
+        "root scontrol update PartitionName=main %sAccounts=physics;b = %s x;a = root sbatch x";
+    assertTrue(start.passAfter(steps.formatted("Allow", "bob sbatch")));
+    assertTrue(start.passAfter(steps.formatted("Deny", "alice sbatch")));
+    assertFalse(start.passAfter(steps.formatted("Allow", "alice sbatch")));
+    assertFalse(start.passAfter(steps.formatted("Allow", "bob sbatch --ntasks=99")));
+  }
+
+  @Test
   void anUnsetDefaultTimeExcusesAStartOnlyIfMaxTimeFits() throws IOException {
     Results start = earlyStart("24.11", "AssocMaxCpuMinutesPerJobLimit");
     String steps =
