@@ -81,12 +81,16 @@ final class WillRunTest {
   }
 
   private void reserve(ReservationChanges.Builder where) {
+    create(where.users("-bob"));
+  }
+
+  private void create(ReservationChanges.Builder where) {
     controller.apply(
         UpdateReservation.builder()
             .time(controller.now())
             .caller(Fixture.ROOT)
             .create(true)
-            .changes(where.name("later").users("-bob").durationMinutes(60).build())
+            .changes(where.name("later").durationMinutes(60).build())
             .build());
   }
 
@@ -213,6 +217,31 @@ final class WillRunTest {
     enforceLimits();
     limitAlice(alice -> alice.maxTresMinutesPerJob(TresAmounts.of("1=10")));
     starts(ask(job().timeMin(30)));
+  }
+
+  @Test
+  void aReservationForAnAccountIsForThoseBelowIt() {
+    enforceLimits();
+    Association root = Association.builder().id(AssociationId.of(1)).account("root").build();
+    Association science = below(root, "science").build();
+    Association physics = below(science, "physics").build();
+    Association alice =
+        below(physics, "physics").user("alice").userId(Uid.of(ALICE)).isDefault(true).build();
+    controller.apply(
+        AccountingChanged.builder()
+            .time(controller.now())
+            .associations(List.of(root, science, physics, alice))
+            .build());
+    Instant start = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 86_400);
+    create(ReservationChanges.builder().nodes("n1").start(start).accounts("science"));
+    starts(ask(job().reservation("later").timeLimit(10).beginTime(start.getEpochSecond())));
+  }
+
+  private static Association.Builder below(Association parent, String account) {
+    return Association.builder()
+        .id(AssociationId.of(parent.id().value() + 1))
+        .parentId(parent.id())
+        .account(account);
   }
 
   private void enforceLimits() {

@@ -5,6 +5,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.EnforceFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PartitionStateFlag;
 import baton.protocol.type.NoVal;
@@ -27,13 +28,15 @@ public final class UnrestrictedCluster {
     for (Partition partition : state.partitions().values()) {
       open.put(partition.name(), opened(partition));
     }
+    // Only with this flag is a reservation for an account also for the accounts below it.
+    int associations = state.config().accountingStorageEnforce() & EnforceFlag.ASSOCIATIONS.bit();
     return state.toBuilder()
         .partitions(SortedTable.copyOf(open))
         .config(
             state.config().toBuilder()
                 .maxMemoryMiB(0)
                 .enforcePartLimits(0)
-                .accountingStorageEnforce(0)
+                .accountingStorageEnforce(associations)
                 .build())
         .build();
   }
