@@ -485,14 +485,14 @@ final class MainScheduler {
 
   /**
    * While a reservation is in its way, slurmctld does not hold a job that some node suits. It
-   * checks required nodes before that.
+   * checks required nodes before that, and makes an exception for the errors of a topology.
    */
   private JobReason whyNever(JobQueue.Entry entry) {
     boolean isSpared =
         !partitionFilter.suitsNoNode(entry.job(), entry.partition())
             && !NodeTrial.namesWrongNode(snapshot, entry.job().request(), entry.partition())
-            && NodeSelector.meetsReservation(
-                reasons.fromNow(entry), entry.job(), entry.partition());
+            && NodeSelector.meetsReservation(reasons.fromNow(entry), entry.job(), entry.partition())
+            && !partitionFilter.isRefusedByTopology(entry, reasons.fromNow(entry));
     return isSpared ? JobReason.RESERVATION : JobReason.BAD_CONSTRAINTS;
   }
 

@@ -24,6 +24,7 @@ import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -259,6 +260,17 @@ final class PartitionFilter {
   /** True if not even one node of the partition is right for a part of the job. */
   boolean suitsNoNode(Job job, Partition partition) {
     return verdict(job, partition).filter(Feasibility.Infeasible::nowhere).isPresent();
+  }
+
+  /** True if the nodes that reservations leave would do, but for the method that places the job. */
+  boolean isRefusedByTopology(JobQueue.Entry entry, NodePool pool) {
+    ReservedNodes reserved = pool.reserved(entry.job(), entry.partition());
+    List<NodeName> open = entry.partition().members().stream().filter(reserved::isOpen).toList();
+    Feasibility.Infeasible unfit =
+        feasibility.check(entry.job().request(), entry.partition(), open);
+    return unfit != null
+        && (unfit.error() == SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE
+            || unfit.error() == SlurmError.ESLURM_NOT_SUPPORTED);
   }
 
   /**

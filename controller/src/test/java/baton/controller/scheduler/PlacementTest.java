@@ -10,6 +10,8 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -25,6 +27,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.model.flag.TaskDistribution;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.placement.ExclusiveBlocks;
@@ -87,6 +90,44 @@ final class PlacementTest {
             SlurmError.valueOf("ESLURM_REQUESTED_" + blamed + "_CONFIG_UNAVAILABLE"),
             null),
         cluster.submit(nodes(4).build()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, n12, RESERVATION",
+    "24.11, n12, BAD_CONSTRAINTS",
+    "24.11, n[4-12], RESERVATION",
+    "26.05, n12, RESERVATION"
+  })
+  void aReservationSparesNoJobThatTheTopologyRefuses(
+      String release, String reserved, JobReason expected) {
+    use(release, TestTopologies.islands(12, 3));
+    assertEquals(expected, reasonBeside(reserved, nodes(4)));
+  }
+
+  @Test
+  void aReservationSparesNoArbitraryJobUnderBlocks() {
+    use("26.05", BLOCKS);
+    JobRequest.Builder listed =
+        nodes(2).taskDistribution(TaskDistribution.ARBITRARY).requiredNodes("n1,n2").taskCount(2);
+    assertEquals(JobReason.BAD_CONSTRAINTS, reasonBeside("n12", listed));
+  }
+
+  /** The job comes in held, because one that does not fit is otherwise refused. */
+  private JobReason reasonBeside(String reserved, JobRequest.Builder request) {
+    JobId id = cluster.accepted(request.priorityAsked(0));
+    ReservationChanges.Builder reservation =
+        ReservationChanges.builder().name("roots").users("root").nodes(reserved);
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(reservation.start(cluster.now()).durationMinutes(60).build())
+            .build());
+    cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
+    assertNull(placed(id));
+    return cluster.job(id).reason();
   }
 
   @Test

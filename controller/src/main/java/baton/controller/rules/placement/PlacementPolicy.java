@@ -20,6 +20,7 @@ import baton.controller.rules.topology.Topologies;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.List;
+import java.util.Set;
 
 /** Decides by which method select/cons_tres chooses a job's nodes. */
 public final class PlacementPolicy {
@@ -119,6 +120,13 @@ public final class PlacementPolicy {
         && !SelectPlugin.isLinear(state.config())
         && method != Method.CONSECUTIVE
         && method != Method.FIRST_FIT;
+  }
+
+  /** Also true if a block, ring or torus has one of the listed nodes. */
+  public boolean refusesList(JobRequest request, Partition partition, Set<NodeName> listed) {
+    return refusesList(request, partition)
+        || (isArbitrary(request, release)
+            && binding(request, partition, List.copyOf(listed)) instanceof SegmentPlacement);
   }
 
   static boolean isArbitrary(JobRequest request, Release release) {

@@ -693,6 +693,10 @@ public final class NodeSelector {
     List<NodeOffer> offers = way.offers();
     int most = count == ANY_COUNT ? mostNodes() : count;
 
+    if (!tasksByNode.isEmpty()
+        && pool.nodes().placement.refusesList(request, partition, tasksByNode.keySet())) {
+      return null;
+    }
     // where devices are wanted, they decide how many CPUs a node gives
     if (!tasksByNode.isEmpty() && !wantsDevices) {
       return allocateListed(offers, Map.of());
