@@ -732,6 +732,16 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyANewPartitionWithoutAccountingExcusesALeftoverError() throws IOException {
+    String error = "Resource temporarily unavailable for job {a}";
+    Results accepted = new Results("26.05", "stderr: " + error + ";exit code 1", "exit code 0");
+    String database = "conf AccountingStorageType=accounting_storage/slurmdbd;";
+    assertTrue(accepted.passAfter(refused("Partition=long", error)));
+    assertFalse(accepted.passAfter(refused("TimeLimit=5", error)));
+    assertFalse(accepted.passAfter(database + refused("Partition=long", error)));
+  }
+
+  @Test
   void onlyAUsersUpdateOfAllComponentsExcusesARefusedSiteFactor() throws IOException {
     Results refusal =
         new Results(
