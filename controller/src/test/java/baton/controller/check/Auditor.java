@@ -94,6 +94,11 @@ public final class Auditor {
     return preemption.preemptions();
   }
 
+  /** How often a job started beside another partition's on its cores. */
+  public int borrowings() {
+    return preemption.borrowings();
+  }
+
   /** How often a node has stopped a script. */
   public int suspensions() {
     return suspensions;

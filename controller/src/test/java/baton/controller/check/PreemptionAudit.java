@@ -34,6 +34,8 @@ final class PreemptionAudit {
   /** Pairs of jobs that were rightly given the same cores, in both orders. */
   private final Set<List<Long>> sharing = new HashSet<>();
 
+  private int borrowings;
+
   PreemptionAudit(Tiers tiers, BiConsumer<String, String> found) {
     this.tiers = tiers;
     this.found = found;
@@ -45,6 +47,10 @@ final class PreemptionAudit {
 
   int preemptions() {
     return preempted.size();
+  }
+
+  int borrowings() {
+    return borrowings;
   }
 
   boolean isPreempted(long id, int restartCount) {
@@ -66,6 +72,9 @@ final class PreemptionAudit {
           after.jobs().values().stream().filter(other -> overlap(job, other)).toList();
       if (isActive(job)) {
         rivals.forEach(rival -> checkOverlap(before, job, rival));
+        if (!tiers.hasGang() && !isActive(old)) {
+          checkRows(job, rivals);
+        }
         if (job.preemptTime() != null && !graceEnds.containsKey(Run.of(job))) {
           beginGrace(after, old, job);
         }
@@ -90,7 +99,10 @@ final class PreemptionAudit {
         earlier != null
             ? mayStartOn(job, earlier)
             : isActive(rival) && (mayStartOn(job, rival) || mayStartOn(rival, job));
-    if (!isAllowed && !oversubscribe(job, rival)) {
+    boolean startTogether = earlier == null && isActive(rival);
+    boolean isLent = borrows(job, rival) || (startTogether && borrows(rival, job));
+    borrowings += isLent ? 1 : 0;
+    if (!isAllowed && !isLent && !oversubscribe(job, rival)) {
       found.accept("I3", "cores of job " + rival.id() + " are given to job " + job.id() + " too");
     }
     sharing.add(List.of(job.id().value(), rival.id().value()));
@@ -106,7 +118,40 @@ final class PreemptionAudit {
 
   /** OverSubscribe=FORCE also lets a job start beside one that is completing. */
   private boolean oversubscribe(Job job, Job other) {
-    return job.partition().equals(other.partition()) && tiers.of(job).rows() > 1;
+    // the clusters emulate 22.05, in which PreemptMode=OFF also keeps a partition's own jobs out
+    return job.partition().equals(other.partition())
+        && tiers.of(job).rows() > 1
+        && (tiers.hasGang() || tiers.of(job).mode() != PreemptMode.OFF);
+  }
+
+  /** Without gang scheduling, a job runs beside a lower tier if both partitions oversubscribe. */
+  private boolean borrows(Job job, Job holder) {
+    return !tiers.hasGang()
+        && tiers.of(job).rows() > 0
+        && tiers.of(holder).rows() > 0
+        && outranks(job, holder)
+        && tiers.of(holder).mode() != PreemptMode.OFF;
+  }
+
+  /** Without gang scheduling, no start may give a core more jobs than its partition has rows. */
+  private void checkRows(Job job, List<Job> rivals) {
+    List<NodeAllocation> others =
+        rivals.stream()
+            .filter(one -> one.state() == JobState.RUNNING)
+            .filter(one -> one.partition().equals(job.partition()))
+            .flatMap(one -> held(one).stream())
+            .toList();
+    for (NodeAllocation own : held(job)) {
+      for (int core : own.cores().indices().toArray()) {
+        long holders =
+            others.stream()
+                .filter(one -> one.node().equals(own.node()) && one.cores().get(core))
+                .count();
+        if (holders >= Math.max(1, tiers.of(job).rows())) {
+          found.accept("I3", "core " + core + " of " + own.node() + " has no row for " + job.id());
+        }
+      }
+    }
   }
 
   private void checkSuspension(Job job, List<Job> rivals) {

@@ -14,7 +14,7 @@ import java.util.List;
 public record Tiers(List<Tier> partitions, int sliceSeconds) {
   public static final Tiers NONE = new Tiers(List.of(), 0);
 
-  /** One partition. {@code rows} is the count of OverSubscribe=FORCE. */
+  /** One partition. {@code rows} is the count of OverSubscribe=FORCE, or 0 for NO. */
   public record Tier(int level, PreemptMode mode, int graceSeconds, int rows) {
     public PartitionName name() {
       return PartitionName.of("tier" + level);

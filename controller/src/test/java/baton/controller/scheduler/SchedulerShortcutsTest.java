@@ -40,6 +40,11 @@ class SchedulerShortcutsTest {
     assertSamePlans(new RandomCluster(seed, site::configure));
   }
 
+  @Property(tries = 300)
+  void bothAgreeWhereMostPartitionsOversubscribe(@ForAll long seed) {
+    assertSamePlans(SharedCoresAuditTest.cluster(seed));
+  }
+
   private static void assertSamePlans(RandomCluster cluster) {
     for (int round = 0; round < ROUNDS; round++) {
       cluster.liveOn();

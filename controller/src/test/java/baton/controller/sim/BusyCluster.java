@@ -113,8 +113,8 @@ final class BusyCluster {
   private ClusterShape shape(long seed) {
     List<Tier> tiers =
         List.of(
-            new Tier(2, PreemptMode.OFF, 0, 1),
-            new Tier(1, chance.pick(List.of(PreemptMode.CANCEL, PreemptMode.REQUEUE)), 30, 1));
+            new Tier(2, PreemptMode.OFF, 0, 0),
+            new Tier(1, chance.pick(List.of(PreemptMode.CANCEL, PreemptMode.REQUEUE)), 30, 0));
     return new ClusterShape(
         seed % 10 == 0 ? 3 : 1,
         chance.number(3, 4),

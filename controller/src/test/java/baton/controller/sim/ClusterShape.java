@@ -80,9 +80,16 @@ record ClusterShape(
               level,
               chance.perMille(100) ? PreemptMode.OFF : chance.pick(modes),
               chance.pick(List.of(0, 0, 5, 30, 150)),
-              gang ? chance.number(1, 3) : 1));
+              gang ? chance.number(1, 3) : rowsWithoutGang(chance, level)));
     }
     return new Tiers(partitions, gang ? chance.pick(List.of(5, 30, 30)) : 0);
+  }
+
+  /** In half of these clusters, most partitions oversubscribe. */
+  private static int rowsWithoutGang(Chance chance, int level) {
+    return chance.of("sharing").perMille(500)
+        ? chance.of("rows" + level).pick(List.of(0, 1, 1, 2, 2))
+        : 0;
   }
 
   /** Sometimes the least that slurmd takes: it forgets what was ended before late messages came. */
@@ -146,7 +153,7 @@ record ClusterShape(
               .priorityTier(tier.level())
               .preemptMode(tier.mode().bit())
               .graceTimeSeconds(tier.graceSeconds())
-              .maxShare(tiers.hasGang() ? OverSubscribeFlag.FORCE.bit() | tier.rows() : 1)
+              .maxShare(tier.rows() > 0 ? OverSubscribeFlag.FORCE.bit() | tier.rows() : 1)
               .build());
     }
     List<Parameter> parameters = new ArrayList<>(plain.parameters());

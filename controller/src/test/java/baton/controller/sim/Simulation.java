@@ -37,6 +37,7 @@ final class Simulation {
       int scripts,
       int preemptions,
       int suspensions,
+      int borrowings,
       long seconds,
       List<String> trace) {
     String summary() {
@@ -94,6 +95,7 @@ final class Simulation {
         auditor.scripts(),
         auditor.preemptions(),
         auditor.suspensions(),
+        auditor.borrowings(),
         timeline.now() / Timeline.SECOND,
         simulation.trace.lines());
   }

@@ -48,6 +48,13 @@ final class SimulationTest {
     assertTrue(firstRuns().anyMatch(result -> result.suspensions() > 0));
   }
 
+  @Test
+  void someSeedsShareCoresAcrossPartitions() {
+    assertTrue(
+        LongStream.iterate(4, seed -> seed <= 1000, seed -> seed + 5)
+            .anyMatch(seed -> Simulation.run(seed, Plant.NONE, false).borrowings() > 0));
+  }
+
   private static Stream<Simulation.Result> firstRuns() {
     return LongStream.rangeClosed(1, 50).mapToObj(seed -> Simulation.run(seed, Plant.NONE, false));
   }

@@ -79,7 +79,10 @@ public enum FitRule implements FormatRule {
   WHOLE_NODES_MAY_HAVE_SPARE_DEVICES(Format.V5),
 
   /** With OverSubscribe=FORCE, a job with --exclusive gets all cores of a node, but shares them. */
-  FORCE_OVERRIDES_EXCLUSIVE(Format.V5);
+  FORCE_OVERRIDES_EXCLUSIVE(Format.V5),
+
+  /** Under select/cons_tres, oversubscribing jobs of different partitions may hold one core. */
+  PARTITIONS_SHARE_CORES(Format.V5);
 
   private final Format since;
 

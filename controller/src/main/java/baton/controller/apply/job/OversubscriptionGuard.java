@@ -8,6 +8,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
@@ -15,6 +16,7 @@ import baton.controller.model.resource.SharedCores;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.preemption.CoreOverlap;
+import baton.controller.rules.preemption.CoreSharing;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +26,8 @@ import java.util.List;
  * allows, whatever a plan says. The scheduler decides with the same facts; this is the last word.
  *
  * <p>Under gang scheduling a job may also get the cores that {@link CoreOverlap} allows. The same
- * command then suspends or ends all but one of the jobs on each such core.
+ * command then suspends or ends all but one of the jobs on each such core. Otherwise {@link
+ * CoreSharing} says which partitions share cores.
  */
 final class OversubscriptionGuard {
 
@@ -46,21 +49,21 @@ final class OversubscriptionGuard {
     List<BitString> shared = new ArrayList<>();
     for (Holding other : held) {
       boolean isWhole = other.wholeNode() == 1 || start.allocation().wholeNode() == 1;
-      boolean bothShare = sharesCores(change, start, other);
+      boolean isLent = borrowsCores(change, job, start, other);
+      boolean bothShare = isLent || sharesCores(change, start, other);
       if (isWhole && !other.suspended() && !(bothShare && mayShareWholeNode(change, start))) {
         return false;
       }
       Resources taken = other.taken();
       amounts = amounts.plus(taken.withoutCores());
-      if (bothShare) {
+      if (bothShare && !isLent) {
         shared.add(taken.cores());
-        taken = taken.withoutCores();
       }
-      if (taken.overlaps(wanted)) {
+      if ((bothShare ? taken.withoutCores() : taken).overlaps(wanted)) {
         return false;
       }
     }
-    int rows = OverSubscribeFlag.jobCount(change.partition(start.partition()).maxShare());
+    int rows = CoreSharing.rows(change.state(), change.partition(start.partition()));
     boolean memoryCounts =
         SelectTypeParameter.CR_MEMORY.isIn(change.config().selectTypeParameters());
     return (memoryCounts ? amounts : amounts.withMemory(0)).fitsIn(NodeResources.of(node))
@@ -86,10 +89,27 @@ final class OversubscriptionGuard {
         other.partition().equals(start.partition())
             || (SelectPlugin.isLinear(change.config())
                 && change.follows(FitRule.LINEAR_HAS_ITS_OWN_FIT));
-    if (!start.allocation().oversubscribed() || !together || Gang.isOn(change.state())) {
+    return start.allocation().oversubscribed()
+        && together
+        && !Gang.isOn(change.state())
+        && isOversubscribing(change.job(other.jobId()));
+  }
+
+  /**
+   * True if the job may use the cores of another partition's job. They fill none of its own
+   * partition's rows, so the plan's word that it oversubscribes is not enough.
+   */
+  private static boolean borrowsCores(Change change, Job job, JobStart start, Holding other) {
+    if (!start.allocation().oversubscribed() || !change.follows(FitRule.PARTITIONS_SHARE_CORES)) {
       return false;
     }
-    Job job = change.job(other.jobId());
+    Partition partition = change.partition(start.partition());
+    return CoreSharing.crossesPartitions(change.state(), job.request(), partition)
+        && CoreSharing.lends(change.state(), other.partition(), partition)
+        && isOversubscribing(change.job(other.jobId()));
+  }
+
+  private static boolean isOversubscribing(Job job) {
     return job != null && !job.allocation().isEmpty() && job.allocation().get(0).oversubscribed();
   }
 }

@@ -24,6 +24,7 @@ import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.DefaultPartition;
+import baton.controller.rules.preemption.CoreSharing;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
@@ -263,7 +264,9 @@ public final class PartSearch {
     if (has(ReservationFlag.IGNORE_JOBS)) {
       return reserved;
     }
-    boolean shares = OverSubscribeFlag.jobCount(partition.maxShare()) > 1;
+    boolean shares =
+        OverSubscribeFlag.jobCount(partition.maxShare()) > 1
+            || CoreSharing.crossesPartitions(state, JobRequest.DEFAULT, partition);
     Map<NodeName, BitString> used =
         cores.used(partition.members(), holding -> shares || holding.suspended());
     return used.isEmpty() ? reserved : reserved.alsoWithout(used);

@@ -1,12 +1,14 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
@@ -19,23 +21,89 @@ import baton.controller.rules.gres.RestrictedCores;
 import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.gres.fit.GresRules;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.preemption.CoreSharing;
 import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Computes what a node of a pool offers to a job. */
 final class NodeOffers {
   private NodeOffers() {}
 
   /**
+   * Which cores of oversubscribing jobs one selection may use, without gang scheduling.
+   *
+   * @param rows how many jobs of its own partition may then hold a core
+   * @param lenders the other partitions whose cores count as free
+   */
+  record Sharing(int rows, Set<PartitionName> lenders) {
+    /** Only idle cores. */
+    static final Sharing NONE = new Sharing(1, Set.of());
+
+    boolean isNone() {
+      return rows == 1 && lenders.isEmpty();
+    }
+
+    boolean borrowsFrom(Occupation other) {
+      return other.shares() && lenders.contains(other.holding().partition());
+    }
+
+    /**
+     * What a job tries after idle cores, in slurmctld's order. Each step includes those before it:
+     * higher tiers, lower tiers from the lowest, its own tier, and last its own partition.
+     */
+    static List<Sharing> steps(NodePool pool, JobRequest request, Partition partition) {
+      if (pool.followsGang() || pool.nodes().rules.wholeNodes()) {
+        return List.of(); // OverlapSearch or LinearOffers decides
+      }
+      ClusterState state = pool.nodes().snapshot();
+      boolean crosses = CoreSharing.crossesPartitions(state, request, partition);
+      boolean hasRows = sharesCores(pool, request, partition);
+      if (!crosses && !hasRows) {
+        return List.of();
+      }
+      List<Sharing> steps = new ArrayList<>();
+      Set<PartitionName> lenders = new HashSet<>();
+      if (crosses) {
+        for (List<PartitionName> group : lendersInOrder(pool.nodes(), partition).values()) {
+          lenders.addAll(group);
+          steps.add(new Sharing(1, Set.copyOf(lenders)));
+        }
+      }
+      int rows = hasRows ? CoreSharing.rows(state, partition) : 1;
+      if (rows > 1) {
+        steps.add(new Sharing(rows, lenders));
+      }
+      return steps;
+    }
+
+    private static Map<Integer, List<PartitionName>> lendersInOrder(
+        PlannedNodes nodes, Partition taker) {
+      Map<Integer, List<PartitionName>> groups = new TreeMap<>();
+      for (PartitionName name : nodes.withSharingJobs()) {
+        if (CoreSharing.lends(nodes.snapshot(), name, taker)) {
+          int tier = nodes.snapshot().partitions().require(name).priorityTier();
+          int rank = tier > taker.priorityTier() ? Integer.MIN_VALUE : tier;
+          groups.computeIfAbsent(rank, any -> new ArrayList<>()).add(name);
+        }
+      }
+      return groups;
+    }
+  }
+
+  /**
    * The offer of a node, or null if it can give this job nothing. All that matters of the request
    * here must stand in {@link OfferCache}, which gives other jobs the same answer.
    *
    * @param asked the request's generic resources
-   * @param share whether cores may be used that others of the partition use
+   * @param share which cores may be used that others use
    * @param closed what is reserved for others
    */
   static NodeOffer of(
@@ -44,7 +112,7 @@ final class NodeOffers {
       JobRequest request,
       GresRequest asked,
       Partition partition,
-      boolean share,
+      Sharing share,
       Resources closed) {
     if (pool.isFenced(place)
         || pool.runsEpilog(place)
@@ -66,25 +134,24 @@ final class NodeOffers {
     List<BitString> shared = new ArrayList<>();
     long byPartition = 0;
     boolean untouched = true;
-    int rows = share ? OverSubscribeFlag.jobCount(partition.maxShare()) : 1;
+    int rows = share.rows();
     for (Occupation occupation : pool.obstaclesOn(place)) {
       if (!pool.concerns(occupation)) {
         continue;
       }
       Holding other = occupation.holding();
       boolean same = other.partition().equals(partition.name());
-      boolean bothShare = same && rows > 1 && occupation.shares();
+      boolean bothShare = same ? rows > 1 && occupation.shares() : share.borrowsFrom(occupation);
       if (keepsOut(pool, other, request, partition, exclusive, bothShare)) {
         return null;
       }
       Resources taken = occupation.taken();
       untouched &= taken.memoryMiB() == 0;
       byPartition += same ? cpusOfCores(other.held(), defined) : 0;
-      if (bothShare) {
+      if (bothShare && same) {
         shared.add(taken.cores());
-        taken = taken.withoutCores();
       }
-      free = free.minus(taken);
+      free = free.minus(bothShare ? taken.withoutCores() : taken);
     }
     if (free.cores().cardinality() == 0 || (exclusive && !closed.isNothing())) {
       return null;

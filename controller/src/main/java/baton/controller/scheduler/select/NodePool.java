@@ -23,6 +23,7 @@ import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.placement.ExclusiveBlocks;
+import baton.controller.rules.preemption.CoreSharing;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
@@ -262,8 +263,13 @@ public final class NodePool {
         nodes.rules.wholeNodes()
             ? LinearFit.jobsPerNode(request, partition) > 1
             : NodeOffers.sharesCores(this, request, partition);
+    boolean borrows = CoreSharing.crossesPartitions(nodes.snapshot(), request, partition);
     return new PlannedNodes.Outlook(
-        entersReservations(request), absent, shares ? Gang.rows(partition) : 1, need.kind());
+        entersReservations(request),
+        absent,
+        shares ? Gang.rows(partition) : 1,
+        need.kind(),
+        borrows ? partition.name() : null);
   }
 
   private static boolean entersReservations(JobRequest request) {

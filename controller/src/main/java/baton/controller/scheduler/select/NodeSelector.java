@@ -45,8 +45,10 @@ import baton.controller.rules.placement.Misfit;
 import baton.controller.rules.placement.NodeCounts;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.placement.SwitchWait;
+import baton.controller.rules.preemption.CoreSharing;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.Topologies;
+import baton.controller.scheduler.select.NodeOffers.Sharing;
 import baton.controller.scheduler.select.strategy.Amount;
 import baton.controller.scheduler.select.strategy.ConsecutiveNodeCache;
 import baton.controller.scheduler.select.strategy.FeatureChoice;
@@ -510,21 +512,33 @@ public final class NodeSelector {
     if (listed != null) {
       return allocate(listed);
     }
-    Allocation own = allocate(false);
-    return own == null && mayShare() ? allocate(true) : own;
+    Allocation own = allocate(Sharing.NONE);
+    return own == null ? allocateShared() : own;
   }
 
-  private boolean mayShare() {
-    if (pool.followsGang()) {
-      return false; // OverlapSearch decides
+  private Allocation allocateShared() {
+    List<Sharing> steps = sharingSteps();
+    // Most jobs that get here must wait, and one selection shows that.
+    Allocation any = steps.isEmpty() ? null : allocate(steps.get(steps.size() - 1));
+    for (int step = 0; any != null && step < steps.size() - 1; step++) {
+      Allocation found = allocate(steps.get(step));
+      if (found != null) {
+        return found;
+      }
     }
-    return !pool.nodes().rules.wholeNodes() && NodeOffers.sharesCores(pool, request, partition);
+    return any;
+  }
+
+  private List<Sharing> sharingSteps() {
+    return Sharing.steps(pool, request, partition);
   }
 
   /** The largest listed number of nodes that fits, even where a smaller would need no sharing. */
   private Allocation allocate(NodeCounts listed) {
     List<Way> ways = new ArrayList<>();
-    for (boolean share : mayShare() ? List.of(false, true) : List.of(false)) {
+    List<Sharing> steps = new ArrayList<>(sharingSteps());
+    steps.add(0, Sharing.NONE);
+    for (Sharing share : steps) {
       if (wantsDevices) {
         ways.add(way(share, true));
       }
@@ -550,7 +564,7 @@ public final class NodeSelector {
         offers.size() + 1, new Amount(cpus, NodeOffer::cpus).fewestNodes(offers, Set.of()));
   }
 
-  private Allocation allocate(boolean share) {
+  private Allocation allocate(Sharing share) {
     // one busy named node decides, so the offers of all others are not needed
     if (!required.isEmpty()
         && !pool.nodes().exhaustive
@@ -562,16 +576,16 @@ public final class NodeSelector {
     return near == null ? allocate(share, false) : near;
   }
 
-  private Allocation allocate(boolean share, boolean near) {
-    ConsecutiveNodeCache standing = share ? null : standing(near);
+  private Allocation allocate(Sharing share, boolean near) {
+    ConsecutiveNodeCache standing = share.isNone() ? standing(near) : null;
     Allocation first = standing != null && isAboutNumbers() ? allocate(standing) : null;
     return first == null ? allocate(way(share, near), ANY_COUNT) : first;
   }
 
   /** What nodes offer with or without shared cores, and with any cores or those near devices. */
-  private record Way(boolean share, boolean near, List<NodeOffer> offers) {}
+  private record Way(Sharing share, boolean near, List<NodeOffer> offers) {}
 
-  private Way way(boolean share, boolean near) {
+  private Way way(Sharing share, boolean near) {
     return new Way(share, near, offers(share, near));
   }
 
@@ -585,8 +599,8 @@ public final class NodeSelector {
   }
 
   /** What each node can give beside devices, in the cluster's node order. */
-  private List<NodeOffer> offers(boolean share, boolean near) {
-    ConsecutiveNodeCache standing = share ? null : standing(near);
+  private List<NodeOffer> offers(Sharing share, boolean near) {
+    ConsecutiveNodeCache standing = share.isNone() ? standing(near) : null;
     return standing == null ? bound(offers(share), near) : standing.all();
   }
 
@@ -624,7 +638,7 @@ public final class NodeSelector {
         pool.nodes().region(request, partition),
         others,
         barred,
-        () -> bound(offers(false), near),
+        () -> bound(offers(Sharing.NONE), near),
         place -> anew(place, near));
   }
 
@@ -633,7 +647,7 @@ public final class NodeSelector {
         pool.nodes().region(request, partition).nodes().get(place)
             && !barred.get(place)
             && reserved.isOpen(pool.nodes().at(place).name());
-    NodeOffer offer = isMeant ? offer(place, false, Resources.NONE) : null;
+    NodeOffer offer = isMeant ? offer(place, Sharing.NONE, Resources.NONE) : null;
     return offer == null || !wantsDevices ? offer : offer.bound(request, near);
   }
 
@@ -822,7 +836,9 @@ public final class NodeSelector {
         .nodes(shares)
         .wholeNode(exclusive ? 1 : wholeNode(mode))
         .memoryPerCpu(request.memoryPerCpu())
-        .oversubscribed(NodeOffers.sharesCores(pool, request, partition))
+        .oversubscribed(
+            NodeOffers.sharesCores(pool, request, partition)
+                || CoreSharing.crossesPartitions(pool.nodes().snapshot(), request, partition))
         .build();
   }
 
@@ -885,7 +901,7 @@ public final class NodeSelector {
   }
 
   /** What each node can give, in the cluster's node order. */
-  private List<NodeOffer> offers(boolean share) {
+  private List<NodeOffer> offers(Sharing share) {
     PlannedNodes nodes = pool.nodes();
     // one that has too little for a job of one node still stands between others
     BitSet open =
@@ -924,8 +940,10 @@ public final class NodeSelector {
   /** The CPUs that one node could contribute to the job; 0 if it is of no use. */
   int usableCpus(int place) {
     NodeName name = pool.nodes().at(place).name();
+    List<Sharing> steps = sharingSteps();
+    Sharing widest = steps.isEmpty() ? Sharing.NONE : steps.get(steps.size() - 1);
     NodeOffer offer =
-        reserved.isOpen(name) ? offer(place, mayShare(), reserved.closedPart(name)) : null;
+        reserved.isOpen(name) ? offer(place, widest, reserved.closedPart(name)) : null;
     return offer == null || (mostNodes() == 1 && !maySuffice(1, offer.cpus())) ? 0 : offer.cpus();
   }
 
@@ -935,7 +953,7 @@ public final class NodeSelector {
         && (request.overcommit() || wantsDevices || cpus >= request.minCpus());
   }
 
-  private NodeOffer offer(int place, boolean share, Resources closed) {
+  private NodeOffer offer(int place, Sharing share, Resources closed) {
     return linear
         ? LinearOffers.of(pool, place, request, partition, closed)
         : NodeOffers.of(pool, place, request, gresAsked, partition, share, closed);

@@ -31,6 +31,7 @@ import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.placement.PlacementPolicy;
+import baton.controller.rules.preemption.CoreSharing;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodesCache;
 import baton.controller.rules.setting.SchedulerParameters;
@@ -53,6 +54,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The nodes while one plan is made, by their places in the cluster: who has what of them now and
@@ -75,6 +77,7 @@ final class PlannedNodes {
   private final BitSet available = new BitSet();
   private final BitSet fenced = new BitSet();
   private final Set<JobId> inEpilog = new HashSet<>();
+  private final Set<PartitionName> withSharingJobs = new HashSet<>();
   private final BitSet full = new BitSet();
   private final int[] kinds;
   private int cpusOfCore = 1;
@@ -92,8 +95,10 @@ final class PlannedNodes {
    *
    * @param rows how many jobs may hold a core; the profile counts each core so many times
    * @param kind the generic resource that the profile counts; null for none
+   * @param borrower the jobs' partition if they may get the cores of others; otherwise null
    */
-  record Outlook(boolean reserved, AbsentJobs absent, int rows, GresKind kind) {}
+  record Outlook(
+      boolean reserved, AbsentJobs absent, int rows, GresKind kind, PartitionName borrower) {}
 
   final OfferCache offers;
 
@@ -221,6 +226,11 @@ final class PlannedNodes {
     return full;
   }
 
+  /** The partitions in which an oversubscribing job has a place. Callers must not change it. */
+  Set<PartitionName> withSharingJobs() {
+    return withSharingJobs;
+  }
+
   private List<Occupation> occupations(Node node, Resources all) {
     List<Holding> holdings = snapshot.holdingsOn(node.name());
     if (holdings.isEmpty()) {
@@ -238,6 +248,9 @@ final class PlannedNodes {
         shares = false;
       }
       found.add(new Occupation(holding, taken, shares, Instant.MIN, endOf(job)));
+      if (shares) {
+        withSharingJobs.add(holding.partition());
+      }
       if (job != null && snapshot.config().hasEpilog() && JobLifecycle.isCompleting(job)) {
         inEpilog.add(job.id());
       }
@@ -512,13 +525,8 @@ final class PlannedNodes {
 
   /** Enters a node's occupation in a profile. No core may count more often than it has rows. */
   private void take(ResourceProfile profile, Outlook outlook, int place, int index) {
-    int rows = outlook.rows();
     Occupation by = occupations.get(place).get(index);
-    List<Occupation> earlier = occupations.get(place).subList(0, index);
-    int cores =
-        Gang.isOn(snapshot)
-            ? by.coresWithFreeRow(earlier, rows).cardinality()
-            : by.rowsAddedTo(earlier, rows);
+    int cores = coresTaken(outlook, by, occupations.get(place).subList(0, index));
     profile.take(
         place,
         by.from(),
@@ -526,6 +534,25 @@ final class PlannedNodes {
         cores,
         by.taken().memoryMiB(),
         gresTaken(place, index, outlook.kind()));
+  }
+
+  private int coresTaken(Outlook outlook, Occupation by, List<Occupation> earlier) {
+    int rows = outlook.rows();
+    if (Gang.isOn(snapshot)) {
+      return by.coresWithFreeRow(earlier, rows).cardinality();
+    }
+    Partition taker =
+        outlook.borrower() == null
+            ? null
+            : snapshot.partitions().get(outlook.borrower()).orElse(null);
+    if (taker == null) {
+      return by.rowsAddedTo(earlier, rows);
+    }
+    Predicate<Occupation> isLent =
+        one -> one.shares() && CoreSharing.lends(snapshot, one.holding().partition(), taker);
+    return isLent.test(by)
+        ? 0
+        : by.rowsAddedTo(earlier.stream().filter(isLent.negate()).toList(), rows);
   }
 
   /** No device may count twice, so an occupation that meets another on one counts nothing. */
@@ -581,6 +608,9 @@ final class PlannedNodes {
       occupations.set(place, all);
     }
     all.add(occupation);
+    if (occupation.shares()) {
+      withSharingJobs.add(occupation.holding().partition());
+    }
     if (!occupation.from().isAfter(now)) {
       gangRoom.taken(place);
     }

@@ -11,8 +11,11 @@ import baton.controller.model.Allocation;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.util.BitSet;
@@ -28,11 +31,12 @@ final class OversubscriptionGuardTest {
   private static final int CORES = 4;
 
   private final Fixture cluster = Fixture.withNodes(1);
+  private PartitionName partition = PartitionName.of("main");
 
   /** What becomes of a job that a plan gives some cores of the node, from one to another. */
   private JobState start(
       int first, int last, long memoryMiB, UnaryOperator<Allocation.Builder> mode) {
-    JobId id = cluster.accepted(Fixture.batch());
+    JobId id = cluster.accepted(Fixture.batch().partitions(List.of(partition)));
     start(id, cluster.job(id).version(), first, last, memoryMiB, mode);
     return cluster.job(id).state();
   }
@@ -57,7 +61,7 @@ final class OversubscriptionGuardTest {
         JobStart.builder()
             .jobId(id)
             .version(version)
-            .partition(PartitionName.of("main"))
+            .partition(partition)
             .allocation(mode.apply(Allocation.builder().nodes(List.of(share))).build())
             .build();
     cluster.apply(ApplyPlan.builder().time(cluster.now()).starts(List.of(start)).build());
@@ -152,6 +156,37 @@ final class OversubscriptionGuardTest {
               memoryMiB,
               next -> next.wholeNode(whole ? 1 : 0).oversubscribed(shares)));
     }
+  }
+
+  /** Each plan says that its job oversubscribes. The jobs have not asked for it. */
+  @ParameterizedTest
+  @CsvSource({
+    "none, 0x8002, true, 1, 0x8002, 100, RUNNING",
+    "none, 0x8001, true, 2, 0x8001, 100, RUNNING",
+    "none, 0x8002, false, 1, 0x8002, 100, PENDING",
+    "none, 0x8002, true, 1, 1, 100, PENDING",
+    "none, 0x8002, true, 1, 2, 100, PENDING",
+    "none, 0x8002, true, 1, 0x8002, 600, PENDING",
+    "partition_prio, 0x8002, true, 1, 0x8002, 100, RUNNING",
+    "partition_prio, 0x8002, true, 2, 0x8002, 100, PENDING"
+  })
+  void anotherPartitionGetsACoreOnlyIfBothOversubscribe(
+      String preempt, int first, boolean shares, int tier, int second, long mib, JobState state) {
+    Partition main = cluster.state().config().partitions().get(0);
+    PartitionName other = PartitionName.of("other");
+    Parameter type = Parameter.builder().name("PreemptType").value("preempt/" + preempt).build();
+    cluster.configure(
+        config ->
+            config
+                .preemptMode(preempt.equals("none") ? 0 : PreemptMode.CANCEL.bit())
+                .parameters(List.of(type))
+                .partitions(
+                    List.of(
+                        main.toBuilder().maxShare(first).priorityTier(tier).build(),
+                        main.toBuilder().name(other).maxShare(second).priorityTier(1).build())));
+    assertEquals(JobState.RUNNING, start(0, 3, mib, next -> next.oversubscribed(shares)));
+    partition = other;
+    assertEquals(state, start(0, 0, mib, OversubscriptionGuardTest::oversubscribed));
   }
 
   @Test

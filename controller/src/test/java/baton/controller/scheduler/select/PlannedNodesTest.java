@@ -23,7 +23,7 @@ final class PlannedNodesTest {
 
   private AvailabilitySearch searchWithout(String excluded) {
     return nodes
-        .profile(new PlannedNodes.Outlook(false, AbsentJobs.NONE, 1, null))
+        .profile(new PlannedNodes.Outlook(false, AbsentJobs.NONE, 1, null, null))
         .outlook(region(Fixture.batch().excludedNodes(excluded)), new NodeDemand(1, 1, 0));
   }
 
@@ -43,7 +43,7 @@ final class PlannedNodesTest {
     NodeDemand need =
         NodeDemands.forStart(
             nodes, request, GresRequest.of(request), cluster.state().config().partitions().get(0));
-    return nodes.profile(new PlannedNodes.Outlook(false, AbsentJobs.NONE, 1, need.kind()));
+    return nodes.profile(new PlannedNodes.Outlook(false, AbsentJobs.NONE, 1, need.kind(), null));
   }
 
   @Test
