@@ -143,6 +143,15 @@ public final class NodeTrial {
     return hasOpenNodes() ? Optional.of(selectable) : Optional.empty();
   }
 
+  /** True if enough nodes would be open without reservations. In a large partition, all are. */
+  public boolean hasNodesAfterReservations() {
+    Predicate<NodeName> isFree = name -> isUp(state, name) && !isBusy(name);
+    long wanted = Math.max(1, request.minNodes());
+    return !isAffordable(partition)
+        || (named.stream().allMatch(isFree)
+            && partition.members().stream().filter(isFree).limit(wanted).count() == wanted);
+  }
+
   private boolean hasOpenNodes() {
     return fits(this::isOpen);
   }

@@ -6,6 +6,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Counts;
@@ -14,16 +15,20 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.EligibleTime;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The CPUs by which a pending job's size is ranked. Once slurmctld has found a place for a job, it
@@ -61,17 +66,44 @@ public final class TrialCpus {
     if (followsTrials && job.trialNodes() != 0) {
       return JobLifecycle.isPending(job);
     }
-    boolean startsLater =
-        job.reason() == JobReason.RESOURCES
-            || job.reason() == JobReason.PRIORITY
-            || (job.reason() == JobReason.NODE_NOT_AVAILABLE
-                && isTriedBehindReservations(state, job));
-    boolean awaitsNodes =
-        (startsLater && !isTriedOnlyForNow(state, job, now)) || isDeniedAfterSelection(state, job);
+    boolean awaitsNodes = findsLaterPlace(state, job, now) || isDeniedAfterSelection(state, job);
     return JobLifecycle.isPending(job)
         && (awaitsNodes
             ? !(followsTrials && NodeTrial.staysUntried(state, job))
             : StartLimits.followsSelection(job.reason()));
+  }
+
+  private static boolean findsLaterPlace(ClusterState state, Job job, Instant now) {
+    if (job.reason() == JobReason.NODE_NOT_AVAILABLE) {
+      return isTriedOnlyForNow(state, job, now)
+          ? isTriedAfterPostponement(state, job, now)
+          : isTriedBehindReservations(state, job);
+    }
+    return (job.reason() == JobReason.RESOURCES || job.reason() == JobReason.PRIORITY)
+        && !isTriedOnlyForNow(state, job, now);
+  }
+
+  /**
+   * A reservation that postpones a job moves even its only trial. That trial waits for no running
+   * job, so it succeeds only in releases that try the free nodes first for a later start.
+   */
+  private static boolean isTriedAfterPostponement(ClusterState state, Job job, Instant now) {
+    Partition partition = state.partitions().get(job.partition()).orElse(null);
+    Release release = EmulatedRelease.of(state.config());
+    if (partition == null
+        || state.reservations().isEmpty()
+        || !Behaviour.BACKFILL_PREFERS_FREE_NODES.in(release)) {
+      return false;
+    }
+    Instant horizon =
+        Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS.in(release)
+            ? now.plus(SchedulerParameters.BF_WINDOW.in(state.config()))
+            : Instant.MAX;
+    List<NodeName> needed = RequiredNodes.needed(state, job.request());
+    return ReservedNodes.postponement(state, job, partition, needed, now)
+            .filter(end -> !end.isAfter(horizon))
+            .isPresent()
+        && new NodeTrial(state, job, partition, now).hasNodesAfterReservations();
   }
 
   /** Backfill looks for no later place if a job is too young, or ranks too low, to keep one. */

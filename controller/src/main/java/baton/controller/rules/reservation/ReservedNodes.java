@@ -115,6 +115,22 @@ public final class ReservedNodes {
         floating(state, job), partition, now, from, from.plus(timeLimit(job, partition)));
   }
 
+  /**
+   * The end of the reservations that postpone a job without one: those of its whole partition or of
+   * a node that it needs. Other reservations only leave it fewer nodes.
+   */
+  public static Optional<Instant> postponement(
+      ClusterState state, Job job, Partition partition, List<NodeName> needed, Instant now) {
+    if (job.request().reservation() != null) {
+      return Optional.empty();
+    }
+    Instant until = until(state, partition, now, now.plus(timeLimit(job, partition)));
+    return during(closedTo(state, job), now, now, until).stream()
+        .filter(one -> takesAll(one, partition) || needed.stream().anyMatch(one.nodes()::contains))
+        .map(one -> Reservations.span(one, now).end())
+        .max(Instant::compareTo);
+  }
+
   private static Duration timeLimit(Job job, Partition partition) {
     return Duration.ofMinutes(
         job.timeLimitMinutes() == NoVal.NO_VAL

@@ -204,6 +204,47 @@ class MultifactorTest {
 
   @ParameterizedTest
   @CsvSource({
+    "22.05, ALL, , 100000, false, 4",
+    "22.05, ALL, , 60, true, 0",
+    "22.05, n[1-2], , 60, false, 0",
+    "22.05, n2, n2, 60, false, 4",
+    "24.05, ALL, , 60, false, 4",
+    "24.05, ALL, , 100000, false, 0",
+    "24.11, ALL, , 60, false, 0"
+  })
+  void aJobThatMayKeepNoSlotIsTriedAfterAReservationThatPostponesIt(
+      String release, String reserved, String named, long minutes, boolean busy, long cpus) {
+    Fixture cluster = weighingSize();
+    cluster.configure(
+        config -> config.release(release).schedulerParameters("bf_min_age_reserve=600"));
+    if (busy) {
+      cluster.accepted(Fixture.batch().minNodes(2).minCpus(8).timeLimitMinutes(5));
+      cluster.schedule();
+    }
+    ReservationChanges soon =
+        ReservationChanges.builder()
+            .name("soon")
+            .users("root")
+            .nodes(reserved)
+            .start(cluster.now().plusSeconds(1200))
+            .durationMinutes(minutes)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(soon)
+            .build());
+    JobId id =
+        cluster.accepted(Fixture.batch().shareMode(0).requiredNodes(named).timeLimitMinutes(90));
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "sched/backfill, bf_min_age_reserve=600, 0, 4",
     "sched/backfill, bf_min_prio_reserve=100000, 0, 0",
     "sched/backfill, bf_min_prio_reserve=1, 4, 4",
