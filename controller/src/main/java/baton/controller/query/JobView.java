@@ -9,7 +9,6 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
-import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.PriorityPlugin;
@@ -123,13 +122,11 @@ public final class JobView {
     } else {
       Collections.reverse(likeliestFirst);
     }
-    // A partition that bars the job leaves the request as the one before has fitted it. So does
-    // one whose MaxTime the job passes only because an operator has set its limit.
-    Job plain = job.toBuilder().liftedLimits(job.liftedLimits() & ~LiftedLimit.TIME).build();
+    // A partition that bars the job leaves the request as the one before has fitted it.
     PartitionAdmission admission = new PartitionAdmission(state);
     return likeliestFirst.stream()
         .flatMap(name -> state.partitions().get(name).stream())
-        .filter(partition -> admission.fitsMemory(plain, partition))
+        .filter(partition -> admission.fitsMemory(job, partition))
         .findFirst()
         .orElse(null);
   }

@@ -7,6 +7,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.EmulatedRelease;
@@ -121,10 +122,15 @@ public final class PartitionAdmission {
 
   /**
    * True if slurmctld gets as far as fitting a waiting job's memory to the partition. It checks the
-   * account, the QOS and in newer releases the groups only afterwards.
+   * account, the QOS and in newer releases the groups only afterwards. It stops at MaxTime even if
+   * an operator's limit lets the job pass.
    */
   public boolean fitsMemory(Job job, Partition partition) {
-    Denial denial = denial(Candidate.of(state, job), JobsPartition.of(state, job, partition));
+    Job plain =
+        (job.liftedLimits() & LiftedLimit.TIME) == 0
+            ? job
+            : job.toBuilder().liftedLimits(job.liftedLimits() & ~LiftedLimit.TIME).build();
+    Denial denial = denial(Candidate.of(state, job), JobsPartition.of(state, plain, partition));
     return denial == null
         || denial.isForOthers()
         || (explainsAllowGroups
