@@ -143,17 +143,28 @@ final class BackfillSchedule {
     keep(job, partition, allocation, now);
   }
 
+  /** Keeps the room that a preemptor's victims will leave. */
+  void claimed(Job job, Partition partition, Allocation allocation) {
+    pool.claim(job, partition, allocation, keepTime(job, partition, now));
+  }
+
   /** Keeps a place for a job. One that begins later takes whole nodes. */
   void keep(Job job, Partition partition, Allocation allocation, Instant start) {
-    Instant end = start.plus(RequestShape.time(job, partition));
-    changes.add(end);
-    licenses.keep(job, start, Duration.between(start, end));
+    Instant end = keepTime(job, partition, start);
     if (start.isAfter(now)) {
       pool.reserveNodes(job, partition, allocation, start, end);
       slots.merge(partition.name(), 1, Integer::sum);
     } else {
       pool.promise(job, partition, allocation, start, end);
     }
+  }
+
+  /** Keeps a job's licenses, and returns its end, at which others may begin. */
+  private Instant keepTime(Job job, Partition partition, Instant start) {
+    Instant end = start.plus(RequestShape.time(job, partition));
+    changes.add(end);
+    licenses.keep(job, start, Duration.between(start, end));
+    return end;
   }
 
   /** Keeps whole nodes for a component, from the moment at which it could start by itself. */

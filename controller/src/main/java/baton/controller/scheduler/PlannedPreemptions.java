@@ -395,7 +395,7 @@ final class PlannedPreemptions {
   private JobStart keep(Job job, Partition partition, Allocation allocation, boolean prefers) {
     // a job beside it would prevent the reboot, and become the next victim
     boolean reboots = needsReboot(prefers ? JobQueue.preferring(job) : job, allocation);
-    schedule.started(
+    schedule.claimed(
         job, partition, reboots ? allocation.toBuilder().wholeNode(1).build() : allocation);
     arrays.claim(job);
     claims.merge(job.id(), 1, Integer::sum);

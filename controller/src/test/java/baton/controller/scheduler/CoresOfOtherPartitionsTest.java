@@ -4,10 +4,15 @@ import static baton.controller.scheduler.TieredCluster.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.AccountingChanged;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Qos;
+import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.preemption.PreemptMode;
@@ -94,6 +99,31 @@ final class CoresOfOtherPartitionsTest {
     configure(1, PreemptMode.CANCEL.bit());
     cluster.configure(config -> config.release(release));
     assertLastIs(state, jobs);
+  }
+
+  /** Tiers and the partitions' PreemptMode protect nobody here. */
+  @ParameterizedTest
+  @CsvSource({"high, low, 0", "off, main, 0", "one, one, 1", "plain, main, 1", "main, plain, 1"})
+  void preemptionByQosEndsOnlyAJobThatCannotShare(String first, String second, int victims) {
+    configure(1, PreemptMode.CANCEL.bit());
+    Parameter type = Parameter.builder().name("PreemptType").value("preempt/qos").build();
+    cluster.configure(config -> config.parameters(List.of(type)));
+    Qos normal = Qos.builder().id(QosId.of(1)).name("normal").build();
+    Qos urgent = Qos.builder().id(QosId.of(2)).name("top").preempts(List.of(normal.id())).build();
+    cluster.apply(
+        AccountingChanged.builder().time(cluster.now()).qos(List.of(normal, urgent)).build());
+    planned(normal, first);
+    JobId preemptor = planned(urgent, second);
+    site.passMinute();
+    assertEquals(JobState.RUNNING, cluster.job(preemptor).state());
+    assertEquals(victims, site.victims().size());
+  }
+
+  private JobId planned(Qos qos, String where) {
+    Job job = cluster.job(cluster.accepted(request(where)));
+    cluster.show(state -> state.with(job.toBuilder().qosId(qos.id()).build()));
+    cluster.schedule();
+    return job.id();
   }
 
   @Test

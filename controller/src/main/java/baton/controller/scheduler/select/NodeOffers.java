@@ -51,8 +51,13 @@ final class NodeOffers {
       return rows == 1 && lenders.isEmpty();
     }
 
-    boolean borrowsFrom(Occupation other) {
-      return other.shares() && lenders.contains(other.holding().partition());
+    /** A claim lends its cores only to a job from which the preemptor can borrow them back. */
+    boolean borrowsFrom(ClusterState state, Occupation other, Partition taker) {
+      PartitionName lender = other.holding().partition();
+      return other.shares()
+          && lenders.contains(lender)
+          && (!other.isClaim()
+              || CoreSharing.lends(state, taker.name(), state.partitions().require(lender)));
     }
 
     /**
@@ -121,7 +126,8 @@ final class NodeOffers {
     }
     Node node = pool.nodes().at(place);
     NodeDefinition defined = node.definition();
-    ClusterConfig config = pool.nodes().snapshot().config();
+    ClusterState state = pool.nodes().snapshot();
+    ClusterConfig config = state.config();
     if (!Feasibility.isLargeEnough(request, defined)
         || Feasibility.isTooLarge(config, request, partition, defined)) {
       return null;
@@ -141,7 +147,8 @@ final class NodeOffers {
       }
       Holding other = occupation.holding();
       boolean same = other.partition().equals(partition.name());
-      boolean bothShare = same ? rows > 1 && occupation.shares() : share.borrowsFrom(occupation);
+      boolean bothShare =
+          same ? rows > 1 && occupation.shares() : share.borrowsFrom(state, occupation, partition);
       if (keepsOut(pool, other, request, partition, exclusive, bothShare)) {
         return null;
       }

@@ -33,6 +33,7 @@ import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.Slots;
 import baton.controller.scheduler.profile.TotalDemand;
 import baton.controller.scheduler.select.GroupSearches.Scope;
+import baton.controller.scheduler.select.Occupation.Kind;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -573,13 +574,23 @@ public final class NodePool {
   /** Sets an allocation of this plan aside. */
   public void promise(
       Job job, Partition partition, Allocation allocation, Instant start, Instant end) {
+    setAside(job, partition, allocation, start, end, Kind.RUN);
+  }
+
+  /** The same for a preemptor, which starts only when its victims have gone. */
+  public void claim(Job job, Partition partition, Allocation allocation, Instant end) {
+    setAside(job, partition, allocation, nodes.now(), end, Kind.CLAIM);
+  }
+
+  private void setAside(
+      Job job, Partition partition, Allocation allocation, Instant start, Instant end, Kind kind) {
     Predicate<NodeName> reboots = RebootChoice.rebootedFor(nodes.snapshot(), job.request());
     for (NodeAllocation share : allocation.nodes()) {
       // Any other job on the node would put off the reboot, and a stream of them would for ever.
       boolean alone = reboots.test(share.node());
       Holding holding = holding(job, partition, share, alone ? 1 : allocation.wholeNode());
       boolean shares = !alone && allocation.oversubscribed();
-      occupy(job, partition, new Occupation(holding, holding.taken(), shares, start, end));
+      occupy(job, partition, new Occupation(holding, holding.taken(), shares, start, end, kind));
     }
   }
 
@@ -589,7 +600,7 @@ public final class NodePool {
     for (NodeAllocation share : allocation.nodes()) {
       Resources all = Resources.ofCores(nodes.offeredBy(nodes.placeOf(share.node())).cores());
       Holding holding = holding(job, partition, share, 1);
-      occupy(job, partition, new Occupation(holding, all, false, start, end, true));
+      occupy(job, partition, new Occupation(holding, all, false, start, end, Kind.SLOT));
     }
   }
 

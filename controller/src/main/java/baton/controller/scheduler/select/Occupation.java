@@ -15,13 +15,31 @@ import java.util.List;
  * @param shares whether it lets others use its cores
  * @param from when that begins
  * @param until when it ends, by the time limit
- * @param isSlot whether backfill keeps the whole node for a pending job
  */
 record Occupation(
-    Holding holding, Resources taken, boolean shares, Instant from, Instant until, boolean isSlot) {
+    Holding holding, Resources taken, boolean shares, Instant from, Instant until, Kind kind) {
+
+  enum Kind {
+    /** The job runs, or this plan starts it. */
+    RUN,
+
+    /** A preemptor waits for its victims, so jobs that are placed after it start before it. */
+    CLAIM,
+
+    /** Backfill keeps the whole node for a pending job. */
+    SLOT
+  }
 
   Occupation(Holding holding, Resources taken, boolean shares, Instant from, Instant until) {
-    this(holding, taken, shares, from, until, false);
+    this(holding, taken, shares, from, until, Kind.RUN);
+  }
+
+  boolean isSlot() {
+    return kind == Kind.SLOT;
+  }
+
+  boolean isClaim() {
+    return kind == Kind.CLAIM;
   }
 
   /** Its cores that fewer than {@code rows} of the others hold during its time. */
@@ -40,7 +58,7 @@ record Occupation(
    */
   int rowsAddedTo(List<Occupation> others, int rows) {
     BitString cores = shares ? coresWithFreeRow(others, rows) : taken.cores();
-    boolean mayBeClaim = !isSlot && !from.equals(Instant.MIN);
+    boolean mayBeClaim = !isSlot() && !from.equals(Instant.MIN);
     if (mayBeClaim) {
       for (Occupation other : others) {
         if (!(shares && other.shares) && other.concerns(from, from, until)) {

@@ -48,7 +48,10 @@ final class SharingSeparation {
         Behaviour.ONLY_SHARING_SEPARATES_PARTITIONS.in(EmulatedRelease.of(snapshot.config()));
   }
 
-  /** True if the jobs on a node, in the pool's span of time, keep this one off it. */
+  /**
+   * True if the jobs on a node, in the pool's span of time, keep this one off it. The rule is not
+   * symmetric, so a job also stays away if it would keep off a preemptor that has claimed the node.
+   */
   boolean keepsOff(NodePool pool, int place, JobRequest request, Partition partition) {
     if (sharing.isEmpty() && forcedToOne.isEmpty()) {
       return false;
@@ -56,20 +59,25 @@ final class SharingSeparation {
     boolean hasSharingJob = false;
     boolean hasPlainJob = false;
     boolean hasOtherSharingPartition = false;
+    boolean hasSharingClaim = false;
     for (Occupation occupation : pool.nodes().occupationsOf(place)) {
       if (pool.concerns(occupation) && !occupation.holding().suspended()) {
         PartitionName where = occupation.holding().partition();
         boolean shares = occupation.shares() || wasForced(pool, occupation.holding());
         hasSharingJob |= shares || forced.contains(where);
         hasPlainJob |= !shares;
-        hasOtherSharingPartition |= sharing.contains(where) && !where.equals(partition.name());
+        hasOtherSharingPartition |=
+            !where.equals(partition.name())
+                && (sharing.contains(where)
+                    || (occupation.isClaim() && sharing.contains(partition.name())));
+        hasSharingClaim |= shares && occupation.isClaim();
       }
     }
     if (NodeOffers.sharesCores(pool, request, partition)
         || forcedToOne.contains(partition.name())) {
       return hasPlainJob;
     }
-    return hasOtherSharingPartition && (hasSharingJob || !needsSharingJob);
+    return hasSharingClaim || (hasOtherSharingPartition && (hasSharingJob || !needsSharingJob));
   }
 
   /** A running job keeps the mode of its start, even if its partition has changed since. */
