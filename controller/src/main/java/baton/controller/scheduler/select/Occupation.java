@@ -55,11 +55,13 @@ record Occupation(
   /**
    * How many rows of cores it takes beyond the others, without gang scheduling. A preemptor's claim
    * lies on cores that its victims still hold.
+   *
+   * @param hasResumedJob whether a job on the node has taken back cores that others may hold
    */
-  int rowsAddedTo(List<Occupation> others, int rows) {
+  int rowsAddedTo(List<Occupation> others, int rows, boolean hasResumedJob) {
     BitString cores = shares ? coresWithFreeRow(others, rows) : taken.cores();
-    boolean mayBeClaim = !isSlot() && !from.equals(Instant.MIN);
-    if (mayBeClaim) {
+    // comparing all running jobs would cost the square of their number on every node
+    if (!isSlot() && (hasResumedJob || !from.equals(Instant.MIN))) {
       for (Occupation other : others) {
         if (!(shares && other.shares) && other.concerns(from, from, until)) {
           cores = cores.andNot(other.taken.cores());

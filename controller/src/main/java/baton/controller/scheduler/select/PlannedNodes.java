@@ -78,6 +78,7 @@ final class PlannedNodes {
   private final BitSet fenced = new BitSet();
   private final Set<JobId> inEpilog = new HashSet<>();
   private final Set<PartitionName> withSharingJobs = new HashSet<>();
+  private final BitSet withResumedJobs = new BitSet();
   private final BitSet full = new BitSet();
   private final int[] kinds;
   private int cpusOfCore = 1;
@@ -250,6 +251,9 @@ final class PlannedNodes {
       found.add(new Occupation(holding, taken, shares, Instant.MIN, endOf(job)));
       if (shares) {
         withSharingJobs.add(holding.partition());
+      }
+      if (job != null && job.suspendTime() != null && !holding.suspended()) {
+        withResumedJobs.set(placeOf(node.name()));
       }
       if (job != null && snapshot.config().hasEpilog() && JobLifecycle.isCompleting(job)) {
         inEpilog.add(job.id());
@@ -526,7 +530,7 @@ final class PlannedNodes {
   /** Enters a node's occupation in a profile. No core may count more often than it has rows. */
   private void take(ResourceProfile profile, Outlook outlook, int place, int index) {
     Occupation by = occupations.get(place).get(index);
-    int cores = coresTaken(outlook, by, occupations.get(place).subList(0, index));
+    int cores = coresTaken(outlook, place, by, occupations.get(place).subList(0, index));
     profile.take(
         place,
         by.from(),
@@ -536,7 +540,7 @@ final class PlannedNodes {
         gresTaken(place, index, outlook.kind()));
   }
 
-  private int coresTaken(Outlook outlook, Occupation by, List<Occupation> earlier) {
+  private int coresTaken(Outlook outlook, int place, Occupation by, List<Occupation> earlier) {
     int rows = outlook.rows();
     if (Gang.isOn(snapshot)) {
       return by.coresWithFreeRow(earlier, rows).cardinality();
@@ -545,14 +549,15 @@ final class PlannedNodes {
         outlook.borrower() == null
             ? null
             : snapshot.partitions().get(outlook.borrower()).orElse(null);
+    boolean hasResumedJob = withResumedJobs.get(place);
     if (taker == null) {
-      return by.rowsAddedTo(earlier, rows);
+      return by.rowsAddedTo(earlier, rows, hasResumedJob);
     }
     Predicate<Occupation> isLent =
         one -> one.shares() && CoreSharing.lends(snapshot, one.holding().partition(), taker);
     return isLent.test(by)
         ? 0
-        : by.rowsAddedTo(earlier.stream().filter(isLent.negate()).toList(), rows);
+        : by.rowsAddedTo(earlier.stream().filter(isLent.negate()).toList(), rows, hasResumedJob);
   }
 
   /** No device may count twice, so an occupation that meets another on one counts nothing. */
