@@ -47,10 +47,6 @@ final class NodeOffers {
     /** Only idle cores. */
     static final Sharing NONE = new Sharing(1, Set.of());
 
-    boolean isNone() {
-      return rows == 1 && lenders.isEmpty();
-    }
-
     /** A claim lends its cores only to a job from which the preemptor can borrow them back. */
     boolean borrowsFrom(ClusterState state, Occupation other, Partition taker) {
       PartitionName lender = other.holding().partition();

@@ -265,10 +265,11 @@ public final class NodePool {
             ? LinearFit.jobsPerNode(request, partition) > 1
             : NodeOffers.sharesCores(this, request, partition);
     boolean borrows = CoreSharing.crossesPartitions(nodes.snapshot(), request, partition);
+    int rows = borrows ? CoreSharing.rows(nodes.snapshot(), partition) : Gang.rows(partition);
     return new PlannedNodes.Outlook(
         entersReservations(request),
         absent,
-        shares ? Gang.rows(partition) : 1,
+        shares ? rows : 1,
         need.kind(),
         borrows ? partition.name() : null);
   }

@@ -577,7 +577,7 @@ public final class NodeSelector {
   }
 
   private Allocation allocate(Sharing share, boolean near) {
-    ConsecutiveNodeCache standing = share.isNone() ? standing(near) : null;
+    ConsecutiveNodeCache standing = standing(share, near);
     Allocation first = standing != null && isAboutNumbers() ? allocate(standing) : null;
     return first == null ? allocate(way(share, near), ANY_COUNT) : first;
   }
@@ -600,7 +600,7 @@ public final class NodeSelector {
 
   /** What each node can give beside devices, in the cluster's node order. */
   private List<NodeOffer> offers(Sharing share, boolean near) {
-    ConsecutiveNodeCache standing = share.isNone() ? standing(near) : null;
+    ConsecutiveNodeCache standing = standing(share, near);
     return standing == null ? bound(offers(share), near) : standing.all();
   }
 
@@ -620,7 +620,7 @@ public final class NodeSelector {
   }
 
   /** What nodes offer to all who ask alike; null where each is to be looked at for this job. */
-  private ConsecutiveNodeCache standing(boolean near) {
+  private ConsecutiveNodeCache standing(Sharing share, boolean near) {
     Set<NodeName> others = reserved.closedAlone().orElse(null);
     if (others == null
         || mayReboot()
@@ -634,20 +634,21 @@ public final class NodeSelector {
         request,
         pool,
         NodeExclusivity.ownsNode(request, partition),
+        share,
         near,
         pool.nodes().region(request, partition),
         others,
         barred,
-        () -> bound(offers(Sharing.NONE), near),
-        place -> anew(place, near));
+        () -> bound(offers(share), near),
+        place -> anew(place, share, near));
   }
 
-  private NodeOffer anew(int place, boolean near) {
+  private NodeOffer anew(int place, Sharing share, boolean near) {
     boolean isMeant =
         pool.nodes().region(request, partition).nodes().get(place)
             && !barred.get(place)
             && reserved.isOpen(pool.nodes().at(place).name());
-    NodeOffer offer = isMeant ? offer(place, Sharing.NONE, Resources.NONE) : null;
+    NodeOffer offer = isMeant ? offer(place, share, Resources.NONE) : null;
     return offer == null || !wantsDevices ? offer : offer.bound(request, near);
   }
 

@@ -1,10 +1,12 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Holding;
+import baton.controller.model.PartitionName;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
 import baton.protocol.type.BitString;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -69,6 +71,33 @@ record Occupation(
       }
     }
     return (shares ? 1 : rows) * cores.cardinality();
+  }
+
+  /**
+   * The same for a sharing job and the rows of one partition, to which neither it nor the others
+   * lend cores. A job of another partition then closes all rows.
+   */
+  int rowsTakenFrom(PartitionName taker, List<Occupation> others, int rows) {
+    BitString open = taken.cores();
+    List<BitString> inRows = new ArrayList<>();
+    for (Occupation other : others) {
+      if (!other.concerns(from, from, until)) {
+        continue;
+      }
+      if (other.shares && other.holding.partition().equals(taker)) {
+        inRows.add(other.taken.cores());
+      } else {
+        open = open.andNot(other.taken.cores());
+      }
+    }
+    if (holding.partition().equals(taker)) {
+      return open.andNot(SharedCores.full(inRows, rows)).cardinality();
+    }
+    int left = rows * open.cardinality();
+    for (BitString cores : inRows) {
+      left -= cores.and(open).cardinality();
+    }
+    return Math.max(0, left);
   }
 
   /** True if it is there at a moment, or at any time of a span. */

@@ -7,6 +7,7 @@ import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.scheduler.profile.ResourceProfile.Region;
+import baton.controller.scheduler.select.NodeOffers.Sharing;
 import baton.controller.scheduler.select.strategy.ConsecutiveNodeCache;
 import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.Uid;
@@ -150,12 +151,14 @@ final class OfferCache {
       Set<NodeName> reserved,
       BitSet closed,
       Asked asked,
+      Sharing share,
       Devices devices,
       Overlap.Key overlap,
       Instant reach) {
     /** One that stays as it is: who waits for which nodes changes within a plan. */
     Key kept() {
-      return new Key(region, reserved, (BitSet) closed.clone(), asked, devices, overlap, reach);
+      return new Key(
+          region, reserved, (BitSet) closed.clone(), asked, share, devices, overlap, reach);
     }
   }
 
@@ -186,6 +189,7 @@ final class OfferCache {
    *
    * @param pool says when the job would end, and what it may overlap
    * @param forUser whether nodes are for one user at a time, by the request or its partition
+   * @param share which cores of others it may use
    * @param near whether it is to have only cores near its devices
    * @param first looks at all nodes, if nobody has asked alike before
    * @param anew looks at one node
@@ -194,6 +198,7 @@ final class OfferCache {
       JobRequest request,
       NodePool pool,
       boolean forUser,
+      Sharing share,
       boolean near,
       Region region,
       Set<NodeName> reserved,
@@ -207,6 +212,7 @@ final class OfferCache {
             reserved,
             closed,
             Asked.of(request, forUser || haveUsers),
+            share,
             plain ? null : Devices.of(request, near),
             pool.overlapKey(),
             laterStarts.lower(pool.until()));

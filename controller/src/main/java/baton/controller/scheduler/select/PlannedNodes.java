@@ -47,6 +47,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -65,6 +66,8 @@ final class PlannedNodes {
 
   private static final int MAX_REGIONS = 4096;
   private static final String UNKNOWN_TYPE = "";
+  private static final Comparator<Occupation> LONGEST_FIRST =
+      Comparator.comparing(Occupation::until).reversed();
 
   private ClusterState snapshot;
   private ReservedNodesCache reserved;
@@ -258,6 +261,10 @@ final class PlannedNodes {
       if (job != null && snapshot.config().hasEpilog() && JobLifecycle.isCompleting(job)) {
         inEpilog.add(job.id());
       }
+    }
+    if (found.size() > 1 && !Gang.isOn(snapshot)) {
+      // A profile counts a shared core for its first holders, so those must stay longest.
+      found.sort(LONGEST_FIRST);
     }
     return found;
   }
@@ -555,9 +562,13 @@ final class PlannedNodes {
     }
     Predicate<Occupation> isLent =
         one -> one.shares() && CoreSharing.lends(snapshot, one.holding().partition(), taker);
-    return isLent.test(by)
-        ? 0
-        : by.rowsAddedTo(earlier.stream().filter(isLent.negate()).toList(), rows, hasResumedJob);
+    if (isLent.test(by)) {
+      return 0;
+    }
+    List<Occupation> obstacles = earlier.stream().filter(isLent.negate()).toList();
+    return by.shares()
+        ? by.rowsTakenFrom(taker.name(), obstacles, rows)
+        : by.rowsAddedTo(obstacles, rows, hasResumedJob);
   }
 
   /** No device may count twice, so an occupation that meets another on one counts nothing. */
