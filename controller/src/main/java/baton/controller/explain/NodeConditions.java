@@ -285,13 +285,24 @@ final class NodeConditions {
 
   /** Without those that the node keeps for its system, or that the partition may not use. */
   private long freeCpus(Node node) {
-    long free = NodeResources.effectiveCpus(node.definition());
-    long allowed = inquiry.showsSettings(partition) ? partition.maxCpusPerNode() : NoVal.INFINITE;
+    Resources taken = Resources.NONE;
+    Resources ofPartition = Resources.NONE;
     for (Holding holding : state.holdingsOn(node.name())) {
-      free -= holding.taken().cpus();
-      allowed -= holding.partition().equals(partition.name()) ? holding.held().cpus() : 0;
+      taken = taken.plus(holding.taken());
+      if (holding.partition().equals(partition.name())) {
+        ofPartition = ofPartition.plus(holding.held());
+      }
     }
-    return Math.max(0, Math.min(free, allowed));
+    long free = NodeResources.effectiveCpus(node.definition()) - distinctCpus(node, taken);
+    long allowed = inquiry.showsSettings(partition) ? partition.maxCpusPerNode() : NoVal.INFINITE;
+    return Math.max(0, Math.min(free, allowed - distinctCpus(node, ofPartition)));
+  }
+
+  /** A core counts once, however many jobs share it. */
+  private static long distinctCpus(Node node, Resources sum) {
+    long ofCores =
+        (long) sum.cores().cardinality() * NodeResources.cpusOfKeptCore(node.definition());
+    return sum.cores().isEmpty() ? sum.cpus() : Math.min(sum.cpus(), ofCores);
   }
 
   private long left(List<Node> nodes, ToLongFunction<Resources> amount) {

@@ -40,6 +40,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.query.Requester;
@@ -308,6 +309,18 @@ class ExplainedCasesTest {
                     .toList()));
     assertStarts(cluster.accepted(job().minCpus(6)));
     assertShows("free on these nodes: 0 CPUs", text(explain(cluster.accepted(job()))));
+  }
+
+  @Test
+  void aCoreThatJobsShareCountsOnce() {
+    limited.partition(one -> one.maxShare(OverSubscribeFlag.FORCE.bit() | 2));
+    assertStarts(cluster.accepted(job().excludedNodes("n2")));
+    JobId beside = cluster.accepted(job().excludedNodes("n2"));
+    assertStarts(beside);
+    assertStarts(cluster.accepted(job().excludedNodes("n2")));
+    cluster.end(beside, 0);
+    JobId id = cluster.accepted(job().minCpus(4).excludedNodes("n2"));
+    assertShows("free on these nodes: 2 CPUs", text(explain(id)));
   }
 
   @Test
