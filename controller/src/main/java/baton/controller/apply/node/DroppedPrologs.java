@@ -17,6 +17,7 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.protocol.type.StepId;
+import java.time.Instant;
 
 /**
  * Requeues a job whose script waits for a prolog that nobody will report (PrologFlags=DeferBatch).
@@ -68,7 +69,7 @@ final class DroppedPrologs {
       if (showsImportUnsent(change, job, said)) {
         change.put(job.toBuilder().prologOrderTime(change.now()));
       }
-    } else if (job.prologDropped() || isDropped(change, job, said)) {
+    } else if (isDropped(change, job, said)) {
       Requeueing.afterFailedProlog(change, job);
     }
   }
@@ -100,10 +101,13 @@ final class DroppedPrologs {
                 step -> step.jobId().equals(job.id()) && step.stepId() == StepId.BATCH.value());
   }
 
+  /**
+   * After a noted restart, the time of the orders may be too late. The note alone does not suffice,
+   * because that node may have reported or left the job since.
+   */
   private static boolean isDropped(Change change, Job job, NodeRegistration said) {
-    return isAfter(
-            SlurmdStarts.earliest(change, said),
-            job.prologOrderTime().plusSeconds(STARTING_SECONDS))
+    Instant since = job.prologDropped() ? job.startTime() : job.prologOrderTime();
+    return isAfter(SlurmdStarts.earliest(change, said), since.plusSeconds(STARTING_SECONDS))
         && job.prologNodes().contains(said.node())
         && !isOrderOwed(change, job, said.node());
   }

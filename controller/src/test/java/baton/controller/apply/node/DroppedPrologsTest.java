@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.JobChanges;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.SuspendJob;
 import baton.controller.model.JobState;
@@ -144,6 +145,26 @@ final class DroppedPrologsTest {
     cluster.takePrologOrder(id);
     register(N1, restarted);
     assertEquals(JobState.RUNNING, cluster.job(id).state(), "its next run is not affected");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestartNoLongerCountsOnceItsNodeHasReportedOrLeftTheJob(boolean reports) {
+    Instant before = cluster.now();
+    JobId id = started(DEFERRED);
+    cluster.takePrologOrder(id, N1, N2);
+    suspend(id, true);
+    restart(N2);
+    suspend(id, false);
+    if (reports) {
+      // after SIGTERM, the old slurmd still waits for its prolog
+      cluster.apply(PrologCompleted.builder().time(cluster.now()).jobId(id).node(N2).build());
+    } else {
+      cluster.update(id, JobChanges.builder().requiredNodes("n1"));
+    }
+    assertEquals(List.of(N1), cluster.job(id).prologNodes());
+    register(N1, before);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
 
   @Test
