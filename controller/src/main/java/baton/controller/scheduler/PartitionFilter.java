@@ -24,7 +24,6 @@ import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
-import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -268,9 +267,7 @@ final class PartitionFilter {
     List<NodeName> open = entry.partition().members().stream().filter(reserved::isOpen).toList();
     Feasibility.Infeasible unfit =
         feasibility.check(entry.job().request(), entry.partition(), open);
-    return unfit != null
-        && (unfit.error() == SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE
-            || unfit.error() == SlurmError.ESLURM_NOT_SUPPORTED);
+    return unfit != null && unfit.isOfTopology();
   }
 
   /**

@@ -113,11 +113,45 @@ final class PlacementTest {
     assertEquals(JobReason.BAD_CONSTRAINTS, reasonBeside("n12", listed));
   }
 
+  @Test
+  void itsOwnReservationSparesNoArbitraryJobUnderBlocks() {
+    use("26.05", BLOCKS);
+    Job job =
+        releasedIn(
+            "n[1-4]",
+            nodes(2)
+                .taskDistribution(TaskDistribution.ARBITRARY)
+                .requiredNodes("n1,n2")
+                .taskCount(2));
+    assertEquals(JobReason.BAD_CONSTRAINTS, job.reason());
+    assertEquals(0, job.priority());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n[3-4], true", "n3, false"})
+  void itsOwnReservationSparesAJobUnlessTheTopologyRefusesIt(String reserved, boolean isHeld) {
+    use("24.11", TestTopologies.islands(12, 3));
+    assertEquals(isHeld, releasedIn(reserved, nodes(2)).priority() == 0);
+  }
+
+  private Job releasedIn(String reserved, JobRequest.Builder request) {
+    reserve(ReservationChanges.builder().name("hers").users("alice").nodes(reserved));
+    JobId id = cluster.accepted(request.userName("alice").reservation("hers").priorityAsked(0));
+    cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
+    assertNull(placed(id));
+    return cluster.job(id);
+  }
+
   /** The job comes in held, because one that does not fit is otherwise refused. */
   private JobReason reasonBeside(String reserved, JobRequest.Builder request) {
     JobId id = cluster.accepted(request.priorityAsked(0));
-    ReservationChanges.Builder reservation =
-        ReservationChanges.builder().name("roots").users("root").nodes(reserved);
+    reserve(ReservationChanges.builder().name("roots").users("root").nodes(reserved));
+    cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
+    assertNull(placed(id));
+    return cluster.job(id).reason();
+  }
+
+  private void reserve(ReservationChanges.Builder reservation) {
     cluster.apply(
         UpdateReservation.builder()
             .time(cluster.now())
@@ -125,9 +159,6 @@ final class PlacementTest {
             .create(true)
             .changes(reservation.start(cluster.now()).durationMinutes(60).build())
             .build());
-    cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
-    assertNull(placed(id));
-    return cluster.job(id).reason();
   }
 
   @Test

@@ -40,8 +40,7 @@ public final class BadConstraintsHold {
         || !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)) {
       return change.feasibility().check(job.request(), partition) != null;
     }
-    ReservationFit fit = new ReservationFit(change.state(), change.now());
-    return fit.holdsUnfitJobs() && fit.reason(job.request(), partition) != null;
+    return new ReservationFit(change.state(), change.now()).holds(job.request(), partition);
   }
 
   private static Partition partition(Change change, Job job, PartitionName name) {

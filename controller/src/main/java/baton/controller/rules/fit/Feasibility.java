@@ -56,7 +56,13 @@ public record Feasibility(ClusterState state) {
    * @param nowhere true if no node has the features and the size that it asks of each; tasks and
    *     GRES do not count
    */
-  public record Infeasible(SlurmError error, String text, boolean nowhere) {}
+  public record Infeasible(SlurmError error, String text, boolean nowhere) {
+    /** True if the nodes would do, but for the method that places the job. */
+    public boolean isOfTopology() {
+      return error == SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE
+          || error == SlurmError.ESLURM_NOT_SUPPORTED;
+    }
+  }
 
   /** Null if one of the request's partitions could run it. */
   public Infeasible check(JobRequest request) {

@@ -48,13 +48,24 @@ public record ReservationFit(ClusterState state, Instant now) {
     if (unfit == null) {
       return null;
     }
-    if (holdsUnfitJobs() && request.partitions().size() == 1) {
+    if (holds(unfit) && request.partitions().size() == 1) {
       return JobReason.BAD_CONSTRAINTS;
     }
     if (unfit.equals(OUTSIDE)) {
       return JobReason.RESERVATION;
     }
     return unfit.nowhere() ? JobReason.BAD_CONSTRAINTS : JobReason.RESOURCES;
+  }
+
+  /** True if a pending job with no other partition is to be held. */
+  public boolean holds(JobRequest request, Partition partition) {
+    Infeasible unfit = check(request, partition, ReservedNodes.NONE);
+    return unfit != null && holds(unfit);
+  }
+
+  /** No release lets a job wait for its reservation after an error of a topology. */
+  private boolean holds(Infeasible unfit) {
+    return holdsUnfitJobs() || unfit.isOfTopology();
   }
 
   /** If not, such a job starts by itself once its reservation is large enough. */
