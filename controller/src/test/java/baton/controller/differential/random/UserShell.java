@@ -15,6 +15,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class UserShell implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 45;
+
+  /** scancel retries for 95 seconds if slurmctld asks it to, as for an array with pending tasks. */
+  private static final int SIGNAL_TIMEOUT_SECONDS = 95 + TIMEOUT_SECONDS;
+
   private static final long MAX_OUTPUT_BYTES = 1 << 20;
 
   private static final String KILLED = "137";
@@ -43,9 +47,11 @@ final class UserShell implements AutoCloseable {
     Writer input = shell.outputWriter(StandardCharsets.UTF_8);
     input.write("(eval '" + quoted + "') >" + out + " 2>" + err + " </dev/null; echo $?\n");
     input.flush();
+    boolean signals = command.startsWith("scancel ") && command.contains(" --signal=");
+    int seconds = signals ? SIGNAL_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
     CompletableFuture<Void> watchdog =
         CompletableFuture.runAsync(
-            this::kill, CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            this::kill, CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS));
     String status = shell.inputReader(StandardCharsets.UTF_8).readLine();
     watchdog.cancel(false);
     if (status == null || status.equals(KILLED)) {
