@@ -76,6 +76,13 @@ public record Holding(
     return new Holding(jobId, node, partition, userId, mcsLabel, rest, wholeNode, kept.isEmpty());
   }
 
+  /** This holding, without its claim to the whole node. A claim for a user or label stays. */
+  public Holding sharingNode() {
+    return wholeNode == 1
+        ? new Holding(jobId, node, partition, userId, mcsLabel, held, 0, suspended)
+        : this;
+  }
+
   private static boolean lendsCores(Job job) {
     return job.state() == JobState.SUSPENDED && !GangRole.isWaiting(job);
   }

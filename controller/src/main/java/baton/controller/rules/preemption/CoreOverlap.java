@@ -135,7 +135,10 @@ public final class CoreOverlap {
       if (held.suspended() || other == null || theirs == null || !mayOverlap(held, other, theirs)) {
         obstacles.add(held);
       } else if (isOfPartition(held)) {
-        obstacles.add(held.keepingCores(extent.extraRow() && suspends(other) ? overfull : full));
+        BitString kept = extent.extraRow() && suspends(other) ? overfull : full;
+        // under FORCE, the full cores of a job with --exclusive do not close its other ones
+        boolean hasRoom = !isExclusive(other, theirs) && !held.held().cores().isWithin(kept);
+        obstacles.add((hasRoom ? held.sharingNode() : held).keepingCores(kept));
       } else {
         boolean yields =
             theirs.priorityTier() <= extent.tier() && mayOverlapTier(other, theirs, joins);

@@ -226,6 +226,22 @@ class GangSchedulingTest {
   }
 
   @Test
+  void severalJobsShareTheCoresOfAnExclusiveJobThatIsForcedToShare() {
+    site(1, 2, PreemptMode.SUSPEND);
+    submit(exclusive("low"));
+    submit("low", 1);
+    submit(exclusive("low"));
+    assertEquals("RSP", states());
+    cancel(jobs.remove(2));
+    submit("low", 3);
+    submit("low", 1);
+    pass(SLICE);
+    assertEquals("RSSP", states());
+    pass(SLICE);
+    assertEquals("SRRP", states());
+  }
+
+  @Test
   void anOutdatedPlanStartsNoJobOnTheCoresOfACompletingOne() {
     for (JobRequest.Builder next : List.of(exclusive("low"), request("low", 4))) {
       site(1, 2, PreemptMode.SUSPEND);
