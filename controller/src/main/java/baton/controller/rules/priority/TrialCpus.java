@@ -70,7 +70,29 @@ public final class TrialCpus {
     return JobLifecycle.isPending(job)
         && (awaitsNodes
             ? !(followsTrials && NodeTrial.staysUntried(state, job))
+                && !lacksUnreservedNodes(state, job, now)
             : StartLimits.followsSelection(job.reason()));
+  }
+
+  /**
+   * sched/builtin makes one trial, on the whole cluster's unreserved nodes. It looks beyond a
+   * reservation only if that postpones the job.
+   */
+  private static boolean lacksUnreservedNodes(ClusterState state, Job job, Instant now) {
+    Partition partition = state.partitions().get(job.partition()).orElse(null);
+    if (partition == null
+        || state.reservations().isEmpty()
+        || job.request().reservation() != null
+        || !state.config().schedulerType().endsWith("builtin")
+        || SelectPlugin.isLinear(state.config())) {
+      return false;
+    }
+    List<NodeName> needed = RequiredNodes.needed(state, job.request());
+    if (ReservedNodes.postponement(state, job, partition, needed, now).isPresent()) {
+      return false;
+    }
+    int closed = ReservedNodes.forTimeLimit(state, job, partition, now, now).closedCount();
+    return state.nodes().size() - closed < Math.max(1, job.request().minNodes());
   }
 
   private static boolean findsLaterPlace(ClusterState state, Job job, Instant now) {

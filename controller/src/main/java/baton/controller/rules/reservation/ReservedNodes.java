@@ -412,6 +412,11 @@ public final class ReservedNodes {
     return own != null || !closed.isEmpty() || !closedParts.isEmpty();
   }
 
+  /** How many nodes other reservations hold whole. */
+  public int closedCount() {
+    return closed.size();
+  }
+
   /** Nodes that are not for this job, if it may have all others whole and alike; else empty. */
   public Optional<Set<NodeName>> closedAlone() {
     return own == null && firstChoice == null && closedParts.isEmpty()

@@ -174,8 +174,7 @@ class MultifactorTest {
   @CsvSource({
     "22.05, sched/backfill, 100000, 4",
     "26.05, sched/backfill, 60, 4",
-    "26.05, sched/backfill, 100000, 0",
-    "26.05, sched/builtin, 100000, 4"
+    "26.05, sched/backfill, 100000, 0"
   })
   void aJobThatWaitsForReservedNodesCountsThem(
       String release, String scheduler, long minutes, long cpus) {
@@ -238,6 +237,34 @@ class MultifactorTest {
             .build());
     JobId id =
         cluster.accepted(Fixture.batch().shareMode(0).requiredNodes(named).timeLimitMinutes(90));
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n[1-2], , 1, 0", "n2, , 2, 0", "n2, n2, 1, 4", "ALL, , 1, 4"})
+  void builtinTriesNoJobForWhichReservationsLeaveTooFewNodes(
+      String reserved, String named, int nodes, long cpus) {
+    Fixture cluster = weighingSize();
+    cluster.configure(config -> config.schedulerType("sched/builtin"));
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(
+                ReservationChanges.builder()
+                    .name("now")
+                    .users("root")
+                    .nodes(reserved)
+                    .start(cluster.now())
+                    .durationMinutes(100000)
+                    .build())
+            .build());
+    JobId id =
+        cluster.accepted(
+            Fixture.batch().shareMode(0).requiredNodes(named).minNodes(nodes).minCpus(nodes));
     cluster.schedule();
     assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
     assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
