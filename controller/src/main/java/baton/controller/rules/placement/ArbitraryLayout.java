@@ -50,19 +50,15 @@ public final class ArbitraryLayout {
     return tasks == null || cpus(request, tasks) <= usableCpus;
   }
 
-  /** Why a submission is refused; null if it is not. All nodes that it names must exist. */
+  /**
+   * Why a submission is refused; null if it is not. Whether the tasks fit their nodes is asked
+   * later: a job that is held, or that exceeds its partition, is queued without that question.
+   */
   public static SlurmError refusal(JobRequest asked, ClusterState state) {
     if (!isAskedBy(asked) || asked.requiredNodes() == null) {
       return null;
     }
     Release release = EmulatedRelease.of(state.config());
-    for (Map.Entry<NodeName, Integer> node : tasksByNode(asked, release).entrySet()) {
-      long has = state.nodes().require(node.getKey()).definition().cpus();
-      // Feasibility refuses a node that is too small in any layout, and says what it lacks
-      if (asked.minCpusPerNode() <= has && cpus(asked, node.getValue()) > has) {
-        return SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
-      }
-    }
     return mismatch(asked.requiredNodes(), asked.minNodes(), asked.taskCount(), release);
   }
 

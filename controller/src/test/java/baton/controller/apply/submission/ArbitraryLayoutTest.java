@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.flag.RequestFlag;
@@ -66,8 +67,16 @@ final class ArbitraryLayoutTest {
         Reply.rejected(SlurmError.ESLURM_BAD_TASK_COUNT),
         cluster.submit(job("n1,n1,n2", 2, 4).build()));
     assertEquals(
-        Reply.rejected(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE),
+        new Reply.JobFailed(JobId.of(1), SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, null),
         cluster.submit(job("n1,n1,n1,n1,n1,n2", 2, 6).build()));
+  }
+
+  @Test
+  void aListThatExceedsThePartitionWaitsLikeAnyOtherJob() {
+    standInFor("26.05");
+    JobId id = cluster.accepted(job("n1,n1,n1,n2", 2, 4).cpusPerTask(4));
+    cluster.schedule();
+    assertEquals(JobReason.PARTITION_CONFIG, cluster.job(id).reason());
   }
 
   @Test
