@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.PriorityPlugin;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.type.Behaviour;
 
 /**
@@ -18,7 +19,7 @@ public final class FifoOrder {
 
   public static boolean applies(ClusterState state) {
     ClusterConfig config = state.config();
-    return config.schedulerType().endsWith("builtin")
+    return SchedulerParameters.isBuiltin(config)
         && !PriorityPlugin.isMultifactor(config)
         && Behaviour.BUILTIN_SCHEDULER_MAY_BE_FIFO.in(EmulatedRelease.of(config))
         && state.partitions().values().stream().map(Partition::priorityTier).distinct().count()

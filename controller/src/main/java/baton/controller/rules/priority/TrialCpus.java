@@ -83,7 +83,7 @@ public final class TrialCpus {
     if (partition == null
         || state.reservations().isEmpty()
         || job.request().reservation() != null
-        || !state.config().schedulerType().endsWith("builtin")
+        || !SchedulerParameters.isBuiltin(state.config())
         || SelectPlugin.isLinear(state.config())) {
       return false;
     }
@@ -141,7 +141,7 @@ public final class TrialCpus {
    * before. sched/builtin checks none of them for its estimates.
    */
   private static boolean isDeniedAfterSelection(ClusterState state, Job job) {
-    boolean ignoresQos = state.config().schedulerType().endsWith("builtin");
+    boolean ignoresQos = SchedulerParameters.isBuiltin(state.config());
     if (job.reason() != JobReason.PARTITION_CONFIG
         && job.reason() != JobReason.ACCOUNT_NOT_ALLOWED
         && !(ignoresQos && job.reason() == JobReason.QOS_NOT_ALLOWED)) {
@@ -161,7 +161,7 @@ public final class TrialCpus {
   private static boolean isTriedBehindReservations(ClusterState state, Job job) {
     return !state.reservations().isEmpty()
         && (job.expectedNodes() != null
-            || state.config().schedulerType().endsWith("builtin")
+            || SchedulerParameters.isBuiltin(state.config())
             || !Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS.in(
                 EmulatedRelease.of(state.config())));
   }

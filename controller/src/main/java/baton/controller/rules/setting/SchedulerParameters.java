@@ -129,4 +129,9 @@ public final class SchedulerParameters {
   public static boolean hasBackfill(ClusterConfig config) {
     return config.schedulerType().endsWith("backfill") && !BACKFILL_DISABLED.in(config);
   }
+
+  /** True under sched/builtin, which still estimates starts. Disabled backfill does not. */
+  public static boolean isBuiltin(ClusterConfig config) {
+    return config.schedulerType().endsWith("builtin");
+  }
 }
