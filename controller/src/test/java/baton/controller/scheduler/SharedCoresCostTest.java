@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import static baton.controller.scheduler.TieredCluster.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.model.Allocation;
@@ -81,6 +82,27 @@ final class SharedCoresCostTest {
     cluster.configure(config -> config.release("22.05"));
     site.change("low", partition -> partition.preemptMode(PreemptMode.OFF.bit()));
     assertNoTrialBeforeTheEndOf(request("low", 4));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1", "0x8002"})
+  void claimedCoresStayTakenWhenTheVictimHasEnded(int maxShare) {
+    configure(1);
+    site.change("low", partition -> partition.maxShare(1));
+    site.change("high", partition -> partition.maxShare(maxShare));
+    site.planned(request("low", 4).timeLimitMinutes(10));
+    Job preemptor = cluster.job(cluster.accepted(request("high", 4)));
+    Job waiting = cluster.job(cluster.accepted(request("low", 4)));
+    Instant now = cluster.now();
+    Instant end = now.plus(HOUR);
+    NodePool pool = new NodePool(cluster.state(), now);
+    Allocation room = NodeSelector.find(pool.idle(), preemptor, partition("high"));
+    pool.claim(preemptor, partition("high"), room, end);
+
+    Instant first = pool.whenTotalsFit(waiting, partition("low"), now, HOUR).apply(now);
+
+    // the profile rounds to its slots
+    assertTrue(first.isAfter(end.minus(Duration.ofMinutes(5))), "suggested " + first);
   }
 
   /** Each time that the profile suggests in vain costs a selection. */

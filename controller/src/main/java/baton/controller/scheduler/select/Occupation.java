@@ -44,6 +44,21 @@ record Occupation(
     return kind == Kind.CLAIM;
   }
 
+  /** What remains of it when the jobs that run on its cores have ended; null for nothing. */
+  Occupation after(List<Occupation> others) {
+    Instant alone = from;
+    for (Occupation other : others) {
+      if (other.kind == Kind.RUN
+          && other.until.isAfter(alone)
+          && other.taken.cores().and(taken.cores()).cardinality() > 0) {
+        alone = other.until;
+      }
+    }
+    return alone.isBefore(until)
+        ? new Occupation(holding, taken, shares, alone, until, kind)
+        : null;
+  }
+
   /** Its cores that fewer than {@code rows} of the others hold during its time. */
   BitString coresWithFreeRow(List<Occupation> others, int rows) {
     List<BitString> held =

@@ -537,7 +537,8 @@ final class PlannedNodes {
   /** Enters a node's occupation in a profile. No core may count more often than it has rows. */
   private void take(ResourceProfile profile, Outlook outlook, int place, int index) {
     Occupation by = occupations.get(place).get(index);
-    int cores = coresTaken(outlook, place, by, occupations.get(place).subList(0, index));
+    List<Occupation> earlier = occupations.get(place).subList(0, index);
+    int cores = coresTaken(outlook, place, by, earlier);
     profile.take(
         place,
         by.from(),
@@ -545,6 +546,12 @@ final class PlannedNodes {
         cores,
         by.taken().memoryMiB(),
         gresTaken(place, index, outlook.kind()));
+    // Its victims' cores count only once, but must not look free when the victims have ended.
+    Occupation rest = by.isClaim() ? by.after(earlier) : null;
+    int more = rest == null ? 0 : coresTaken(outlook, place, rest, earlier) - cores;
+    if (more > 0) {
+      profile.take(place, rest.from(), rest.until(), more, 0, 0);
+    }
   }
 
   private int coresTaken(Outlook outlook, int place, Occupation by, List<Occupation> earlier) {
