@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateNodes;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -107,6 +108,22 @@ final class FeatureSelectionTest {
             .features(features)
             .featuresActive(features)
             .build());
+  }
+
+  @Test
+  void namedNodesDoNotCompleteALaterAlternative() {
+    JobRequest.Builder asked = sized(3, 3).requiredNodes("n1,n2").features("[rack1|rack2]");
+    Reply.JobFailed failed = assertInstanceOf(Reply.JobFailed.class, cluster.submit(asked.build()));
+    assertEquals(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, failed.error());
+    cluster.show(state -> state.with(state.facts().toBuilder().format(Format.V4).build()));
+    cluster.accepted(asked);
+  }
+
+  @Test
+  void namedNodesOfAPassedAlternativeCompleteTheNext() {
+    JobId id = cluster.accepted(sized(3, 3).requiredNodes("n1,n2").features("[fast|slow]"));
+    cluster.schedule();
+    assertEquals("n[1-3]", nodes(id));
   }
 
   @Test

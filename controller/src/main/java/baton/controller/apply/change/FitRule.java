@@ -45,6 +45,9 @@ public enum FitRule implements FormatRule {
   /** A task's shares lie on one GPU. One task per GPU needs MULTIPLE_SHARING_GRES_PJ. */
   SHARES_GO_BY_TASK(Format.V5),
 
+  /** A job with --nodelist fits only the alternatives in brackets that a selection tries. */
+  NAMED_NODES_LIMIT_ALTERNATIVES(Format.V5),
+
   /** A job may list its numbers of nodes; any from the least to the most did. */
   NODE_COUNTS_ARE_LISTED(Format.V5),
 

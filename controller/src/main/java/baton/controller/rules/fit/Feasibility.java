@@ -162,7 +162,8 @@ public record Feasibility(ClusterState state) {
             LargeSets.copyOf(required.hosts()),
             NodeCounts.of(request).orElse(null),
             counted,
-            near.isContiguous());
+            near.isContiguous(),
+            namesLimitAlternatives());
     for (NodeName name : among) {
       Node node = state.nodes().get(name).orElse(null);
       if (node == null
@@ -201,6 +202,11 @@ public record Feasibility(ClusterState state) {
     // SubmissionRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
     boolean nowhere = sinceV5 ? !hasLargeNode : fit.isEmpty();
     return new Infeasible(near.error(), nowhere ? text : null, nowhere);
+  }
+
+  /** FitRule.NAMED_NODES_LIMIT_ALTERNATIVES. With helpers, a reboot may change their features. */
+  private boolean namesLimitAlternatives() {
+    return state.facts().format().atLeast(Format.V5) && state.config().featureHelpers() == null;
   }
 
   /** MaxMemPerCPU raises the minimum even of overcommitted tasks, and a selection must meet it. */

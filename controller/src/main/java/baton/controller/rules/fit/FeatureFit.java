@@ -34,6 +34,7 @@ final class FeatureFit {
   private final long mostCounted;
 
   private final boolean contiguous;
+  private final boolean namesLimitAlternatives;
 
   /** The first candidate of the last run. Unless the job is contiguous, all are one run. */
   private int runStart;
@@ -45,13 +46,17 @@ final class FeatureFit {
    * @param listed the numbers of nodes that it may have; null for any
    * @param mostCounted of how many nodes the CPUs count together
    * @param contiguous whether the job's nodes must follow each other in the cluster's order
+   * @param namesLimitAlternatives whether required nodes rule out the alternatives that a selection
+   *     would not try
    */
   FeatureFit(
       Constraints wanted,
       Set<String> required,
       NodeCounts listed,
       long mostCounted,
-      boolean contiguous) {
+      boolean contiguous,
+      boolean namesLimitAlternatives) {
+    this.namesLimitAlternatives = namesLimitAlternatives;
     this.contiguous = contiguous && wanted.counts().isEmpty();
     this.mostCounted = mostCounted;
     this.cpusSoFar = new LargestSum(mostCounted);
@@ -108,8 +113,7 @@ final class FeatureFit {
     if (wanted.alternatives() == 0 || wanted.isApart()) {
       return anyRunHolds(candidates, all, least, mostNodes, cpus);
     }
-    for (int i = 0; i < wanted.alternatives(); i++) {
-      int alternative = i;
+    for (int alternative : triedAlternatives()) {
       List<Candidate> fit =
           candidates.stream()
               .filter(one -> all.contains(one.name()) || wanted.isOf(alternative, one.features()))
@@ -119,6 +123,16 @@ final class FeatureFit {
       }
     }
     return false;
+  }
+
+  /** Counts require further nodes, which depend on what is busy. Any alternative may then do. */
+  private List<Integer> triedAlternatives() {
+    boolean limited = namesLimitAlternatives && wanted.counts().isEmpty();
+    return wanted.alternativesWith(
+        candidates.stream()
+            .filter(one -> limited && required.contains(one.name()))
+            .map(Candidate::features)
+            .toList());
   }
 
   /**
