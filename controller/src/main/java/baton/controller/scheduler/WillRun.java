@@ -214,7 +214,7 @@ public final class WillRun {
 
   /** A job waits for a reservation only if that takes the partition, or a whole node it names. */
   private Optional<Opening> openingAt(Instant time) {
-    ReservedNodes reserved = ReservedNodes.forTimeLimit(state, job, partition, now, time);
+    ReservedNodes reserved = ReservedNodes.forEstimate(state, job, partition, now, time);
     return reserved.hindrance() != null || awaitsNode(reserved)
         ? Optional.empty()
         : Optional.of(new Opening(time, reserved));

@@ -9,6 +9,7 @@ import baton.controller.command.Configure;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.Association;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
@@ -115,6 +116,20 @@ final class WillRunTest {
     JobDescription.Builder job = job().requiredNodes("n1").shared(0);
     assertEquals(Message.returnCode(SlurmError.ESLURM_NODES_BUSY), ask(job.timeLimit(30)));
     starts(ask(job.timeLimit(10)));
+  }
+
+  @Test
+  void anEstimateLeavesNoBootTimeBeforeAReservation() {
+    controller.apply(
+        Configure.builder()
+            .time(controller.now())
+            .config(
+                RpcFixture.config().toBuilder()
+                    .featureHelpers(FeatureHelpers.builder().build())
+                    .build())
+            .build());
+    reserveAlwaysIn25Minutes("n1");
+    starts(ask(job().timeLimit(22)));
   }
 
   @Test

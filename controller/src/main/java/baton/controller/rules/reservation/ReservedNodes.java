@@ -91,7 +91,17 @@ public final class ReservedNodes {
       Instant from,
       Instant end,
       BiFunction<Collection<Reservation>, Instant, ReservedNodes> outside) {
-    Instant until = until(state, partition, from, end);
+    return between(state, job, partition, now, from, until(state, partition, from, end), outside);
+  }
+
+  private static ReservedNodes between(
+      ClusterState state,
+      Job job,
+      Partition partition,
+      Instant now,
+      Instant from,
+      Instant until,
+      BiFunction<Collection<Reservation>, Instant, ReservedNodes> outside) {
     JobRequest request = job.request();
     OrderedTable<ReservationName, Reservation> reservations = state.reservations();
     if (request.reservation() == null) {
@@ -106,6 +116,14 @@ public final class ReservedNodes {
   public static ReservedNodes forTimeLimit(
       ClusterState state, Job job, Partition partition, Instant now, Instant from) {
     return of(state, job, partition, now, from, from.plus(timeLimit(job, partition)));
+  }
+
+  /** The same for --test-only, for which slurmctld leaves no time for a reboot. */
+  public static ReservedNodes forEstimate(
+      ClusterState state, Job job, Partition partition, Instant now, Instant from) {
+    Instant end = Gang.latestEnd(state, partition, from, from.plus(timeLimit(job, partition)));
+    return between(
+        state, job, partition, now, from, end, (all, to) -> outside(all, partition, now, from, to));
   }
 
   /** The same for only those reservations whose end floats, so that waiting does not help. */
