@@ -878,6 +878,9 @@ final class ListedCausesTest {
     assertTrue(refusal.passAfter(steps.formatted("", "-")));
     assertFalse(refusal.passAfter(steps.formatted("--time=20", "+")));
     assertFalse(refusal.passAfter(steps.formatted("--partition=short", "+")));
+    String inShort = steps.formatted("--partition=short", "-");
+    assertTrue(refusal.passAfter("conf PartitionName=short Nodes=n1;" + inShort));
+    assertFalse(refusal.passAfter("conf PartitionName=short MaxTime=30;" + inShort));
   }
 
   @Test
