@@ -50,7 +50,7 @@ record Occupation(
     for (Occupation other : others) {
       if (other.kind == Kind.RUN
           && other.until.isAfter(alone)
-          && other.taken.cores().and(taken.cores()).cardinality() > 0) {
+          && other.taken.cores().intersects(taken.cores())) {
         alone = other.until;
       }
     }
