@@ -111,8 +111,11 @@ public final class JobView {
     if (!JobLifecycle.isPending(job) || names.isEmpty()) {
       return null;
     }
-    if (!isTried(job) || names.size() == 1) {
-      return state.partitions().get(isTried(job) ? names.get(0) : job.partition()).orElse(null);
+    if (!isTried(job)) {
+      return state.partitions().get(job.partition()).orElse(null);
+    }
+    if (names.size() == 1) {
+      return state.partitions().get(names.get(0)).orElse(null);
     }
     List<PartitionName> likeliestFirst = new ArrayList<>(names);
     if (job.reason() == JobReason.ARRAY_TASK_LIMIT) {
