@@ -246,8 +246,12 @@ public final class Fixture {
 
   /** Alice changes a job. */
   public Reply update(JobId id, JobChanges.Builder changes) {
+    return update(ALICE, id, changes);
+  }
+
+  public Reply update(Caller caller, JobId id, JobChanges.Builder changes) {
     return apply(
-            UpdateJob.builder().time(now).caller(ALICE).jobId(id).changes(changes.build()).build())
+            UpdateJob.builder().time(now).caller(caller).jobId(id).changes(changes.build()).build())
         .reply();
   }
 

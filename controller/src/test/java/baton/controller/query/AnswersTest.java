@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
-import baton.controller.command.UpdateJob;
 import baton.controller.fault.Failures;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
@@ -455,14 +454,7 @@ class AnswersTest {
         cluster.state().config().partitions().get(0).toBuilder().maxTimeMinutes(60);
     cluster.configure(config -> config.partitions(List.of(hour.defaultMemoryMiB(100).build())));
     JobId id = cluster.accepted(Fixture.batch().memoryMiB(NoVal.NO_VAL64).timeLimitMinutes(10));
-    JobChanges longer = JobChanges.builder().timeLimitMinutes(120).build();
-    cluster.apply(
-        UpdateJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .jobId(id)
-            .changes(longer)
-            .build());
+    cluster.update(Fixture.ROOT, id, JobChanges.builder().timeLimitMinutes(120));
     cluster.configure(config -> config.partitions(List.of(hour.defaultMemoryMiB(200).build())));
     Requester asker = asker(Release.V24_11, 0);
     assertEquals(100, JobView.of(cluster.state(), cluster.job(id), asker).minMemory());

@@ -117,10 +117,7 @@ final class DroppedPrologsTest {
     suspend(id, false);
     register(N2, restarted);
     assertEquals(JobState.PENDING, cluster.job(id).state());
-    for (NodeName node : List.of(N1, N2)) {
-      cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
-    }
-    cluster.pass(200);
+    awaitNextRun(id);
     assertEquals(1, cluster.schedule().starts().size());
   }
 
@@ -137,10 +134,7 @@ final class DroppedPrologsTest {
     register(N1, restarted);
     assertEquals(JobState.PENDING, cluster.job(id).state());
 
-    for (NodeName node : List.of(N1, N2)) {
-      cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
-    }
-    cluster.pass(200);
+    awaitNextRun(id);
     cluster.schedule();
     cluster.takePrologOrder(id);
     register(N1, restarted);
@@ -209,5 +203,13 @@ final class DroppedPrologsTest {
   void noScriptWaitsForTheReportsThatNoHoldTurnsOff() {
     JobId id = started(DEFERRED | PrologFlag.NO_HOLD.bit());
     assertFalse(DeferredLaunch.waits(cluster.state().config(), cluster.job(id)));
+  }
+
+  /** Both nodes clean up, and the delay after a requeue passes. */
+  private void awaitNextRun(JobId id) {
+    for (NodeName node : List.of(N1, N2)) {
+      cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
+    }
+    cluster.pass(200);
   }
 }

@@ -44,14 +44,7 @@ final class JobUpdateTest {
   void otherTasksPerNodeGetTheirCpus() {
     cluster.configure(config -> config.release("24.11"));
     JobId job = cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2).taskCount(2));
-    JobChanges changes = JobChanges.builder().tasksPerNode(3).build();
-    cluster.apply(
-        UpdateJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .jobId(job)
-            .changes(changes)
-            .build());
+    cluster.update(Fixture.ROOT, job, JobChanges.builder().tasksPerNode(3));
     assertEquals(6, cluster.job(job).request().taskCount());
     assertEquals(3, cluster.job(job).request().minCpusPerNode());
     assertEquals(6, cpusAtItsStart(job));
