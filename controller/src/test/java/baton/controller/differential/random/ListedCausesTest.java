@@ -91,6 +91,32 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAnOwnersLongJobMayTakeTheSlotOfAnotherUser() throws IOException {
+    String front = STATES + "RUNNING|n1|None;{b}|PENDING||Resources;{c}|";
+    Results start = new Results("22.05", front + "RUNNING|n1|None", front + "PENDING||Priority");
+    String steps =
+        "conf PartitionName=short ExclusiveUser=YES MaxTime=60;"
+            + "a = alice sbatch --partition=%s x;b = %s sbatch x;c = %s x";
+    assertTrue(start.passAfter(steps.formatted("short", "bob", "alice sbatch")));
+    assertFalse(start.passAfter(steps.formatted("long", "bob", "alice sbatch")));
+    assertFalse(start.passAfter(steps.formatted("short", "alice", "alice sbatch")));
+    assertFalse(start.passAfter(steps.formatted("short", "bob", "bob sbatch")));
+    assertFalse(start.passAfter(steps.formatted("short", "bob", "alice sbatch --time=10")));
+  }
+
+  @Test
+  void aLabelOnAFreedNodeExcusesOnlyAnotherUsersStart() throws IOException {
+    String front = STATES + "RUNNING|n[1-2]|None;{b}|";
+    Results start = new Results("22.05", front + "PENDING||Resources", front + "RUNNING|n3|None");
+    String steps =
+        "conf MCSParameters=enforced,%s;a = bob sbatch --nodes=3 x;"
+            + "root scontrol update JobId={a} NumNodes=2;b = %s sbatch x";
+    assertTrue(start.passAfter(steps.formatted("select", "alice")));
+    assertFalse(start.passAfter(steps.formatted("select", "bob")));
+    assertFalse(start.passAfter(steps.formatted("noselect", "alice")));
+  }
+
+  @Test
   void aNameServiceOutageExcusesNoOtherHeldJob() throws IOException {
     Results start = earlyStart("24.11", "JobHeldAdmin");
     String steps = "a = %s sbatch --hold x;event user alice missing;root scontrol release {a};%s";
