@@ -4,6 +4,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
@@ -12,13 +13,16 @@ import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.EligibleTime;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Whether slurmctld would have found a place for a waiting job, be it on busy nodes. The job's
@@ -108,13 +112,24 @@ record PlaceSearch(ClusterState state, Job job, Partition partition, Instant now
         || postponement().isPresent()) {
       return false;
     }
-    int closed = ReservedNodes.forTimeLimit(state, job, partition, now, now).closedCount();
-    return state.nodes().size() - closed < Math.max(1, job.request().minNodes());
+    ReservedNodes reserved = ReservedNodes.forEstimate(state, job, partition, now, now);
+    Set<NodeName> closed = reserved.heldByOthers(isExclusive());
+    return state.nodes().size() - closed.size() < Math.max(1, job.request().minNodes())
+        || namedNodes().stream().anyMatch(closed::contains);
   }
 
+  /** A reserved node postpones only an exclusive job that names it. Other jobs just lack it. */
   private Optional<Instant> postponement() {
-    return ReservedNodes.postponement(
-        state, job, partition, RequiredNodes.needed(state, job.request()), now);
+    List<NodeName> awaited = isExclusive() ? namedNodes() : List.of();
+    return ReservedNodes.postponement(state, job, partition, awaited, now);
+  }
+
+  private List<NodeName> namedNodes() {
+    return RequiredNodes.needed(state, job.request());
+  }
+
+  private boolean isExclusive() {
+    return NodeCapacity.isExclusive(job.request(), partition);
   }
 
   /** Empty unless the partition's groups, accounts or QOS are all that keeps the job out. */

@@ -118,7 +118,7 @@ public final class ReservedNodes {
     return of(state, job, partition, now, from, from.plus(timeLimit(job, partition)));
   }
 
-  /** The same for --test-only, for which slurmctld leaves no time for a reboot. */
+  /** The same for an estimated start, for which slurmctld leaves no time for a reboot. */
   public static ReservedNodes forEstimate(
       ClusterState state, Job job, Partition partition, Instant now, Instant from) {
     Instant end = Gang.latestEnd(state, partition, from, from.plus(timeLimit(job, partition)));
@@ -135,16 +135,16 @@ public final class ReservedNodes {
 
   /**
    * The end of the reservations that postpone a job without one: those of its whole partition or of
-   * a node that it needs. Other reservations only leave it fewer nodes.
+   * a node that it awaits. Other reservations only leave it fewer nodes.
    */
   public static Optional<Instant> postponement(
-      ClusterState state, Job job, Partition partition, List<NodeName> needed, Instant now) {
+      ClusterState state, Job job, Partition partition, List<NodeName> awaited, Instant now) {
     if (job.request().reservation() != null) {
       return Optional.empty();
     }
     Instant until = until(state, partition, now, now.plus(timeLimit(job, partition)));
     return during(closedTo(state, job), now, now, until).stream()
-        .filter(one -> takesAll(one, partition) || needed.stream().anyMatch(one.nodes()::contains))
+        .filter(one -> takesAll(one, partition) || awaited.stream().anyMatch(one.nodes()::contains))
         .map(one -> Reservations.span(one, now).end())
         .max(Instant::compareTo);
   }
@@ -430,9 +430,13 @@ public final class ReservedNodes {
     return own != null || !closed.isEmpty() || !closedParts.isEmpty();
   }
 
-  /** How many nodes other reservations hold whole. */
-  public int closedCount() {
-    return closed.size();
+  /** For a job without a reservation: the nodes that are reserved whole, or also in part. */
+  public Set<NodeName> heldByOthers(boolean alsoInPart) {
+    Set<NodeName> held = new HashSet<>(closed);
+    if (alsoInPart) {
+      held.addAll(closedParts.keySet());
+    }
+    return held;
   }
 
   /** Nodes that are not for this job, if it may have all others whole and alike; else empty. */

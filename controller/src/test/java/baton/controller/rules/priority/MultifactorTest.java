@@ -12,6 +12,7 @@ import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CountedFor;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -31,7 +32,9 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.tres.TresId;
+import baton.controller.scheduler.reservation.PartSearch;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
@@ -180,25 +183,8 @@ class MultifactorTest {
       String release, String scheduler, long minutes, long cpus) {
     Fixture cluster = weighingSize();
     cluster.configure(config -> config.release(release).schedulerType(scheduler));
-    ReservationChanges all =
-        ReservationChanges.builder()
-            .name("all")
-            .users("root")
-            .nodes("n[1-2]")
-            .start(cluster.now())
-            .durationMinutes(minutes)
-            .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(all)
-            .build());
-    JobId id = cluster.accepted(Fixture.batch().shareMode(0));
-    cluster.schedule();
-    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
-    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
+    reserve(cluster, startingIn(cluster, 0).nodes("n[1-2]").durationMinutes(minutes));
+    assertEquals(cpus, cpusBehindReservation(cluster, Fixture.batch().shareMode(0)));
   }
 
   @ParameterizedTest
@@ -220,26 +206,9 @@ class MultifactorTest {
       cluster.accepted(Fixture.batch().minNodes(2).minCpus(8).timeLimitMinutes(5));
       cluster.schedule();
     }
-    ReservationChanges soon =
-        ReservationChanges.builder()
-            .name("soon")
-            .users("root")
-            .nodes(reserved)
-            .start(cluster.now().plusSeconds(1200))
-            .durationMinutes(minutes)
-            .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(soon)
-            .build());
-    JobId id =
-        cluster.accepted(Fixture.batch().shareMode(0).requiredNodes(named).timeLimitMinutes(90));
-    cluster.schedule();
-    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
-    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
+    reserve(cluster, startingIn(cluster, 20).nodes(reserved).durationMinutes(minutes));
+    JobRequest.Builder job = Fixture.batch().shareMode(0).requiredNodes(named).timeLimitMinutes(90);
+    assertEquals(cpus, cpusBehindReservation(cluster, job));
   }
 
   @ParameterizedTest
@@ -248,26 +217,69 @@ class MultifactorTest {
       String reserved, String named, int nodes, long cpus) {
     Fixture cluster = weighingSize();
     cluster.configure(config -> config.schedulerType("sched/builtin"));
+    reserve(cluster, startingIn(cluster, 0).nodes(reserved).durationMinutes(100000));
+    JobRequest.Builder job = Fixture.batch().shareMode(0).requiredNodes(named);
+    assertEquals(cpus, cpusBehindReservation(cluster, job.minNodes(nodes).minCpus(nodes)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sched/backfill", "sched/builtin"})
+  void aReservedNodePostponesNoJobThatWouldShareIt(String scheduler) {
+    Fixture cluster = weighingSize();
+    cluster.configure(
+        config ->
+            config
+                .release("22.05")
+                .schedulerType(scheduler)
+                .schedulerParameters("bf_min_age_reserve=600"));
+    reserve(cluster, startingIn(cluster, 0).nodes("n2"));
+    assertEquals(0, cpusBehindReservation(cluster, Fixture.batch().requiredNodes("n2")));
+  }
+
+  @Test
+  void builtinLeavesAnExclusiveJobNoNodeWithReservedCores() {
+    Fixture cluster = weighingSize();
+    cluster.configure(config -> config.schedulerType("sched/builtin"));
+    ReservationChanges.Builder core = startingIn(cluster, 0).nodes("n2").coreCount(1);
+    PartSearch.Found found =
+        PartSearch.of(cluster.state(), core.build(), Longs.of(1, 0), cluster.now());
+    reserve(cluster, core.parts(found.parts()));
+    JobRequest.Builder both = Fixture.batch().minNodes(2).minCpus(2).shareMode(0);
+    assertEquals(0, cpusBehindReservation(cluster, both));
+  }
+
+  @Test
+  void builtinLeavesNoBootTimeBeforeAReservation() {
+    Fixture cluster = weighingSize();
+    cluster.configure(
+        config ->
+            config.schedulerType("sched/builtin").featureHelpers(FeatureHelpers.builder().build()));
+    reserve(cluster, startingIn(cluster, 25).nodes("n[1-2]"));
+    assertEquals(
+        4, cpusBehindReservation(cluster, Fixture.batch().shareMode(0).timeLimitMinutes(22)));
+  }
+
+  private static ReservationChanges.Builder startingIn(Fixture cluster, long minutes) {
+    return ReservationChanges.builder()
+        .start(cluster.now().plusSeconds(60 * minutes))
+        .durationMinutes(60);
+  }
+
+  private static void reserve(Fixture cluster, ReservationChanges.Builder changes) {
     cluster.apply(
         UpdateReservation.builder()
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name("now")
-                    .users("root")
-                    .nodes(reserved)
-                    .start(cluster.now())
-                    .durationMinutes(100000)
-                    .build())
+            .changes(changes.name("roots").users("root").build())
             .build());
-    JobId id =
-        cluster.accepted(
-            Fixture.batch().shareMode(0).requiredNodes(named).minNodes(nodes).minCpus(nodes));
+  }
+
+  private static long cpusBehindReservation(Fixture cluster, JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
     cluster.schedule();
     assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
-    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
+    return TrialCpus.of(cluster.state(), cluster.job(id), cluster.now());
   }
 
   @ParameterizedTest
