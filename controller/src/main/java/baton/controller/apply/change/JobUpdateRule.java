@@ -100,6 +100,9 @@ public enum JobUpdateRule implements FormatRule {
   /** A job with specialized cores is not resumed while such a job runs on one of its nodes. */
   SPECIALIZED_JOBS_RESUME_ALONE(Format.V5),
 
+  /** With 22.05, helpers.conf judges an update's features before the job's state and fields. */
+  CHANGEABLE_FEATURES_ARE_CHECKED_FIRST(Format.V5),
+
   /** A running job holds its updated licenses in the spelling of a start, with every count. */
   UPDATED_LICENSES_ARE_SPELLED_OUT(Format.V5);
 

@@ -42,15 +42,11 @@ public final class FeatureCheck {
   }
 
   /** Even a release that checks features last applies the rules of helpers.conf first. */
-  static SlurmError changeableFeatures(Change change, JobRequest asked) {
-    if (change.config().featureHelpers() == null) {
-      return null;
-    }
-    JobRequest request = Defaults.withNormalFeatures(asked);
-    if (FeatureRequest.hasInvalidCombination(change.config(), request.features())) {
+  public static SlurmError changeableFeatures(Change change, String features, String prefer) {
+    if (FeatureRequest.hasInvalidCombination(change.config(), Constraints.normal(features))) {
       return SlurmError.ESLURM_INVALID_FEATURE;
     }
-    return FeatureRequest.hasInvalidCombination(change.config(), request.prefer())
+    return FeatureRequest.hasInvalidCombination(change.config(), Constraints.normal(prefer))
         ? SlurmError.ESLURM_INVALID_PREFER
         : null;
   }

@@ -52,7 +52,7 @@ public final class SubmissionCheck {
     SlurmError refusal =
         FeatureCheck.checksFeaturesFirst(change)
             ? FeatureCheck.constraints(change, Defaults.withNormalFeatures(asked))
-            : FeatureCheck.changeableFeatures(change, asked);
+            : FeatureCheck.changeableFeatures(change, asked.features(), asked.prefer());
     if (refusal != null) {
       return refusal;
     }

@@ -175,6 +175,14 @@ final class JobPlacement {
     return null;
   }
 
+  /** A release that checks a new job's features last asks helpers.conf first in an update too. */
+  static SlurmError changeableFeatures(Change change, JobChanges wanted) {
+    return change.follows(JobUpdateRule.CHANGEABLE_FEATURES_ARE_CHECKED_FIRST)
+            && !Behaviour.FEATURES_ARE_CHECKED_FIRST.in(EmulatedRelease.of(change.config()))
+        ? FeatureCheck.changeableFeatures(change, wanted.features(), wanted.prefer())
+        : null;
+  }
+
   private static SlurmError features(
       Change change, Job job, JobChanges wanted, JobRequest.Builder request) {
     String features = wanted.features() == null ? null : Constraints.normal(wanted.features());

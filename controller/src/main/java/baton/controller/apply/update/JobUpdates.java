@@ -64,7 +64,7 @@ final class JobUpdates {
             : stored;
     JobChanges wanted = command.changes();
     Access caller = change.access(command.caller());
-    SlurmError refusal = UpdateRights.refusal(change.state(), caller, job, wanted);
+    SlurmError refusal = beforeFields(change, caller, job, wanted);
     Job.Builder next = job.toBuilder();
     JobRequest.Builder request = job.request().toBuilder();
     if (refusal == null) {
@@ -102,6 +102,16 @@ final class JobUpdates {
     }
     Reply reply = finish(change, caller, job, wanted, next.request(request.build()));
     return note == null || reply instanceof Reply.Rejected ? reply : new Reply.Accepted(note);
+  }
+
+  private static SlurmError beforeFields(Change change, Access caller, Job job, JobChanges wanted) {
+    SlurmError refusal = UpdateRights.beforePlugins(change.state(), caller, job, wanted);
+    if (refusal == null) {
+      refusal = JobPlacement.changeableFeatures(change, wanted);
+    }
+    return refusal == null
+        ? UpdateRights.afterPlugins(change.state(), caller, job, wanted)
+        : refusal;
   }
 
   /** Checks the job as a whole, and stores it with all that follows from its new fields. */

@@ -18,13 +18,6 @@ import baton.protocol.type.Behaviour;
 public final class UpdateRights {
   private UpdateRights() {}
 
-  static SlurmError refusal(ClusterState state, Access caller, Job job, JobChanges wanted) {
-    SlurmError refusal = beforePlugins(state, caller, job, wanted);
-    return refusal == null && isStranger(state, caller, job, wanted)
-        ? SlurmError.ESLURM_USER_ID_MISSING
-        : refusal;
-  }
-
   /** The checks that slurmctld makes before it calls JobSubmitPlugins. */
   public static SlurmError beforePlugins(
       ClusterState state, Access caller, Job job, JobChanges wanted) {
@@ -49,6 +42,11 @@ public final class UpdateRights {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
     return null;
+  }
+
+  /** Every update must pass this check too: 22.05 refuses a stranger only here. */
+  static SlurmError afterPlugins(ClusterState state, Access caller, Job job, JobChanges wanted) {
+    return isStranger(state, caller, job, wanted) ? SlurmError.ESLURM_USER_ID_MISSING : null;
   }
 
   private static boolean isStranger(ClusterState state, Access caller, Job job, JobChanges wanted) {

@@ -9,6 +9,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.FeatureReboots;
 import baton.controller.command.Configure;
 import baton.controller.command.EffectAnswered;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterConfig;
@@ -84,6 +85,22 @@ class FeatureRebootsTest {
     cluster.configure(config -> config.release("22.05"));
     JobRequest.Builder job = Fixture.batch().partitions(List.of(PartitionName.of("missing")));
     assertEquals(error, errorOf(job.features(constraint).prefer(prefer)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05,b*1,,ESLURM_INVALID_FEATURE",
+    "22.05,,'a,b',ESLURM_INVALID_PREFER",
+    "22.05,b,,ESLURM_JOB_NOT_PENDING",
+    "22.05,other,,ESLURM_JOB_NOT_PENDING",
+    "24.11,b*1,,ESLURM_JOB_NOT_PENDING"
+  })
+  void in2205AnUpdateChecksCombinationsBeforeTheJobsState(
+      String release, String constraint, String prefer, SlurmError error) {
+    cluster.configure(config -> config.release(release));
+    JobId running = scheduled(Fixture.batch());
+    JobChanges.Builder changes = JobChanges.builder().features(constraint).prefer(prefer);
+    assertEquals(Reply.rejected(error), cluster.update(running, changes));
   }
 
   @Test
