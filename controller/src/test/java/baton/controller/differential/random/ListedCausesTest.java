@@ -17,6 +17,9 @@ final class ListedCausesTest {
   private static final String GRANTED = "salloc: Granted job allocation {a};exit code 0";
   private static final String BEYOND_LIMIT =
       "salloc: error: Job submit/allocate failed: Job violates accounting/QOS policy;exit code 1";
+  private static final String NEVER_FITS =
+      "salloc: error: Job submit/allocate failed: Requested node configuration is not available;"
+          + "exit code 1";
 
   @Test
   void onlyAClosedPartitionExcusesAStartBeyondTheNodeLimit() throws IOException {
@@ -1581,6 +1584,28 @@ final class ListedCausesTest {
     assertTrue(refusal.passAfter(steps.formatted("PartitionName=main"), queue));
     assertFalse(refusal.passAfter(steps.formatted("PartitionName=main MaxTime=30"), queue));
     assertFalse(refusal.passAfter(steps.formatted("SchedulerType=sched/builtin"), queue));
+  }
+
+  @Test
+  void onlySeparateSwitchesExcuseAGrantOfTasksThatSlurmctldRefuses() throws IOException {
+    Results start = new Results("22.05", NEVER_FITS, GRANTED);
+    String steps =
+        "conf TopologyPlugin=topology/tree;file topology.conf SwitchName=%s;"
+            + "a = bob salloc --immediate --ntasks=9 2>&1";
+    assertTrue(start.passAfter(steps.formatted("b Nodes=n2")));
+    assertFalse(start.passAfter(steps.formatted("top Switches=a,b")));
+  }
+
+  @Test
+  void anExclusivePartitionExcusesARefusalOnlyIfItComesFirst() throws IOException {
+    Results start = new Results("22.05", NEVER_FITS, GRANTED);
+    String steps =
+        "conf SelectTypeParameters=CR_CPU_Memory;conf DefMemPerCPU=200;"
+            + "conf NodeName=n1 Sockets=2 CoresPerSocket=4 ThreadsPerCore=2 RealMemory=2000 Weight=1;"
+            + "conf PartitionName=long OverSubscribe=EXCLUSIVE;a = bob salloc --partition=%s 2>&1";
+    assertTrue(start.passAfter(steps.formatted("long,main")));
+    assertFalse(start.passAfter(steps.formatted("main,long")));
+    assertFalse(start.passAfter(steps.formatted("long")));
   }
 
   private static String refused(String field, String error) {
