@@ -1608,6 +1608,18 @@ final class ListedCausesTest {
     assertFalse(start.passAfter(steps.formatted("long")));
   }
 
+  @Test
+  void onlyAJobInFrontExcusesTheSizeOfAnUpdatedJob() throws IOException {
+    Results larger = new Results("22.05", "JOBID|JOBSIZE;{b}|568", "JOBID|JOBSIZE;{b}|1000");
+    String steps =
+        "conf PriorityWeightJobSize=1000;a = bob sbatch x;b = bob sbatch --exclusive --nodes=3 x;"
+            + "root scontrol update JobId={b} Comment=x";
+    String behind = STATES + "PENDING||Resources;{b}|PENDING||Priority";
+    assertTrue(larger.passAfter(steps, behind));
+    assertFalse(larger.passAfter(steps, STATES + "RUNNING|n1|None;{b}|PENDING||Resources"));
+    assertFalse(larger.passAfter("conf PriorityFavorSmall=YES;" + steps, behind));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
