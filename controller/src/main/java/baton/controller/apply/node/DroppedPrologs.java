@@ -17,7 +17,6 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.protocol.type.StepId;
-import java.time.Instant;
 
 /**
  * Requeues a job whose script waits for a prolog that nobody will report (PrologFlags=DeferBatch).
@@ -35,7 +34,8 @@ final class DroppedPrologs {
   /** Nodes have answered an order for a prolog. */
   static void ordered(Change change, Effect order) {
     Job job = change.job(order.jobId());
-    if (job == null || !waits(change, job)) {
+    // a later time would hide the restart that was noted
+    if (job == null || !waits(change, job) || job.prologDropped()) {
       return;
     }
     // an imported script must first be shown to be unsent
@@ -101,13 +101,11 @@ final class DroppedPrologs {
                 step -> step.jobId().equals(job.id()) && step.stepId() == StepId.BATCH.value());
   }
 
-  /**
-   * After a noted restart, the time of the orders may be too late. The note alone does not suffice,
-   * because that node may have reported or left the job since.
-   */
+  /** A noted restart does not suffice, because its node may have reported or left the job. */
   private static boolean isDropped(Change change, Job job, NodeRegistration said) {
-    Instant since = job.prologDropped() ? job.startTime() : job.prologOrderTime();
-    return isAfter(SlurmdStarts.earliest(change, said), since.plusSeconds(STARTING_SECONDS))
+    return isAfter(
+            SlurmdStarts.earliest(change, said),
+            job.prologOrderTime().plusSeconds(STARTING_SECONDS))
         && job.prologNodes().contains(said.node())
         && !isOrderOwed(change, job, said.node());
   }

@@ -162,6 +162,20 @@ final class DroppedPrologsTest {
   }
 
   @Test
+  void aRestartBeforeTheOrderDoesNotCountBecauseOfAnotherNodesRestart() {
+    JobId id = started(DEFERRED);
+    restart(N1);
+    Instant beforeOrder = cluster.now();
+    cluster.takePrologOrder(id, N1, N2);
+    suspend(id, true);
+    restart(N2);
+    cluster.apply(PrologCompleted.builder().time(cluster.now()).jobId(id).node(N2).build());
+    suspend(id, false);
+    register(N1, beforeOrder);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
   void aResumptionAsksOnlyTheNodesThatHaveNotReported() {
     JobId id = started(DEFERRED);
     cluster.takePrologOrder(id, N1, N2);
