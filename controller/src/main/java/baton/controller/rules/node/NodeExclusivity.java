@@ -1,6 +1,5 @@
 package baton.controller.rules.node;
 
-import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -72,11 +71,17 @@ public final class NodeExclusivity {
    * other users and labels before it looks for victims, and reopens only those of unshared jobs.
    */
   public boolean shields(Job running, JobRequest request, Partition partition) {
-    Allocation held = running.allocation().get(0);
-    boolean unshared =
-        (held.wholeNode() == 1 || running.request().shareMode() == ShareMode.APART)
-            && !held.oversubscribed();
-    return !unshared && separates(Holding.of(running, held.nodes().get(0)), request, partition);
+    Holding first = Holding.of(running, running.allocation().get(0).nodes().get(0));
+    return !isUnshared(running) && separates(first, request, partition);
+  }
+
+  /** True if a job has started, and has its nodes or cores for itself. */
+  public static boolean isUnshared(Job job) {
+    return job.allocation().stream()
+        .anyMatch(
+            held ->
+                (held.wholeNode() == 1 || job.request().shareMode() == ShareMode.APART)
+                    && !held.oversubscribed());
   }
 
   /** True if the request may not run on one node with the other job. */

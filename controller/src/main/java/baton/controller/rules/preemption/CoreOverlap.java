@@ -14,6 +14,7 @@ import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeExclusivity;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Release;
@@ -40,6 +41,8 @@ public final class CoreOverlap {
   private final PreemptionPolicy policy;
   private final Release release;
   private final boolean linear;
+  private final NodeExclusivity exclusivity;
+  private final boolean labelsNodes;
 
   /**
    * How far a job may overlap others.
@@ -52,7 +55,11 @@ public final class CoreOverlap {
 
   /** All that {@link #obstacles} reads of the starting job. The scheduler caches offers by it. */
   public record JobClass(
-      PartitionName partition, PreemptionPolicy.Rank rank, int shareMode, PreemptMode mode) {}
+      PartitionName partition,
+      PreemptionPolicy.Rank rank,
+      int shareMode,
+      PreemptMode mode,
+      boolean labelsNodes) {}
 
   private CoreOverlap(ClusterState state, Job job, Partition partition, Instant now) {
     this.state = state;
@@ -62,6 +69,8 @@ public final class CoreOverlap {
     this.policy = PreemptionPolicy.of(state);
     this.release = EmulatedRelease.of(state.config());
     this.linear = SelectPlugin.isLinear(state.config());
+    this.exclusivity = new NodeExclusivity(state);
+    this.labelsNodes = exclusivity.tenantOf(job.request(), partition).label() != null;
   }
 
   /** The rules for a job that starts now; empty if gang scheduling lets it overlap no other. */
@@ -82,7 +91,8 @@ public final class CoreOverlap {
         partition.name(),
         policy.rankOf(job, partition),
         job.request().shareMode(),
-        policy.modeOf(job));
+        policy.modeOf(job),
+        labelsNodes);
   }
 
   /** The most that the job may overlap. */
@@ -186,7 +196,16 @@ public final class CoreOverlap {
         && !JobLifecycle.isCompleting(other)
         && !(needsAllGres && held.held().gres().isConsumed())
         && !isExempt(other)
+        && !lacksLabel(held, other)
         && (!isExclusive(other, theirs) || policy.mayPreempt(job, partition, other, now));
+  }
+
+  /**
+   * A job that labels its nodes may join a suspended job without a label, and an overlapped holding
+   * looks like one. As in {@link NodeExclusivity#shields}, only an unshared job may be displaced.
+   */
+  private boolean lacksLabel(Holding held, Job other) {
+    return labelsNodes && exclusivity.nodeLabel(held) == null && !NodeExclusivity.isUnshared(other);
   }
 
   private boolean mayOverlapTier(Job other, Partition theirs, boolean joins) {

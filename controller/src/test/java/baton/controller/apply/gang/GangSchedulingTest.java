@@ -242,6 +242,39 @@ class GangSchedulingTest {
   }
 
   @Test
+  void aJobWithAnMcsLabelGetsNoCoresOfASharingJobWithoutOne() {
+    for (String partition : List.of("low", "high")) {
+      siteWithLabels(2);
+      submit(exclusive("low"));
+      submit(request(partition, 1).mcsLabel("secret"));
+      assertEquals("RP", states(), partition);
+      submit(request(partition, 1).timeLimitMinutes(1));
+      assertFalse(states().endsWith("P"), "a job without a label still gets them");
+    }
+  }
+
+  @Test
+  void norOfOneThatStartsInTheSamePlan() {
+    siteWithLabels(2);
+    jobs.add(cluster.accepted(request("low", 4)));
+    submit(request("low", 1).mcsLabel("secret"));
+    assertEquals("RP", states());
+  }
+
+  @Test
+  void aJobWithAnMcsLabelSuspendsOneThatHasItsNodeAlone() {
+    siteWithLabels(1);
+    submit(exclusive("low"));
+    submit(request("high", 1).mcsLabel("secret"));
+    assertEquals("SR", states());
+  }
+
+  private void siteWithLabels(int rows) {
+    site(1, rows, PreemptMode.SUSPEND, parameter("MCSParameters", "ondemand,select"));
+    cluster.configure(config -> config.mcsPlugin("mcs/label").schedulerType("sched/backfill"));
+  }
+
+  @Test
   void anOutdatedPlanStartsNoJobOnTheCoresOfACompletingOne() {
     for (JobRequest.Builder next : List.of(exclusive("low"), request("low", 4))) {
       site(1, 2, PreemptMode.SUSPEND);
