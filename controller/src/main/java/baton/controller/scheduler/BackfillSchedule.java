@@ -133,9 +133,9 @@ final class BackfillSchedule {
     return new BackfillSchedule(this, pool.withoutJobs(jobs));
   }
 
-  /** A view of this schedule without the nodes that preemptors have cleared. */
-  BackfillSchedule withoutClearedRooms() {
-    return new BackfillSchedule(this, pool.withoutClearedRooms());
+  /** A view of this schedule in which a job avoids the rooms that preemptors have cleared. */
+  BackfillSchedule withoutClearedRooms(Job job, Partition partition) {
+    return new BackfillSchedule(this, pool.withoutClearedRooms(job, partition));
   }
 
   /** Notes that a job was started by the plan itself. */

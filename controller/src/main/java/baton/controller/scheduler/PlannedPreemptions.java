@@ -14,11 +14,13 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Licenses;
+import baton.controller.model.topology.UnitIndex;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeExclusivity.Tenant;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.preemption.PreemptionPolicy.Rank;
 import baton.controller.rules.reservation.MagneticReservations;
@@ -86,8 +88,12 @@ final class PlannedPreemptions {
 
   private record Demand(Held alike, Rank rank) {}
 
-  /** Equal for jobs that may take the nodes of the same victims. */
-  private record Reach(Rank rank, Tenant tenant) {}
+  /**
+   * Equal for jobs that may take the nodes of the same victims, and must avoid the same nodes.
+   *
+   * @param blocks those that the jobs do not share; null if they do
+   */
+  private record Reach(Rank rank, Tenant tenant, UnitIndex blocks) {}
 
   private record Turn(Job job, Partition partition) {}
 
@@ -456,7 +462,10 @@ final class PlannedPreemptions {
     for (Job job : jobs) {
       for (Partition partition : partitions.apply(job)) {
         turns.put(
-            new Reach(policy.rankOf(job, partition), running().tenantOf(job, partition)),
+            new Reach(
+                policy.rankOf(job, partition),
+                running().tenantOf(job, partition),
+                ExclusiveBlocks.of(snapshot, job.request(), partition)),
             new Turn(job, partition));
       }
     }
@@ -483,7 +492,13 @@ final class PlannedPreemptions {
     }
     BackfillSchedule whole =
         schedule.withoutJobs(id -> below.contains(id) || running.isLeaving(id));
-    return new Outlook(whole, sparesSome ? whole.withoutClearedRooms() : whole);
+    BackfillSchedule besideRooms = whole;
+    if (sparesSome) {
+      for (Turn turn : turns) {
+        besideRooms = besideRooms.withoutClearedRooms(turn.job(), turn.partition());
+      }
+    }
+    return new Outlook(whole, besideRooms);
   }
 
   private PreemptableJobs running() {

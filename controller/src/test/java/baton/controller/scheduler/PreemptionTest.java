@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.EffectAnswered;
@@ -220,6 +221,22 @@ class PreemptionTest {
     planned(job("low", 4).mcsLabel("c").timeLimitMinutes(30));
     planned(job("low", 4).mcsLabel("c").timeLimitMinutes(100));
     planned(job("high", 8).mcsLabel("a"));
+    JobId preemptor = planned(job("high", 4).mcsLabel("b"));
+    assertEquals(List.of(victim), preempted());
+    cleanUp(victim);
+    assertEquals(JobState.RUNNING, stateOf(preemptor));
+  }
+
+  @Test
+  void norIntoItsBlockIfItWantsThatAlone() {
+    cluster = Fixture.withNodes(4);
+    cancelling("MCSParameters=enforced,select");
+    cluster.configure(
+        config -> config.mcsPlugin("mcs/label").topologies(List.of(TestTopologies.blocks(4, 2))));
+    JobId victim = planned(job("low", 4).mcsLabel("b").requiredNodes("n1").timeLimitMinutes(600));
+    planned(job("low", 4).mcsLabel("c").requiredNodes("n2").timeLimitMinutes(30));
+    planned(job("low", 8).mcsLabel("c").timeLimitMinutes(100));
+    planned(job("high", 4).mcsLabel("a").shareMode(ShareMode.FOR_TOPOLOGY));
     JobId preemptor = planned(job("high", 4).mcsLabel("b"));
     assertEquals(List.of(victim), preempted());
     cleanUp(victim);

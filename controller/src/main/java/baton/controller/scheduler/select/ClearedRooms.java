@@ -58,8 +58,13 @@ final class ClearedRooms {
     return anywhere.get();
   }
 
+  /** The nodes on which a job would be in the way of a room's preemptor. */
+  BitSet closedTo(Job job, Partition partition) {
+    return withExclusiveBlocks(job, partition, all());
+  }
+
   /** The nodes of all rooms, as a copy. */
-  BitSet all() {
+  private BitSet all() {
     if (cleared == null) {
       collect();
     }

@@ -232,9 +232,9 @@ public final class NodePool {
         new NodePool(nodes, from, until, heldAt, closed, new AbsentJobs(jobs)), overlap, room);
   }
 
-  /** The same without the nodes that preemptors have cleared. */
-  public NodePool withoutClearedRooms() {
-    return alsoWithout(nodes.clearedRooms.all());
+  /** The same without the nodes on which a job would take the room that preemptors have cleared. */
+  public NodePool withoutClearedRooms(Job job, Partition partition) {
+    return alsoWithout(nodes.clearedRooms.closedTo(job, partition));
   }
 
   /** As {@link #without}, but the nodes that are closed already stay so. */
