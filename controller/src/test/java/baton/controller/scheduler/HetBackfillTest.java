@@ -641,6 +641,36 @@ class HetBackfillTest {
   }
 
   @Test
+  void aShortComponentGetsALicenseThatIsReservedBeforeItsLeaderEnds() {
+    Parameter licenses = Parameter.builder().name("Licenses").value("a:2").build();
+    cluster.configure(config -> config.parameters(List.of(licenses)));
+    reserveLicenseInAnHour();
+    List<JobId> het =
+        submitted(
+            wholeNodes("main", 1, 120).licenses("a:1"), wholeNodes("main", 1, 10).licenses("a:1"));
+    cluster.schedule();
+    assertEquals(List.of("a:1", "a:1"), each(het).map(Job::heldLicenses).toList());
+  }
+
+  @Test
+  void anOutdatedPlanStartsNoComponentIfTheLicensesSufficeOnlyForEachAlone() {
+    Parameter licenses = Parameter.builder().name("Licenses").value("a:2").build();
+    cluster.configure(config -> config.parameters(List.of(licenses)));
+    List<JobId> het =
+        submitted(
+            wholeNodes("main", 1, 120).licenses("a:1"), wholeNodes("main", 1, 120).licenses("a:1"));
+    Plan plan = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+    assertEquals(2, plan.starts().size());
+    reserveLicenseInAnHour();
+    cluster.apply(plan.toCommand(cluster.now()));
+    assertEquals(List.of(JobState.PENDING), each(het).map(Job::state).distinct().toList());
+  }
+
+  private void reserveLicenseInAnHour() {
+    create(reservation("n6", 0, 0, 120).start(cluster.now().plusSeconds(3600)).licenses("a:1"));
+  }
+
+  @Test
   void itKeepsNoNodesWhileAFloatingReservationHasItsLicenses() {
     Parameter licenses = Parameter.builder().name("Licenses").value("a:3").build();
     cluster.configure(config -> config.parameters(List.of(licenses)));

@@ -30,6 +30,12 @@ public enum HetJobRule implements FormatRule {
    */
   COMPONENTS_SHARE_A_LATE_STATUS(Format.V5),
 
+  /**
+   * The components of a heterogeneous job get their licenses together, in the plan's order; before,
+   * the start threw if one found too few beside the others.
+   */
+  COMPONENTS_GET_LICENSES_TOGETHER(Format.V5),
+
   /** SchedulerParameters=whole_hetjob is honoured. */
   WHOLE_HETJOB_IS_HONOURED(Format.V5);
 

@@ -6,6 +6,7 @@ import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.FitRule;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
@@ -29,6 +30,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.resource.Licenses;
 import baton.controller.rules.fit.BatchFeatures;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.EligibleTime;
@@ -49,6 +51,7 @@ import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -156,15 +159,47 @@ public final class JobStarts {
         }
       }
     }
-    if (fit
-        && starts.size() == 1 + HetGroups.components(change.state(), leader).size()
-        && limits.admit(starts)) {
+    if (!fit || starts.size() != 1 + HetGroups.components(change.state(), leader).size()) {
+      return;
+    }
+    Map<JobId, Licenses> licenses = grantTogether(change, starts);
+    if (licenses != null && limits.admit(starts)) {
       if (change.follows(JobRule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
         // the leader's scripts are told the nodes of all
         starts.sort(Comparator.comparing(start -> start.jobId().equals(leader.id())));
       }
-      starts.forEach(start -> start(change, change.job(start.jobId()), start));
+      for (JobStart start : starts) {
+        start(change, change.job(start.jobId()), start, licenses.get(start.jobId()));
+      }
     }
+  }
+
+  /**
+   * Each component's licenses; null if there are too few. The order must be the plan's, because a
+   * reservation keeps licenses only from the components that run into it.
+   */
+  private static Map<JobId, Licenses> grantTogether(Change change, List<JobStart> starts) {
+    Map<JobId, Licenses> all = new HashMap<>();
+    if (!change.follows(HetJobRule.COMPONENTS_GET_LICENSES_TOGETHER)) {
+      return all;
+    }
+    FreeLicenses free = FreeLicenses.of(change.state(), change.now());
+    for (JobStart start : starts) {
+      Job job = Alternatives.asPlanned(change, change.job(start.jobId()), start);
+      Licenses granted = free.grant(job, endOf(change, job, start));
+      if (granted == null) {
+        return null;
+      }
+      free.take(granted);
+      all.put(job.id(), granted);
+    }
+    return all;
+  }
+
+  private static Instant endOf(Change change, Job job, JobStart start) {
+    Partition partition = change.partition(start.partition());
+    return RunLimit.endAfter(
+        change.now(), RunLimit.minutes(change, job, partition, start.allocation()));
   }
 
   static boolean isCurrent(Job job, long version) {
@@ -184,8 +219,7 @@ public final class JobStarts {
       return false;
     }
     Instant now = change.now();
-    Instant end =
-        RunLimit.endAfter(now, RunLimit.minutes(change, job, partition, start.allocation()));
+    Instant end = endOf(change, job, start);
     if (!ReservedNodes.of(change.state(), job, partition, now, now, end)
         .allows(start.allocation().nodes())) {
       return false;
@@ -222,6 +256,13 @@ public final class JobStarts {
   }
 
   private static void start(Change change, Job waiting, JobStart start) {
+    start(change, waiting, start, null);
+  }
+
+  /**
+   * @param granted its licenses; null to choose them now
+   */
+  private static void start(Change change, Job waiting, JobStart start, Licenses granted) {
     Job job = Alternatives.asPlanned(change, waiting, start);
     Instant now = change.now();
     Allocation allocation = start.allocation();
@@ -235,6 +276,7 @@ public final class JobStarts {
         (waits ? JobFlag.CONFIGURING.bit() : 0) | (boots ? JobFlag.POWER_UP_NODE.bit() : 0);
     long limitMinutes = RunLimit.minutes(change, job, partition, allocation);
     Instant end = RunLimit.endAfter(now, limitMinutes);
+    Licenses held = granted != null ? granted : FreeLicenses.grant(change.state(), job, now, end);
     Job there = withoutResult(change, Alternatives.inPartition(change, job, start.partition()));
     Job.Builder running =
         Transitions.bring(change, there.toBuilder(), JobState.RUNNING)
@@ -251,7 +293,7 @@ public final class JobStarts {
                 job.eligibleTime() == null || wasThrottled(change, job) ? now : job.eligibleTime())
             .lastScheduleTime(now)
             .timeLimitMinutes(limitMinutes)
-            .heldLicenses(FreeLicenses.grant(change.state(), job, now, end).text())
+            .heldLicenses(held.text())
             .allocation(List.of(TaskRanks.assign(change.before(), partition, allocation)))
             .batchHost(batchHost(change, job, nodes))
             .clientSeen(job.request().batch() ? null : now)
