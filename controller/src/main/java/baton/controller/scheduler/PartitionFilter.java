@@ -25,6 +25,7 @@ import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -154,6 +155,10 @@ final class PartitionFilter {
   /** With --time-min, a job is shortened to MaxTime unless another partition can run it whole. */
   private PartitionAdmission.Candidate candidate(Job job, Partition partition) {
     PartitionAdmission.Candidate whole = PartitionAdmission.Candidate.of(snapshot, job);
+    if (job.timeLimitMinutes() == NoVal.NO_VAL) {
+      PartitionAdmission.Candidate least = whole.withTimeLimit(job.request().timeMinMinutes());
+      return getsTimeMinOnlyElsewhere(job, least, partition) ? least : whole;
+    }
     long minutes = JobsPartition.timeLimitMinutes(job, partition);
     boolean staysWhole =
         minutes == job.timeLimitMinutes()
@@ -161,9 +166,19 @@ final class PartitionFilter {
     return staysWhole ? whole : whole.withTimeLimit(minutes);
   }
 
-  private boolean canRun(Job job, PartitionAdmission.Candidate whole, Partition partition) {
-    return job.timeLimitMinutes() <= partition.maxTimeMinutes()
-        && admission.denial(whole, partition) == null
+  /** A job without a limit takes its partition's time, which may end it before its --time-min. */
+  private boolean getsTimeMinOnlyElsewhere(
+      Job job, PartitionAdmission.Candidate least, Partition partition) {
+    return partition != null
+        && least.timeLimitMinutes() > partition.maxTimeMinutes()
+        && JobQueue.byTier(snapshot, job).stream()
+            .filter(other -> RequestShape.time(job, other).toMinutes() >= least.timeLimitMinutes())
+            .anyMatch(other -> canRun(job, least, other));
+  }
+
+  private boolean canRun(Job job, PartitionAdmission.Candidate candidate, Partition partition) {
+    return candidate.timeLimitMinutes() <= partition.maxTimeMinutes()
+        && admission.denial(candidate, partition) == null
         && (job.request().reservation() == null || !isReservationTooSmall(job, partition))
         && fitsWhenIdle(job, partition);
   }

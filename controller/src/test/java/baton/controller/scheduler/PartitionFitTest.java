@@ -197,6 +197,25 @@ final class PartitionFitTest {
     assertEquals(PartitionName.of("last"), scheduled(Fixture.batch(), "wide", "last").partition());
   }
 
+  @ParameterizedTest
+  @CsvSource({"30, , last", "40, , short", "30, n3, short"})
+  void aJobWithoutALimitAvoidsAMaxTimeBelowItsTimeMin(int maxTime, String excluded, String chosen) {
+    Partition brief = partition("short", "n1").maxTimeMinutes(maxTime).build();
+    Partition last = partition("last", "n3").maxTimeMinutes(90).build();
+    cluster.configure(config -> config.partitions(List.of(brief, last)));
+    Job job =
+        scheduled(Fixture.batch().timeMinMinutes(40).excludedNodes(excluded), "short", "last");
+    assertEquals(JobState.RUNNING, job.state());
+    assertEquals(PartitionName.of(chosen), job.partition());
+  }
+
+  @Test
+  void aJobWithoutALimitWaitsForThePartitionThatAllowsItsTimeMin() {
+    scheduled(Fixture.batch().shareMode(0), "last");
+    Job job = scheduled(Fixture.batch().timeMinMinutes(70), "last", "short");
+    assertEquals(JobReason.RESOURCES, job.reason());
+  }
+
   @Test
   void aJobStartsInThatOfItsPartitionsWhichHasTheNodeThatItNames() {
     Job job = scheduled(Fixture.batch().requiredNodes("n3"), "short", "last");

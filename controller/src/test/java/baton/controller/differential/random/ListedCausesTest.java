@@ -31,6 +31,17 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlySlurmctldMayGiveAJobLessThanItsTimeMin() throws IOException {
+    String cut = "JOBID|TIME_LIMIT;{a}|30:00";
+    String full = "JOBID|TIME_LIMIT;{a}|1:00:00";
+    String steps = "conf PartitionName=short Nodes=ALL MaxTime=30;a = bob sbatch %s x";
+    String cause = steps.formatted("--partition=short,long --time-min=40");
+    assertTrue(new Results("26.05", cut, full).passAfter(cause));
+    assertFalse(new Results("26.05", full, cut).passAfter(cause));
+    assertFalse(new Results("26.05", cut, full).passAfter(cause.replace("=40", "=10")));
+  }
+
+  @Test
   void aNewMaxTimeExcusesAStartOnlyWithinTheLimitOnMinutes() throws IOException {
     Results start = earlyStart("24.11", "QOSMaxCpuMinutesPerJobLimit");
     String update = "root scontrol update PartitionName=main MaxTime=";
