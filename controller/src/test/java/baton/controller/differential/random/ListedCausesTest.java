@@ -42,6 +42,15 @@ final class ListedCausesTest {
   }
 
   @Test
+  void fewerCpusExcuseAHoldOnlyIfTheTasksExceedTheCluster() throws IOException {
+    Results held =
+        new Results("26.05", STATES + "PENDING||Resources", STATES + "PENDING||BadConstraints");
+    String steps = "a = bob sbatch --ntasks=%d x;bob scontrol update JobId={a} NumCPUs=1";
+    assertTrue(held.passAfter("note oversized {a};" + steps.formatted(99)));
+    assertFalse(held.passAfter(steps.formatted(2)));
+  }
+
+  @Test
   void aNewMaxTimeExcusesAStartOnlyWithinTheLimitOnMinutes() throws IOException {
     Results start = earlyStart("24.11", "QOSMaxCpuMinutesPerJobLimit");
     String update = "root scontrol update PartitionName=main MaxTime=";
