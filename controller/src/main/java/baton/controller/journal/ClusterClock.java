@@ -71,6 +71,12 @@ public final class ClusterClock {
     return slewed.isAfter(steady) ? slewed : steady;
   }
 
+  /** Returns whether the cluster's time had reached {@code time} when its last slew began. */
+  public boolean isUpToLastSlew(Instant time) {
+    Slew last = slew;
+    return last != null && !time.isAfter(last.from());
+  }
+
   /** Returns how far the cluster's time is ahead of the clock, in whole seconds. */
   public Duration ahead(ClusterState state) {
     Instant time = timeAfter(state);

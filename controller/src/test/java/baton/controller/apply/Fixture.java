@@ -41,6 +41,7 @@ import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -205,8 +206,12 @@ public final class Fixture {
             .coresPerSocket(4)
             .threadsPerCore(1)
             .realMemoryMiB(1000);
-    return apply(
-        NodeRegistered.builder().time(now).registration(more.apply(registration).build()).build());
+    NodeRegistration said = more.apply(registration).build();
+    if (said.bootTime() != null) {
+      long uptime = Math.max(0, Duration.between(said.bootTime(), now).toSeconds());
+      said = said.toBuilder().uptimeSeconds(uptime).build();
+    }
+    return apply(NodeRegistered.builder().time(now).registration(said).build());
   }
 
   public static JobRequest.Builder batch() {

@@ -12,14 +12,16 @@ import baton.protocol.message.NodeRegistrationStatus;
 import baton.protocol.type.Release;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node is told to reboot while the cluster's time runs at half speed. Its uptime does not. */
+/** A node reboots while the cluster's time runs at half speed. Its uptime does not. */
 final class SlewedRebootTest {
   private static final NodeName N1 = NodeName.of("n1");
 
   private final RpcFixture controller = new RpcFixture();
+  private long nodeClock = controller.now().getEpochSecond();
 
   /** The order comes 20 seconds into the slew, and the registration 100 seconds after the order. */
   @ParameterizedTest(name = "{0}")
@@ -31,16 +33,91 @@ final class SlewedRebootTest {
     "a boot before the slew, 3600, 1000, DOWN"
   })
   void onlyABootAfterTheOrderEndsIt(String kind, long lead, long uptime, NodeState expected) {
-    controller.apply(TimePassed.builder().time(controller.now().plusSeconds(lead)).build());
-    controller.passOnTheClock(Duration.ZERO);
-    controller.passOnTheClock(Duration.ofSeconds(20));
+    lead(lead);
+    pass(0);
+    pass(20);
+    orderReboot();
+    pass(100);
+    register(0, uptime);
+    assertEquals(expected, nodeState());
+  }
+
+  /**
+   * The order is the last command for 100 seconds. Only then does the slew begin, as after a
+   * correction of the clock or a start of the controller. The node registers 20 seconds later.
+   */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a new boot, 0, 60, IDLE",
+    "the same if its first registration failed, 10, 60, IDLE",
+    "the old slurmd, 1120, 1120, DOWN",
+    "a new slurmd on the old kernel, 0, 1120, DOWN",
+    "a slurmd that may have taken the order, 125, 130, DOWN",
+    "a slurmd whose clock has gone back since its start, -200, 130, DOWN"
+  })
+  void soDoesANewSlurmdOfABootThatPrecedesTheSlew(
+      String kind, long slurmdAge, long uptime, NodeState expected) {
+    register(1000, 1000);
+    lead(3600);
+    orderReboot();
+    pass(100);
+    pass(20);
+    register(slurmdAge, uptime);
+    assertEquals(expected, nodeState());
+  }
+
+  /** The node was booting by itself, perhaps with the image that the order should replace. */
+  @Test
+  void aBootBeforeTheSlewDoesNotEndALaterOrder() {
+    register(1000, 1000);
+    lead(3600);
+    pass(100);
+    pass(20);
+    orderReboot();
+    pass(20);
+    register(0, 60);
+    assertEquals(NodeState.DOWN, nodeState());
+  }
+
+  /** The node last answers 1,000 seconds into the slew, and registers 100 seconds later. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a reboot, 90, DOWN",
+    "a reconfiguration, 600, IDLE",
+  })
+  void anUnexpectedRebootIsNoticed(String kind, long uptime, NodeState expected) {
+    lead(3600);
+    pass(0);
+    orderReboot();
+    pass(1000);
+    register(500, 500);
+    assertEquals(NodeState.IDLE, nodeState());
+    pass(100);
+    register(0, uptime);
+    assertEquals(expected, nodeState());
+  }
+
+  /** Commits a command from a clock that is ahead. The slew begins after the next pass. */
+  private void lead(long seconds) {
+    controller.advance(Duration.ofSeconds(seconds));
+    controller.apply(TimePassed.builder().time(controller.now()).build());
+  }
+
+  private void pass(long seconds) {
+    nodeClock += seconds;
+    controller.passOnTheClock(Duration.ofSeconds(seconds));
+  }
+
+  private void orderReboot() {
     controller.apply(
         RebootNodes.builder()
             .time(controller.now())
             .caller(Fixture.ROOT)
             .nodes(List.of(N1))
             .build());
-    controller.passOnTheClock(Duration.ofSeconds(100));
+  }
+
+  private void register(long slurmdAge, long uptime) {
     NodeRegistrationStatus said =
         NodeRegistrationStatus.builder()
             .nodeName(N1.value())
@@ -49,9 +126,14 @@ final class SlewedRebootTest {
             .coresPerSocket(4)
             .threadsPerCore(1)
             .realMemoryMib(1)
+            .timestamp(nodeClock)
+            .slurmdStartTime(nodeClock - slurmdAge)
             .uptimeSeconds(uptime)
             .build();
     controller.ask(Release.V24_11, MessageType.MESSAGE_NODE_REGISTRATION_STATUS, said, 0);
-    assertEquals(expected, controller.state().nodes().require(N1).baseState());
+  }
+
+  private NodeState nodeState() {
+    return controller.state().nodes().require(N1).baseState();
   }
 }

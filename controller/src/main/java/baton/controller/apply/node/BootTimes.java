@@ -9,9 +9,9 @@ import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
+import baton.controller.rules.node.BootEvidence;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 
@@ -23,9 +23,6 @@ import java.util.Set;
  * last answered right after its boot, as it does with {@code slurmd -b}, and would end its jobs.
  */
 final class BootTimes {
-  /** slurmd reads its uptime first, and its clock only after it has asked each step. */
-  private static final Duration LONGEST_REPORT = Duration.ofSeconds(10);
-
   private BootTimes() {}
 
   /** Takes back a later boot time if the registration shows that the node has not rebooted. */
@@ -37,7 +34,7 @@ final class BootTimes {
         || said.bootTime() == null
         || NodeLifecycle.isBootExpected(node)
         || !change.follows(NodeRule.ONLY_REBOOTS_ADVANCE_BOOT_TIMES)
-        || !isSameBoot(change, node, command)) {
+        || !isSameBoot(change, node, said)) {
       return command;
     }
     Instant boot = earlier(said.bootTime(), node.lastResponse());
@@ -51,17 +48,18 @@ final class BootTimes {
     return ReportedWork.isAfter(time, other) ? other : time;
   }
 
-  private static boolean isSameBoot(Change change, Node node, NodeRegistered command) {
-    NodeRegistration said = command.registration();
+  private static boolean isSameBoot(Change change, Node node, NodeRegistration said) {
     if (!node.registration().isEmpty()) {
       NodeRegistration last = node.registration().get(0);
-      return isSameSlurmd(said, last) || wasUpAt(last.madeAt(), said, command.time());
+      // A surviving job outweighs an uptime that has fallen.
+      return !BootEvidence.mayHaveRebooted(last, said)
+          || (BootEvidence.wasUpAt(last.madeAt(), said) && runsOlderJob(change, said));
     }
     // After a takeover, only the last answer is known, and only by slurmctld's clock.
     Instant heard = node.lastResponse();
     return heard != null
         && (!said.bootTime().isAfter(heard.plus(NodeLifecycle.BOOT_DRIFT))
-            || wasUpAt(heard, said, command.time())
+            || BootEvidence.wasUpAt(heard, said)
             || runsOlderJob(change, said));
   }
 
@@ -71,29 +69,5 @@ final class BootTimes {
         .map(Holding::jobId)
         .filter(alive::contains)
         .anyMatch(id -> ReportedWork.isAfter(said.bootTime(), change.job(id).startTime()));
-  }
-
-  static boolean isSameSlurmd(NodeRegistration said, NodeRegistration last) {
-    return said.slurmdStartTime() != null && said.slurmdStartTime().equals(last.slurmdStartTime());
-  }
-
-  /**
-   * Whether the uptime reaches back to a time on the node's own clock. From 23.11, each
-   * reconfiguration starts a new slurmd, so only this shows that the boot is the same.
-   */
-  private static boolean wasUpAt(Instant nodeTime, NodeRegistration said, Instant arrival) {
-    if (nodeTime == null || said.madeAt() == null) {
-      return false;
-    }
-    Duration uptime = Duration.between(said.bootTime(), arrival);
-    return !earliestReading(said).minus(uptime).isAfter(nodeTime);
-  }
-
-  /** The first moment on the node's clock at which slurmd may have read its uptime. */
-  private static Instant earliestReading(NodeRegistration said) {
-    Instant earliest = said.madeAt().minus(LONGEST_REPORT);
-    return ReportedWork.isAfter(said.slurmdStartTime(), earliest)
-        ? said.slurmdStartTime()
-        : earliest;
   }
 }

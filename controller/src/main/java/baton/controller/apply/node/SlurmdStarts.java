@@ -7,6 +7,7 @@ import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
+import baton.controller.rules.node.BootEvidence;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -35,7 +36,7 @@ final class SlurmdStarts {
     }
     Node node = change.node(said.node());
     if (node.slurmdSince() != null
-        && node.registration().stream().anyMatch(last -> BootTimes.isSameSlurmd(said, last))) {
+        && node.registration().stream().anyMatch(last -> BootEvidence.isSameSlurmd(said, last))) {
       Instant latest = latest(change, said);
       return latest.isBefore(node.slurmdSince()) ? latest : node.slurmdSince();
     }

@@ -15,7 +15,6 @@ import baton.protocol.message.StepId;
 import baton.protocol.message.TresRecord;
 import baton.protocol.type.Release;
 import baton.protocol.type.WireTimes;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,12 +49,8 @@ final class Registrations {
             .build();
   }
 
-  /**
-   * What a slurmd said.
-   *
-   * @param boot when the node booted, as computed from its uptime
-   */
-  static NodeRegistration of(NodeRegistrationStatus said, Release release, Instant boot) {
+  /** What a slurmd said. {@link BootDates} adds the boot time. */
+  static NodeRegistration of(NodeRegistrationStatus said, Release release) {
     List<RunningStep> steps = new ArrayList<>();
     for (StepId step : said.steps()) {
       if (step.jobId().value() >= FIRST_WITHOUT_ALLOCATION) {
@@ -84,7 +79,7 @@ final class Registrations {
         .tmpDiskMiB(said.tmpDiskMib())
         .cpuLoad(said.cpuLoad())
         .freeMemoryMiB(said.freeMemoryMib())
-        .bootTime(boot)
+        .uptimeSeconds(said.uptimeSeconds())
         .slurmdStartTime(WireTimes.instant(said.slurmdStartTime()))
         .status(said.status())
         .featuresAvailable(said.featuresAvailable())

@@ -18,6 +18,7 @@ import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.model.StepUsage;
 import baton.controller.model.flag.RegistrationFlag;
 import baton.controller.query.EnergyReadings;
@@ -30,7 +31,6 @@ import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.accounting.StepUsages;
 import baton.controller.rules.job.LateLaunch;
-import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.CompleteBatchScript;
 import baton.protocol.message.CompleteProlog;
@@ -140,12 +140,11 @@ public final class SlurmdHandlers {
     if (mayJoin && said.dynamicType() == DYNAMIC_FUTURE) {
       return claimFutureNode(request, said);
     }
-    // one reading of the clock, so that the two times still differ by the uptime
     Instant now = log.now();
     NodeRegistered command =
         NodeRegistered.builder()
             .time(now)
-            .registration(Registrations.of(said, request.release(), bootTime(said, now)))
+            .registration(dated(request, said, now))
             .address(request.peer().getAddress().getHostAddress())
             .topology(Registrations.topology(said))
             .description(Registrations.description(said))
@@ -169,16 +168,9 @@ public final class SlurmdHandlers {
         });
   }
 
-  /**
-   * An expected boot is compared with its order, so it needs the cluster's time, which may have run
-   * at half speed since. For any other boot, BootTimes must get the uptime back by subtraction.
-   */
-  private Instant bootTime(NodeRegistrationStatus said, Instant now) {
-    Duration uptime = Duration.ofSeconds(said.uptimeSeconds());
-    Optional<Node> node = log.state().nodes().get(NodeName.of(said.nodeName()));
-    return node.filter(NodeLifecycle::isBootExpected).isPresent()
-        ? clock.timeBefore(now, uptime)
-        : now.minus(uptime);
+  private NodeRegistration dated(Request request, NodeRegistrationStatus said, Instant now) {
+    NodeRegistration registration = Registrations.of(said, request.release());
+    return BootDates.dated(registration, log.state().nodes().get(registration.node()), clock, now);
   }
 
   /** Returns null if the line of slurmd -Z does not define exactly its own node. */
@@ -198,7 +190,7 @@ public final class SlurmdHandlers {
     ClaimFutureNode command =
         ClaimFutureNode.builder()
             .time(log.now())
-            .registration(Registrations.of(said, request.release(), bootTime(said, log.now())))
+            .registration(dated(request, said, log.now()))
             .address(request.peer().getAddress().getHostAddress())
             .feature(said.dynamicFeature())
             .description(Registrations.description(said))

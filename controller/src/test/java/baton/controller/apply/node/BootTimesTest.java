@@ -18,6 +18,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeState;
 import baton.controller.model.RunningStep;
 import baton.controller.model.job.LaunchState;
@@ -319,9 +320,85 @@ final class BootTimesTest {
     assertTrue(site.isHeldOnceLost());
   }
 
-  /** The node's times look like those of a late registration, so the reboot itself is missed. */
+  /** The node registers after 1,000 seconds. 60 seconds later, its clock is 120 seconds behind. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a reboot, 30, NODE_FAIL",
+    "a step and a reconfiguration, 1060, RUNNING",
+    "the same with slurmd -b whose uptime follows the clock, 940, RUNNING"
+  })
+  void aShorterUptimeShowsARebootThatSetsTheClockBack(String kind, long uptime, JobState expected) {
+    Site site = new Site(Format.newest(), 0, Fixture.batch().batch(false).script(null));
+    site.cluster.pass(1000 - ELAPSED);
+    site.register(0, 1000, 1000);
+    site.cluster.pass(60);
+    site.register(940, 940, uptime);
+    assertEquals(expected, site.jobState());
+    assertEquals(expected == JobState.NODE_FAIL, site.node().baseState() == NodeState.DOWN);
+  }
+
+  /** The controller's clock jumps by an hour, so every boot seems to follow the last answer. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "an overtaken registration of the old slurmd, 0, 998, 998",
+    "slurmd -b after a step and a reconfiguration, 940, 940, 940",
+    "a step and a reconfiguration, 940, 940, 1060"
+  })
+  void aShorterUptimeOfTheSameBootEndsNoJob(String kind, long started, long reported, long uptime) {
+    Site site = new Site(Format.newest(), 0, Fixture.batch().batch(false).script(null));
+    site.cluster.pass(1000 - ELAPSED);
+    site.register(1000, 1000, 1000);
+    site.cluster.pass(3600);
+    site.register(started, reported, uptime);
+    assertEquals(JobState.RUNNING, site.jobState());
+  }
+
+  /** The old slurmd read its uptime after 5 seconds, and needed 15 more to list its steps. */
   @Test
-  void aRebootThatSetsTheClockBackStillEndsItsScript() {
+  void norDoesASlowRegistrationThatWasOvertaken() {
+    Site site = new Site(Format.newest(), 0);
+    site.register(10, 10, 10);
+    site.answer(site.boot.plusSeconds(10));
+    RunningStep step = RunningStep.builder().jobId(site.job).stepId(0).build();
+    site.cluster.register(
+        N1,
+        said ->
+            said.slurmdStartTime(site.boot)
+                .madeAt(site.boot.plusSeconds(ELAPSED))
+                .bootTime(site.cluster.now().minusSeconds(5))
+                .runningSteps(List.of(step)));
+    assertEquals(JobState.RUNNING, site.jobState());
+  }
+
+  /** With slurmd -b, a clock that is set back before slurmd's start yields a negative uptime. */
+  @Test
+  void norDoesAnUptimeThatHadWrappedAround() {
+    Site site = new Site(Format.newest(), 0, Fixture.batch().batch(false).script(null));
+    NodeRegistration last = site.node().registration().get(0);
+    NodeRegistration wrapped =
+        last.toBuilder().madeAt(site.boot.plusSeconds(1)).uptimeSeconds((1L << 32) - 30).build();
+    site.cluster.show(
+        state -> state.with(site.node().toBuilder().registration(List.of(wrapped)).build()));
+    site.register(5, 5, 5);
+    assertEquals(JobState.RUNNING, site.jobState());
+  }
+
+  /** The node's clock went back before the start of its last slurmd. */
+  @Test
+  void aRebootThatSetsTheClockBackIsShownToItsSteps() {
+    Site site = new Site(Format.newest(), 0);
+    site.cluster.configure(config -> config.returnToService(2));
+    site.cluster.pass(1000 - ELAPSED);
+    site.register(1000, 1000, 1000);
+    Node before = site.node();
+    site.cluster.pass(60);
+    site.register(940, 940, 30);
+    assertTrue(UnannouncedReboot.isShownBy(before, site.node().registration().get(0)));
+  }
+
+  /** Its uptime has grown, and its times look like those of a late registration. */
+  @Test
+  void aMissedRebootStillEndsItsScript() {
     Site site = new Site(Format.newest(), 0);
     site.launchedAtBoot();
     site.register(-60, -60, 5);
