@@ -5,17 +5,34 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.clock.TimeSource;
+import baton.controller.command.TimePassed;
+import baton.controller.fault.ProcessFaultHandler;
+import baton.controller.journal.ReplicatedCluster;
+import baton.controller.journal.ReplicatorLog;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.replication.Replicator;
+import baton.controller.replication.group.ReplicationSettings;
 import baton.dist.console.ExitCode;
+import baton.protocol.type.JobId;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +105,66 @@ final class ExportCommandTest {
     assertEquals(ExitCode.DONE, run(export.toArray(String[]::new)), err::toString);
     assertEquals(files(FIXTURES.resolve("24.11")), files(back));
     return out.toString();
+  }
+
+  /** Commits a time to a stopped controller of the 24.11 fixture, and returns the new state. */
+  private static ClusterState commit(Path data, Function<ReplicatorLog, Instant> time)
+      throws Exception {
+    try (var replicator =
+        Replicator.start(
+            ReplicationSettings.alone(data, "state2411"),
+            new ReplicatedCluster(),
+            new ProcessFaultHandler())) {
+      assertTrue(replicator.awaitLeading(Duration.ofMinutes(2)));
+      ReplicatorLog log = new ReplicatorLog(replicator, TimeSource.system());
+      log.submit(TimePassed.builder().time(time.apply(log)).namesJobs(true).build())
+          .toCompletableFuture()
+          .join();
+      return log.state();
+    }
+  }
+
+  /** The procedure of docs/admin/high-availability.md. */
+  @Test
+  void anExportAndImportBringBackATimeThatIsYearsAhead() throws Exception {
+    String conf = conf("24.11");
+    Path data = directory.resolve("data");
+    Path fresh = directory.resolve("fresh");
+    String saved = Files.createDirectory(directory.resolve("saved")).toString();
+    String from = FIXTURES.resolve("24.11").toString();
+    assertEquals(
+        ExitCode.DONE,
+        run("import", "--slurm-conf", conf, "--state", from, "--data", data.toString()));
+    Instant wrong = Instant.now().plus(Duration.ofDays(5 * 365)).truncatedTo(ChronoUnit.SECONDS);
+    commit(data, log -> wrong);
+    ClusterState stuck = commit(data, ReplicatorLog::now);
+    assertFalse(stuck.facts().now().isBefore(wrong));
+
+    assertEquals(
+        ExitCode.DONE,
+        run(
+            "export",
+            "--slurm-conf",
+            conf,
+            "--data",
+            data.toString(),
+            "--slurm-release",
+            "24.11",
+            "--state",
+            saved),
+        err::toString);
+    assertEquals(
+        ExitCode.DONE,
+        run("import", "--slurm-conf", conf, "--state", saved, "--data", fresh.toString()),
+        err::toString);
+    ClusterState cured = commit(fresh, ReplicatorLog::now);
+    assertTrue(cured.facts().now().isBefore(wrong));
+    assertFalse(jobStates(stuck).isEmpty());
+    assertEquals(jobStates(stuck), jobStates(cured));
+  }
+
+  private static Map<JobId, JobState> jobStates(ClusterState state) {
+    return state.jobs().values().stream().collect(Collectors.toMap(Job::id, Job::state));
   }
 
   @Test
