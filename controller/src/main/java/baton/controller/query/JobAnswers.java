@@ -76,18 +76,14 @@ public final class JobAnswers {
     return shown(state, requester, named, failures);
   }
 
-  /** A job by its id, or the tasks of an array; none means that the id is not known to him. */
+  /** A job by its id, with its components or tasks; none means that the id is not known to him. */
   public static List<Job> single(
       ClusterState state, Requester requester, JobId id, Failures failures) {
     Visibility visibility = new Visibility(state, requester);
-    List<Job> found = records(state, id);
-    if (found.size() == 1 && HetGroups.isLeader(found.get(0))) {
-      found = new ArrayList<>(HetGroups.of(state, found.get(0)));
-    }
     List<Job> shown = new ArrayList<>();
     failures.each(
         TASK,
-        found,
+        records(state, id),
         Job::id,
         job -> {
           if (visibility.showsOwner(job)) {
@@ -97,10 +93,13 @@ public final class JobAnswers {
     return shown;
   }
 
-  /** A job, or the records of an array: its first, then the others, the latest first. */
+  /**
+   * The records that an id stands for. A leader brings its components. An array's first record
+   * comes before the others, of which the latest is first.
+   */
   private static List<Job> records(ClusterState state, JobId id) {
     List<Job> found = new ArrayList<>();
-    state.jobs().get(id).ifPresent(found::add);
+    state.jobs().get(id).ifPresent(job -> found.addAll(HetGroups.of(state, job)));
     List<Job> others = new ArrayList<>();
     for (JobId task : state.arrays().tasksOf(id)) {
       if (!task.equals(id)) {
@@ -150,21 +149,10 @@ public final class JobAnswers {
     if (asked.isEmpty()) {
       state.jobs().values().forEach(jobs::add);
     }
-    Set<List<Long>> answered = new HashSet<>();
+    Set<JobStateQuery> answered = new HashSet<>();
     for (JobStateQuery query : asked) {
-      if (!answered.add(List.of(query.jobId().value(), query.arrayTaskId()))
-          && jobs.size() > MOST_REPEATED) {
-        continue;
-      }
-      boolean task = query.arrayTaskId() != NoVal.NO_VAL;
-      Optional<JobId> own =
-          task ? state.arrays().task(query.jobId(), query.arrayTaskId()) : Optional.empty();
-      if (own.isPresent()) {
-        jobs.add(state.jobs().require(own.get()));
-      } else if (task) {
-        state.jobs().get(query.jobId()).filter(job -> standsFor(job, query)).ifPresent(jobs::add);
-      } else {
-        jobs.addAll(records(state, query.jobId()));
+      if (answered.add(query) || jobs.size() <= MOST_REPEATED) {
+        jobs.addAll(records(state, query));
       }
     }
     Visibility visibility = new Visibility(state, requester);
@@ -179,6 +167,21 @@ public final class JobAnswers {
           }
         });
     return JobStateResponse.builder().jobs(states).build();
+  }
+
+  private static List<Job> records(ClusterState state, JobStateQuery query) {
+    if (query.arrayTaskId() != NoVal.NO_VAL) {
+      Optional<Job> own =
+          state.arrays().task(query.jobId(), query.arrayTaskId()).map(state.jobs()::require);
+      return own
+          .or(() -> state.jobs().get(query.jobId()).filter(job -> standsFor(job, query)))
+          .stream()
+          .toList();
+    }
+    long offset = query.hetJobOffset();
+    return records(state, query.jobId()).stream()
+        .filter(job -> offset == NoVal.NO_VAL || job.hetOffset() == offset)
+        .toList();
   }
 
   private static JobState state(Job job) {

@@ -33,6 +33,7 @@ import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
 import baton.controller.rules.placement.Misfit;
 import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.message.JobStateQuery;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -280,6 +281,29 @@ class HetBackfillTest {
             .jobs()
             .get(1)
             .hetJobId());
+  }
+
+  @Test
+  void theLeadersIdAsksForTheStatesOfAllComponents() {
+    List<JobId> het = submitted(wholeNodes("main", 1, 10), wholeNodes("side", 1, 10));
+    assertEquals(het, idsOfStates(het.get(0), NoVal.NO_VAL));
+    assertEquals(List.of(het.get(1)), idsOfStates(het.get(1), NoVal.NO_VAL));
+  }
+
+  @Test
+  void anOffsetAsksForTheStateOfOneComponent() {
+    List<JobId> het = submitted(wholeNodes("main", 1, 10), wholeNodes("side", 1, 10));
+    assertEquals(List.of(het.get(0)), idsOfStates(het.get(0), 0));
+    assertEquals(List.of(het.get(1)), idsOfStates(het.get(0), 1));
+    assertEquals(List.of(), idsOfStates(het.get(0), 2));
+  }
+
+  private List<JobId> idsOfStates(JobId id, long offset) {
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    JobStateQuery query = JobStateQuery.builder().jobId(id).hetJobOffset(offset).build();
+    return JobAnswers.states(cluster.state(), root, List.of(query), new Failures()).jobs().stream()
+        .map(one -> one.jobId())
+        .toList();
   }
 
   @Test
