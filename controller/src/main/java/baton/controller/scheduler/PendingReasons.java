@@ -190,6 +190,10 @@ final class PendingReasons {
         // an earlier turn has replaced backfill's reason, and this one replaces that in turn
         return PRIORITY;
       }
+      if (stays && soFar == exclusion.reason()) {
+        // backfill writes the text in each turn, so it names the last QOS
+        return new Shown(exclusion.reason(), exclusion.text());
+      }
       boolean general = soFar == exclusion.reason() || soFar == JobReason.RESOURCES;
       return general && !stays && !isToldBehindOthers(entry, exclusion, backfill)
           ? beforeSelection(entry, stage)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.JobStart;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
@@ -16,6 +17,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
@@ -80,6 +82,25 @@ final class AlternativesTest {
     cluster.apply(wide);
     cluster.schedule();
     assertEquals(JobReason.RESOURCES, cluster.job(JobId.of(1)).reason());
+  }
+
+  @Test
+  void aJobBehindOthersNamesTheLastOfItsDeniedQos() {
+    SubmitJob denied = withADeniedFirstQos(Fixture.batch());
+    Qos third = Qos.builder().id(QosId.of(3)).name("third").build();
+    limited.alice(alice -> alice.qos(List.of(QosId.of(1), SECOND, third.id())));
+    cluster.apply(AccountingChanged.builder().time(cluster.now()).qos(List.of(third)).build());
+    limited.partition(partition -> partition.allowQos(null));
+    JobRequest.Builder everything = Fixture.batch().minNodes(2).minCpus(8).qos("third");
+    cluster.accepted(everything);
+    cluster.accepted(everything);
+    cluster.apply(denied);
+    limited.partition(partition -> partition.allowQos("third"));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(JobId.of(2)).reason());
+    assertEquals(
+        "Job's QOS not permitted to use this partition (main allows third not ofmain)",
+        cluster.job(JobId.of(3)).stateDescription());
   }
 
   @Test
