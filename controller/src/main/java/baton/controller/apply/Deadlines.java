@@ -15,6 +15,7 @@ import baton.controller.apply.job.Preempting;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.SuspendRepeats;
+import baton.controller.apply.job.WarningSignal;
 import baton.controller.apply.node.NodePower;
 import baton.controller.apply.node.NodeTransitions;
 import baton.controller.apply.node.Reboots;
@@ -29,17 +30,14 @@ import baton.controller.apply.step.Steps;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
-import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
-import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.StepKey;
-import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.rules.job.DeferredLaunch;
@@ -171,7 +169,7 @@ public final class Deadlines {
     }
     ClusterConfig config = state.config();
     Partition partition = state.partitions().get(job.partition()).orElse(null);
-    return ((isTimedOut(config, partition, job, now) || isWarningDue(job, now))
+    return ((isTimedOut(config, partition, job, now) || WarningSignal.isDue(state, job, now))
             && !LaunchLifecycle.awaitsNodes(state, job))
         || isInactive(config, partition, job, now)
         || ClientNotices.isWarningDue(job, now)
@@ -276,8 +274,8 @@ public final class Deadlines {
       if (ClientNotices.isWarningDue(job, now)) {
         ClientNotices.warn(change, job);
       }
-      if (!waits && isWarningDue(job, now)) {
-        warn(change, change.job(job.id()));
+      if (!waits && WarningSignal.isDue(change.state(), job, now)) {
+        WarningSignal.beforeTimeLimit(change, change.job(job.id()));
       }
     }
   }
@@ -285,23 +283,6 @@ public final class Deadlines {
   private static void timeOut(Change change, Job job) {
     Job late = job.toBuilder().reason(JobReason.TIME_LIMIT).stateDescription(null).build();
     JobEnd.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
-  }
-
-  private static void warn(Change change, Job job) {
-    boolean batchOnly = KillFlag.BATCH_ONLY.isIn(job.request().warnFlags());
-    List<NodeName> nodes =
-        batchOnly && job.batchHost() != null
-            ? List.of(job.batchHost())
-            : job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
-    change.put(job.toBuilder().warnSent(true));
-    change.owe(
-        Effect.builder()
-            .kind(EffectKind.SIGNAL_JOB)
-            .jobId(job.id())
-            .restartCount(job.restartCount())
-            .signal(job.request().warnSignal())
-            .flags(batchOnly ? KillFlag.BATCH_ONLY.bit() : 0)
-            .nodes(nodes));
   }
 
   private static boolean isTimedOut(
@@ -327,13 +308,5 @@ public final class Deadlines {
         && !job.clientSeen()
             .plusSeconds(limitSeconds * 4 / 3 + config.messageTimeoutSeconds() + 1)
             .isAfter(now);
-  }
-
-  private static boolean isWarningDue(Job job, Instant now) {
-    return JobLifecycle.isRunning(job)
-        && job.request().warnSignal() != 0
-        && !job.warnSent()
-        && job.timeLimitMinutes() != NoVal.INFINITE
-        && !job.endTime().minusSeconds(job.request().warnTimeSeconds()).isAfter(now);
   }
 }

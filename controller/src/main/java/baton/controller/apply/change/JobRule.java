@@ -115,6 +115,9 @@ public enum JobRule implements FormatRule {
    */
   ENDED_JOBS_ARE_NOT_HELD(Format.V5),
 
+  /** A --signal follows SIGCONT, spares a job that has just started, and needs a time above 0. */
+  WARNINGS_REACH_THEIR_HANDLERS(Format.V5),
+
   /** SchedulerParameters=requeue_delay is honoured. */
   REQUEUE_DELAY_IS_HONOURED(Format.V5),
 

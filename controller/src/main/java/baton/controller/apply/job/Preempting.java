@@ -1,18 +1,13 @@
 package baton.controller.apply.job;
 
-import static baton.controller.model.job.SignalNumbers.SIGCONT;
 import static baton.controller.model.job.SignalNumbers.SIGTERM;
 
 import baton.controller.apply.change.Change;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
-import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
-import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
-import baton.controller.model.NodeName;
-import baton.controller.model.flag.KillFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
@@ -59,9 +54,9 @@ public final class Preempting {
     }
     if (wantsOwnSignal(change.config(), job)) {
       change.put(change.job(job.id()).toBuilder().warnSent(true));
-      sendOwnSignal(change, job);
+      WarningSignal.sendOwn(change, job);
     } else {
-      signal(change, job, SIGTERM, 0);
+      WarningSignal.send(change, job, SIGTERM, 0);
     }
   }
 
@@ -118,7 +113,7 @@ public final class Preempting {
       Job ending = change.job(job.id());
       if (wantsOwnSignal(change.config(), job) && !ending.completingNodes().isEmpty()) {
         // as with slurmctld, it races with the kill
-        sendOwnSignal(change, ending);
+        WarningSignal.sendOwn(change, ending);
       }
     }
   }
@@ -153,35 +148,8 @@ public final class Preempting {
   }
 
   private static boolean wantsOwnSignal(ClusterConfig config, Job job) {
-    return job.request().warnSignal() != 0
-        && !job.warnSent()
+    return WarningSignal.isUnsent(job)
         && (PreemptSettings.SEND_USER_SIGNAL.in(config)
             || PreemptSettings.OLD_SEND_USER_SIGNAL.in(config));
-  }
-
-  private static void sendOwnSignal(Change change, Job job) {
-    signal(
-        change,
-        job,
-        job.request().warnSignal(),
-        job.request().warnFlags() & KillFlag.BATCH_ONLY.bit());
-  }
-
-  /** SIGCONT comes first, because a stopped process could not handle the signal. */
-  private static void signal(Change change, Job job, int signal, int flags) {
-    List<NodeName> nodes =
-        KillFlag.BATCH_ONLY.isIn(flags) && job.batchHost() != null
-            ? List.of(job.batchHost())
-            : Holding.heldBy(job).stream().map(Holding::node).toList();
-    for (int number : List.of(SIGCONT, signal)) {
-      change.owe(
-          Effect.builder()
-              .kind(EffectKind.SIGNAL_JOB)
-              .jobId(job.id())
-              .restartCount(job.restartCount())
-              .signal(number)
-              .flags(flags)
-              .nodes(nodes));
-    }
   }
 }
