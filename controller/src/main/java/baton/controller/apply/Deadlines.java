@@ -123,7 +123,7 @@ public final class Deadlines {
           Job::id,
           job -> {
             if (limits.get().areSpent(job, change.now())) {
-              timeOut(change, job);
+              JobEnd.timeOut(change, job, limits.get().cause(job, change.now()));
             }
           });
     }
@@ -231,7 +231,7 @@ public final class Deadlines {
         && DeferredLaunch.waitsSinceTakeover(change.config(), job)) {
       Requeueing.afterFailedProlog(change, job);
     } else {
-      timeOut(change, job);
+      JobEnd.timeOut(change, job, null);
     }
   }
 
@@ -278,11 +278,6 @@ public final class Deadlines {
         WarningSignal.beforeTimeLimit(change, change.job(job.id()));
       }
     }
-  }
-
-  private static void timeOut(Change change, Job job) {
-    Job late = job.toBuilder().reason(JobReason.TIME_LIMIT).stateDescription(null).build();
-    JobEnd.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
   }
 
   private static boolean isTimedOut(

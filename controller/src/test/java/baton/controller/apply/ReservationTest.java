@@ -442,6 +442,9 @@ class ReservationTest {
     assertTrue(ReservationTimes.isDue(fixture.state(), fixture.now()));
     passed();
     assertEquals(JobState.TIMEOUT, fixture.job(id).state());
+    assertEquals(
+        "Reservation hers, which this job was running under, has ended",
+        fixture.state().effectsOf(id).get(0).text());
     assertTrue(fixture.state().reservations().isEmpty(), "it is over");
     assertFalse(ReservationTimes.isDue(fixture.state(), fixture.now()));
   }

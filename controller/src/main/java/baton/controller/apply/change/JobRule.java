@@ -118,6 +118,9 @@ public enum JobRule implements FormatRule {
   /** A --signal follows SIGCONT, spares a job that has just started, and needs a time above 0. */
   WARNINGS_REACH_THEIR_HANDLERS(Format.V5),
 
+  /** The kill names the reservation or the limit on minutes that ends a job. */
+  TIMEOUTS_NAME_THEIR_CAUSE(Format.V5),
+
   /** SchedulerParameters=requeue_delay is honoured. */
   REQUEUE_DELAY_IS_HONOURED(Format.V5),
 

@@ -4,6 +4,7 @@ import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.accounting.SuspendRecords;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Effects;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.ControllerScripts;
 import baton.controller.apply.notice.MailOfV1;
@@ -12,6 +13,7 @@ import baton.controller.apply.step.Steps;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
@@ -41,6 +43,20 @@ public final class JobEnd {
     end(change, job, state, state, kind);
   }
 
+  /**
+   * Ends a job whose time is up.
+   *
+   * @param cause for the job's output; null if its own time limit has passed
+   */
+  public static void timeOut(Change change, Job job, String cause) {
+    Job late = job.toBuilder().reason(JobReason.TIME_LIMIT).stateDescription(null).build();
+    Effect.Builder kill =
+        Effect.builder()
+            .kind(EffectKind.KILL_TIME_LIMIT)
+            .text(change.follows(JobRule.TIMEOUTS_NAME_THEIR_CAUSE) ? cause : null);
+    end(change, late, JobState.TIMEOUT, JobState.TIMEOUT, kill);
+  }
+
   /** Ends a run that failed as {@code outcome}; the job goes back into the queue. */
   static void requeue(Change change, Job job, JobState outcome) {
     end(change, job, JobState.PENDING, outcome, EffectKind.TERMINATE_JOB);
@@ -48,6 +64,11 @@ public final class JobEnd {
 
   /** Ends a run that is recorded as {@code outcome}, whatever state the job comes to. */
   static void end(Change change, Job job, JobState state, JobState outcome, EffectKind kind) {
+    end(change, job, state, outcome, Effect.builder().kind(kind));
+  }
+
+  private static void end(
+      Change change, Job job, JobState state, JobState outcome, Effect.Builder kill) {
     List<NodeName> nodes = new ArrayList<>();
     List<NodeName> down = new ArrayList<>();
     for (NodeAllocation share : job.allocation().get(0).nodes()) {
@@ -73,8 +94,7 @@ public final class JobEnd {
       finish(change, ending);
       return;
     }
-    change.owe(
-        Effect.builder().kind(kind).jobId(job.id()).restartCount(job.restartCount()).nodes(nodes));
+    change.owe(kill.jobId(job.id()).restartCount(job.restartCount()).nodes(nodes));
   }
 
   /**

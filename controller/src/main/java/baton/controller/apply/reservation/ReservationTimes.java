@@ -11,10 +11,8 @@ import baton.controller.command.Occurrence;
 import baton.controller.command.RepeatReservations;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
-import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
@@ -279,6 +277,7 @@ public final class ReservationTimes {
       return true;
     }
     boolean isNeeded = jobsIn(change.state(), over).anyMatch(job -> isSpared(change.state(), job));
+    String cause = "Reservation " + over.name() + ", which this job was running under, has ended";
     boolean ended =
         change.each(
             "enforcing the reservation end for job",
@@ -286,11 +285,7 @@ public final class ReservationTimes {
                 .filter(job -> !namesSeveral(change.state(), job) && !isSpared(change.state(), job))
                 .toList(),
             Job::id,
-            job -> {
-              Job late =
-                  job.toBuilder().reason(JobReason.TIME_LIMIT).stateDescription(null).build();
-              JobEnd.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
-            });
+            job -> JobEnd.timeOut(change, job, cause));
     return ended && !isNeeded;
   }
 

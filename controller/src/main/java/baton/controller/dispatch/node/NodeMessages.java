@@ -177,11 +177,12 @@ final class NodeMessages {
       Release release,
       EffectKind kind) {
     JobRequest request = job.request();
+    String cause = effect.text() != null ? effect.text() : job.stateDescription();
     KillJob body =
         KillJob.builder()
             .hasCredential(true)
             .credential(Credentials.kill(state, job, identity, release, effect.madeAt()))
-            .details(kind == EffectKind.TERMINATE_JOB ? null : job.stateDescription())
+            .details(kind == EffectKind.TERMINATE_JOB ? null : cause)
             .derivedExitCode(job.derivedExitCode())
             .jobGres(WireGres.forScripts(job, release))
             .exitCode(job.exitCode())

@@ -13,14 +13,15 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
 import baton.controller.rules.tres.JobTres;
+import baton.controller.rules.tres.OtherTres;
 import baton.controller.rules.tres.TresId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /**
  * Jobs that run and have used up what limits on minutes leave them: they end as at their time
@@ -49,16 +50,22 @@ public final class SpentLimits {
   }
 
   /** So many minutes of a resource, for each job. */
-  private record OfJob(long tres, long minutes) {}
+  private record OfJob(LimitOwner owner, long tres, long minutes) {
+    /** After how many minutes a job with this amount has used it up. Less than a minute is none. */
+    long lastsMinutes(long amount) {
+      return Math.max(1, -Math.floorDiv(-minutes, amount));
+    }
+  }
+
+  /** A resource of which nobody may go on to have any. */
+  private record Spent(long tres, String cause) {}
 
   /** What limits mean for a group. */
   private static final class Terms {
-    /** Whether no job may go on, whatever it has. */
-    private boolean isOver;
+    /** Why no job may go on, whatever it has; null if some may. */
+    private String overCause;
 
-    /** Resources of which nobody may go on to have any. */
-    private final List<Long> spent = new ArrayList<>();
-
+    private final List<Spent> spent = new ArrayList<>();
     private final List<OfJob> ofJob = new ArrayList<>();
   }
 
@@ -104,6 +111,25 @@ public final class SpentLimits {
     return applyTo(job) && (areSpentByAll(job) || !ownEnd(job).isAfter(now));
   }
 
+  /** For the output of a job whose limits {@link #areSpent}: which limit it has used up. */
+  public String cause(Job job, Instant now) {
+    return sharedCause(job).orElseGet(() -> ownCause(job, now));
+  }
+
+  private String ownCause(Job job, Instant now) {
+    Amounts held = held(job);
+    long minutes = Duration.between(unsuspendedStart(job), now).toMinutes();
+    for (OfJob limit : terms(job).ofJob) {
+      long amount = held.of(limit.tres());
+      if (amount > 0 && limit.lastsMinutes(amount) <= minutes) {
+        // slurmctld also reports one more than was used.
+        long used = minutes * amount + 1;
+        return limit.owner().jobMinutesSpent(name(limit.tres()), limit.minutes(), used);
+      }
+    }
+    throw new IllegalArgumentException("job " + job.id() + " has used up no limit");
+  }
+
   /** A timeout would cost a preempted job its grace time and its requeue. */
   static boolean applyTo(Job job) {
     return JobLifecycle.isRunning(job) && job.preemptTime() == null;
@@ -111,13 +137,16 @@ public final class SpentLimits {
 
   /** True if what it had together with others is used up. */
   boolean areSpentByAll(Job job) {
-    Terms its = terms(job);
-    return its.isOver || (!its.spent.isEmpty() && hasAny(job, its.spent));
+    return sharedCause(job).isPresent();
   }
 
-  private boolean hasAny(Job job, List<Long> tres) {
+  private Optional<String> sharedCause(Job job) {
+    Terms its = terms(job);
+    if (its.overCause != null || its.spent.isEmpty()) {
+      return Optional.ofNullable(its.overCause);
+    }
     Amounts held = held(job);
-    return tres.stream().anyMatch(id -> held.of(id) > 0);
+    return its.spent.stream().filter(one -> held.of(one.tres()) > 0).map(Spent::cause).findFirst();
   }
 
   /** When a running job will have used up what each job has; Instant.MAX for never. */
@@ -131,14 +160,18 @@ public final class SpentLimits {
     for (OfJob limit : its.ofJob) {
       long amount = held.of(limit.tres());
       if (amount > 0) {
-        // less than a minute is none
-        minutes = Math.min(minutes, Math.max(1, -Math.floorDiv(-limit.minutes(), amount)));
+        minutes = Math.min(minutes, limit.lastsMinutes(amount));
       }
     }
-    Instant since = job.suspendTime() == null ? job.startTime() : job.suspendTime();
     return minutes == MOST_MINUTES
         ? Instant.MAX
-        : since.plusSeconds(minutes * SECONDS_A_MINUTE - job.beforeSuspendSeconds());
+        : unsuspendedStart(job).plusSeconds(minutes * SECONDS_A_MINUTE);
+  }
+
+  /** When it would have started, had it run without a pause. */
+  private static Instant unsuspendedStart(Job job) {
+    Instant since = job.suspendTime() == null ? job.startTime() : job.suspendTime();
+    return since.minusSeconds(job.beforeSuspendSeconds());
   }
 
   private Amounts held(Job job) {
@@ -153,15 +186,18 @@ public final class SpentLimits {
     Terms found = new Terms();
     LimitPrecedence before = new LimitPrecedence();
     for (Qos one : books.qos(group.partition(), group.qos())) {
+      LimitOwner owner = LimitOwner.of(one);
       before.forEach(
           Kind.GROUP_MINUTES,
           one.groupTresMinutes(),
-          (id, limit) -> add(found.spent, id, books.past().minutes(one, id) >= limit));
-      found.isOver |= isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one), before);
+          (id, limit) -> addIfSpent(found, owner, id, limit, books.past().minutes(one, id)));
+      if (hasOwnWall(one.groupWallMinutes(), before)) {
+        endIfOver(found, owner, one.groupWallMinutes(), books.past().wallMinutes(one));
+      }
       before.forEach(
           Kind.JOB_MINUTES,
           one.maxTresMinutesPerJob(),
-          (id, limit) -> found.ofJob.add(new OfJob(id, limit)));
+          (id, limit) -> found.ofJob.add(new OfJob(owner, id, limit)));
       before.add(Kind.GROUP_MINUTES, one.groupTresMinutes());
       before.add(Kind.JOB_MINUTES, one.maxTresMinutesPerJob());
       if (QosOrder.isSet(one.groupWallMinutes())) {
@@ -179,29 +215,46 @@ public final class SpentLimits {
   }
 
   private void add(Terms found, Association one, LimitPrecedence before) {
+    LimitOwner owner = LimitOwner.of(one);
     before.forEach(
         Kind.GROUP_MINUTES,
         one.groupTresMinutes(),
-        (id, limit) -> add(found.spent, id, books.past().minutes(one, id) >= limit));
-    found.isOver |= isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one), before);
+        (id, limit) -> addIfSpent(found, owner, id, limit, books.past().minutes(one, id)));
+    if (hasOwnWall(one.groupWallMinutes(), before)) {
+      endIfOver(found, owner, one.groupWallMinutes(), books.past().wallMinutes(one));
+    }
     before.forEach(
         Kind.JOB_MINUTES,
         one.maxTresMinutesPerJob(),
         (id, limit) -> {
           // nodes count for a QOS alone
           if (id != TresId.NODE) {
-            found.ofJob.add(new OfJob(id, limit));
+            found.ofJob.add(new OfJob(owner, id, limit));
           }
         });
   }
 
-  private static void add(List<Long> spent, long id, boolean isSpent) {
-    if (isSpent) {
-      spent.add(id);
+  private void addIfSpent(Terms found, LimitOwner owner, long id, long limit, long used) {
+    if (used >= limit) {
+      found.spent.add(new Spent(id, owner.groupMinutesSpent(name(id), limit, used)));
     }
   }
 
-  private static boolean isOver(long limit, LongSupplier past, LimitPrecedence before) {
-    return QosOrder.isSet(limit) && !before.has(Kind.GROUP_WALL) && past.getAsLong() >= limit;
+  private static boolean hasOwnWall(long limit, LimitPrecedence before) {
+    return QosOrder.isSet(limit) && !before.has(Kind.GROUP_WALL);
+  }
+
+  private static void endIfOver(Terms found, LimitOwner owner, long limit, long used) {
+    if (used >= limit && found.overCause == null) {
+      found.overCause = owner.groupWallSpent(limit, used);
+    }
+  }
+
+  private String name(long tres) {
+    return accounting.tres().stream()
+        .filter(kind -> kind.id() == tres)
+        .map(OtherTres::name)
+        .findFirst()
+        .orElse(Long.toString(tres));
   }
 }

@@ -1,6 +1,7 @@
 package baton.controller.dispatch.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.model.Effect;
@@ -59,15 +60,20 @@ class EpilogFactsTest {
     assertEquals(JobState.PENDING.value(), termination(requeued.build()).jobState(), "only lost");
   }
 
+  @Test
+  void aTimeoutNamesItsCauseOnce() {
+    effect = effect.toBuilder().text("the reservation has ended").build();
+    assertEquals("the reservation has ended", kill(job, EffectKind.KILL_TIME_LIMIT).details());
+    assertNull(termination(job).details());
+  }
+
   private KillJob termination(Job ended) {
+    return kill(ended, EffectKind.TERMINATE_JOB);
+  }
+
+  private KillJob kill(Job ended, EffectKind kind) {
     return (KillJob)
-        NodeMessages.kill(
-                cluster.state(),
-                effect,
-                ended,
-                Identity.DEFAULT,
-                Release.NEWEST,
-                EffectKind.TERMINATE_JOB)
+        NodeMessages.kill(cluster.state(), effect, ended, Identity.DEFAULT, Release.NEWEST, kind)
             .body();
   }
 }

@@ -6,11 +6,13 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.EnforceFlag;
 import baton.protocol.type.JobId;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +58,12 @@ class SpentLimitsTest {
     return cluster.job(id).state();
   }
 
+  private void assertCause(String limit, JobId id) {
+    assertEquals(
+        List.of("Job is at or exceeds " + limit),
+        cluster.state().effectsOf(id).stream().map(Effect::text).toList());
+  }
+
   @Test
   void minutesOfAJobCountByWhatItHas() {
     JobId small = running(1);
@@ -67,6 +75,7 @@ class SpentLimitsTest {
     assertEquals(JobState.RUNNING, state(large));
     pass(1);
     assertEquals(JobState.TIMEOUT, state(large));
+    assertCause("QOS normal's max TRES(cpu) minutes of 4 with 5", large);
     pass(89);
     assertEquals(JobState.RUNNING, state(small));
     pass(1);
@@ -107,6 +116,9 @@ class SpentLimitsTest {
     cluster.end(other, 0);
     pass(1);
     assertEquals(JobState.TIMEOUT, state(left));
+    assertCause(
+        "association (acc=lab/user=(null)/part=(null)) group max TRES(cpu) minutes of 4 with 4",
+        left);
   }
 
   @Test
@@ -148,6 +160,7 @@ class SpentLimitsTest {
     assertEquals(JobState.RUNNING, state(left));
     limited.qos(one -> one.groupWallMinutes(2));
     pass(1);
+    assertCause("QOS normal's group wall limit of 2 with 2", left);
     assertEquals(JobState.TIMEOUT, state(left));
   }
 }
