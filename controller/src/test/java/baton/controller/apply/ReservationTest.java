@@ -460,6 +460,8 @@ class ReservationTest {
     fixture.pass(HOUR);
     passed();
     assertEquals(JobState.RUNNING, fixture.job(id).state());
+    Reply late = fixture.submit(batch().userName("alice").reservation("hers").build());
+    assertEquals("Problem using reservation", ((Reply.JobFailed) late).text());
     fixture.pass(OVERRUN_KILLED_SECONDS);
     passed();
     assertEquals(JobState.TIMEOUT, fixture.job(id).state());

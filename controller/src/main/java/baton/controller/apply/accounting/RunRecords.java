@@ -4,6 +4,7 @@ import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobTransition;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.model.GangRole;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -15,6 +16,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -294,7 +296,7 @@ final class RunRecords {
   private boolean isOther(Job before, Job job) {
     // a run stays booked under its reservation when that ends and leaves the job's list
     JobRequest asked =
-        job.runsIn() == null || JobLifecycle.isPending(job)
+        (job.runsIn() == null && !losesReservation(before)) || JobLifecycle.isPending(job)
             ? before.request()
             : before.request().toBuilder().reservation(job.request().reservation()).build();
     if (listsDeletedPartition(before)) {
@@ -312,6 +314,14 @@ final class RunRecords {
         || !before.associationId().equals(job.associationId())
         || !before.qosId().equals(job.qosId())
         || waitsForItsArray(before) != waitsForItsArray(job);
+  }
+
+  /** True if this command removes a reservation that the job names. */
+  private boolean losesReservation(Job job) {
+    return change.follows(ReservationRule.RECORDS_KEEP_AN_ENDED_RESERVATION)
+        && Reservations.namedBy(change.before().reservations(), job.request())
+            .anyMatch(
+                one -> Reservations.find(change.reservations(), one.name().value()).isEmpty());
   }
 
   /**

@@ -81,6 +81,12 @@ public enum ReservationRule implements FormatRule {
    */
   PART_NODES_FOLLOW_NODE_CHANGES(Format.V5),
 
+  /** A reservation that has ended, and stays only for its running jobs, takes no new ones. */
+  ENDED_RESERVATIONS_TAKE_NO_JOBS(Format.V5),
+
+  /** A run that outlasts its only reservation, as with FLEX, stays recorded under it. */
+  RECORDS_KEEP_AN_ENDED_RESERVATION(Format.V5),
+
   /** A job that names several reservations notes the one that it starts in. */
   RUNS_KNOW_THEIR_RESERVATION(Format.V5);
 

@@ -198,6 +198,13 @@ public final class ReservationTimes {
     return next;
   }
 
+  /** True if it has ended for good, and binds its jobs to its times. */
+  public static boolean isClosed(Reservation reservation, Instant now) {
+    return isOver(reservation, now)
+        && !Reservations.hasAny(reservation, ReservationFlag.REPEATING)
+        && !Reservations.has(reservation, ReservationFlag.FLEXIBLE);
+  }
+
   private static boolean isOver(Reservation reservation, Instant now) {
     boolean floats = Reservations.has(reservation, ReservationFlag.FLOATING);
     return !floats && (reservation.skipped() || !reservation.end().isAfter(now));

@@ -2,14 +2,17 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.FitRule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.change.SubmissionRule;
 import baton.controller.apply.job.PartitionOrder;
+import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
@@ -25,6 +28,7 @@ import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -43,14 +47,23 @@ final class RunnableCheck {
     JobRequest request =
         FeatureCheck.ignoresConstraint(change) ? asked.toBuilder().features(null).build() : asked;
     if (request.minNodes() != 0
-        && ReservationAccess.denialEverywhere(change.state(), JobQos.each(change.state(), job))
-            != null) {
+        && (hasOnlyEndedReservations(change, request)
+            || ReservationAccess.denialEverywhere(change.state(), JobQos.each(change.state(), job))
+                != null)) {
       return new Feasibility.Infeasible(
           SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
     }
     Feasibility.Infeasible verdict = check(change, judgedFor(request), job);
     boolean again = verdict != null && FeatureCheck.ignoresPreference(change);
     return again ? check(change, request, job) : verdict;
+  }
+
+  /** The job would never start, and be held when the last running job has left them. */
+  private static boolean hasOnlyEndedReservations(Change change, JobRequest request) {
+    List<Reservation> named = Reservations.namedBy(change.reservations(), request).toList();
+    return !named.isEmpty()
+        && named.stream().allMatch(one -> ReservationTimes.isClosed(one, change.now()))
+        && change.follows(ReservationRule.ENDED_RESERVATIONS_TAKE_NO_JOBS);
   }
 
   private static Feasibility.Infeasible check(Change change, JobRequest request, Job job) {

@@ -858,6 +858,26 @@ class DbdRecordsTest {
   }
 
   @Test
+  void aRunThatOutlastsItsFlexibleReservationIsNotToldAgain() {
+    ReservationChanges.Builder flexible =
+        ReservationChanges.builder().name("r").users("2001").nodes("n1").start(cluster.now());
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(flexible.durationMinutes(1).flags(ReservationFlag.FLEXIBLE.bit()).build())
+            .build());
+    JobId id = cluster.accepted(Fixture.batch().reservation("r"));
+    cluster.schedule();
+    told();
+    cluster.pass(61);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    assertEquals(List.of(MessageType.DBD_REMOVE_RESV), types());
+  }
+
+  @Test
   void aReservationThatIsRemovedLateKeepsItsEnd() {
     Instant end = cluster.now().plusSeconds(60);
     ReservationChanges.Builder brief =
