@@ -468,6 +468,24 @@ class ReservationTest {
   }
 
   @Test
+  void nodesAreNotMarkedWhileJobsOverrun() {
+    fixture.configure(
+        config ->
+            config.parameters(List.of(Parameter.builder().name("ResvOverRun").value("1").build())));
+    made(wish("hers", "n1"));
+    scheduled(job("hers", 300));
+    passed();
+    assertTrue(fixture.state().reservations().values().stream().anyMatch(Reservation::begun));
+    fixture.pass(HOUR);
+    assertTrue(ReservationTimes.isDue(fixture.state(), fixture.now()));
+    passed();
+    assertEquals(
+        List.of(false),
+        fixture.state().reservations().values().stream().map(Reservation::begun).toList());
+    assertFalse(ReservationTimes.isDue(fixture.state(), fixture.now()));
+  }
+
+  @Test
   void aJobThatNamesTwoEndsWithTheOneThatItRunsIn() {
     made(wish("long", "n2").durationMinutes(180));
     made(wish("short", "n1"));

@@ -84,6 +84,9 @@ public enum ReservationRule implements FormatRule {
   /** A reservation that has ended, and stays only for its running jobs, takes no new ones. */
   ENDED_RESERVATIONS_TAKE_NO_JOBS(Format.V5),
 
+  /** Its nodes stop showing as reserved at its end; they did until its last job had left. */
+  MARKS_END_WITH_THE_RESERVATION(Format.V5),
+
   /** A run that outlasts its only reservation, as with FLEX, stays recorded under it. */
   RECORDS_KEEP_AN_ENDED_RESERVATION(Format.V5),
 

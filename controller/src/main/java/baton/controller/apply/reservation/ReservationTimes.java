@@ -214,6 +214,7 @@ public final class ReservationTimes {
   public static boolean isDue(ClusterState state, Instant now) {
     for (Reservation one : state.reservations().values()) {
       if (begins(one, now)
+          || unmarksNodes(state, one, now)
           || ReservationScripts.areDue(state, one, now)
           || (isOver(one, now) && ends(state, one, now))
           || !idleSince(state, one, now).equals(one)) {
@@ -235,6 +236,7 @@ public final class ReservationTimes {
     Instant now = change.now();
     Reservation next = ReservationScripts.queueDue(change, idleSince(change.state(), one, now));
     next = begins(one, now) ? next.toBuilder().begun(true).build() : next;
+    next = unmarksNodes(change.state(), next, now) ? next.toBuilder().begun(false).build() : next;
     if (!next.equals(one)) {
       StoredReservations.put(change, next);
     }
@@ -245,6 +247,13 @@ public final class ReservationTimes {
 
   private static boolean begins(Reservation one, Instant now) {
     return !one.begun() && Reservations.isActive(one, now);
+  }
+
+  /** It may stay for jobs that overrun it, but keeps nobody off its nodes. */
+  private static boolean unmarksNodes(ClusterState state, Reservation one, Instant now) {
+    return one.begun()
+        && isClosed(one, now)
+        && ReservationRule.MARKS_END_WITH_THE_RESERVATION.holdsIn(state);
   }
 
   /** True if one that is over can go, or its jobs have overrun. */
