@@ -1594,6 +1594,28 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyLostMinutesOfAFirstComponentExcuseARefusalBehindIt() throws IOException {
+    Results refusal =
+        new Results(
+            "24.11",
+            GRANTED,
+            "salloc: error: Unable to allocate resources: Immediate execution impossible, "
+                + "insufficient priority;exit code 1");
+    String steps =
+        "conf AccountingStorageEnforce=limits;root scontrol update PartitionName=main QOS=shared;"
+            + "root sacctmgr -i modify qos shared set GrpTRESRunMins=cpu=100;"
+            + "b = bob sbatch --time=90 : --ntasks=2 x;a = bob salloc --immediate 2>&1";
+    String limit = "QOSGrpCPURunMinutesLimit";
+    String queue = "JOBID|STATE|NODELIST|REASON;{b}+0|PENDING||%s;{b}+1|PENDING||" + limit;
+    assertTrue(refusal.passAfter(steps, queue.formatted(limit)));
+    assertFalse(refusal.passAfter(steps, queue.formatted("Resources")));
+    assertFalse(refusal.passAfter(steps.replace("--time=90", "-n1"), queue.formatted(limit)));
+    assertFalse(
+        refusal.passAfter(
+            "conf PriorityType=priority/multifactor;" + steps, queue.formatted(limit)));
+  }
+
+  @Test
   void onlyAYearFromBackfillExcusesARefusalUnderSafe() throws IOException {
     Results refusal = new Results("26.05", GRANTED, BEYOND_LIMIT);
     String steps =
