@@ -65,6 +65,9 @@ final class PlannedPreemptions {
    */
   private static final int MAX_OUTLOOKS = 16;
 
+  /** So does each renewal. An outdated outlook only leaves some free room to the next plan. */
+  private static final int MAX_RENEWALS = 16;
+
   /** A lower bf_max_job_test must not starve the jobs at the front of their partitions. */
   private static final int MIN_SEARCHES = 100;
 
@@ -80,6 +83,8 @@ final class PlannedPreemptions {
   private final Set<Demand> failed = new HashSet<>();
   private final Map<RequestShape, BitSet> promising = new HashMap<>();
   private final Map<Set<Reach>, Outlook> outlooks = new HashMap<>();
+  private final Set<Set<Reach>> outdated = new HashSet<>();
+  private int renewalsLeft = MAX_RENEWALS;
   private long searchesLeft;
   private boolean hasVictims;
 
@@ -98,10 +103,11 @@ final class PlannedPreemptions {
   private record Turn(Job job, Partition partition) {}
 
   /**
+   * @param gone the jobs that it does not see. They are fixed, because it remembers its searches.
    * @param besideRooms for jobs that have cleared no room. Others may preempt jobs that these must
    *     spare, and a slot that moved into such a room would make its victims die in vain.
    */
-  private record Outlook(BackfillSchedule whole, BackfillSchedule besideRooms) {}
+  private record Outlook(Set<JobId> gone, BackfillSchedule whole, BackfillSchedule besideRooms) {}
 
   PlannedPreemptions(
       ClusterState snapshot,
@@ -432,13 +438,23 @@ final class PlannedPreemptions {
     if (victims.isEmpty() && (!hasVictims || starts.stream().allMatch(this::isStored))) {
       return;
     }
-    victims.forEach(running::leave);
+    victims.forEach(this::leave);
     proposed.add(
         Preemption.builder()
             .starts(starts)
             .victims(victims.stream().map(PlannedPreemptions::runOf).toList())
             .licenseHolders(licenseHolders.stream().map(Job::id).toList())
             .build());
+  }
+
+  private void leave(Candidate victim) {
+    running.leave(victim);
+    outlooks.forEach(
+        (reaches, outlook) -> {
+          if (!outlook.gone().contains(victim.job.id())) {
+            outdated.add(reaches);
+          }
+        });
   }
 
   private boolean isStored(JobStart start) {
@@ -469,6 +485,10 @@ final class PlannedPreemptions {
             new Turn(job, partition));
       }
     }
+    if (renewalsLeft > 0 && outdated.remove(turns.keySet())) {
+      renewalsLeft--;
+      outlooks.remove(turns.keySet());
+    }
     if (!outlooks.containsKey(turns.keySet()) && outlooks.size() < MAX_OUTLOOKS) {
       outlooks.put(turns.keySet(), outlookOf(turns.values()));
     }
@@ -478,7 +498,7 @@ final class PlannedPreemptions {
   }
 
   private Outlook outlookOf(Collection<Turn> turns) {
-    Set<JobId> below = new HashSet<>();
+    Set<JobId> gone = new HashSet<>(running().leaving());
     boolean sparesSome = false;
     for (Candidate one : running().remaining().toList()) {
       if (turns.stream().allMatch(turn -> policy.prevails(turn.job(), turn.partition(), one.job))) {
@@ -486,19 +506,18 @@ final class PlannedPreemptions {
             .anyMatch(turn -> running.isShielded(one, turn.job(), turn.partition()))) {
           sparesSome = true;
         } else {
-          one.components.forEach(component -> below.add(component.id()));
+          one.components.forEach(component -> gone.add(component.id()));
         }
       }
     }
-    BackfillSchedule whole =
-        schedule.withoutJobs(id -> below.contains(id) || running.isLeaving(id));
+    BackfillSchedule whole = schedule.withoutJobs(gone::contains);
     BackfillSchedule besideRooms = whole;
     if (sparesSome) {
       for (Turn turn : turns) {
         besideRooms = besideRooms.withoutClearedRooms(turn.job(), turn.partition());
       }
     }
-    return new Outlook(whole, besideRooms);
+    return new Outlook(gone, whole, besideRooms);
   }
 
   private PreemptableJobs running() {

@@ -176,6 +176,11 @@ final class PreemptableJobs {
     return leaving.contains(id);
   }
 
+  /** Callers must not change the set. */
+  Set<JobId> leaving() {
+    return leaving;
+  }
+
   List<Job> leavingWithLicenses() {
     return leavingWithLicenses;
   }

@@ -244,6 +244,30 @@ class PreemptionTest {
   }
 
   @Test
+  void aJobClaimsWhatTheVictimOfAnotherLabelLeavesInTheSamePlan() {
+    JobId last = behindAPreemptorOfAnotherLabel(job("high", 3));
+    cluster.schedule();
+    assertEquals(1, cluster.job(last).clearedRooms().size());
+  }
+
+  @Test
+  void itsSlotDoesNotWaitForThatVictimsTimeLimit() {
+    JobId last = behindAPreemptorOfAnotherLabel(job("high", 8));
+    cluster.schedule();
+    assertEquals(cluster.now().plusSeconds(3600), cluster.job(last).expectedStart());
+  }
+
+  /** The first job of label a looks ahead before a job of label b takes both nodes from one. */
+  private JobId behindAPreemptorOfAnotherLabel(JobRequest.Builder request) {
+    cancelling("MCSParameters=enforced,select");
+    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    planned(job("low", 8).mcsLabel("b").timeLimitMinutes(600));
+    cluster.accepted(job("high", 4).mcsLabel("a"));
+    cluster.accepted(job("high", 4).mcsLabel("b"));
+    return cluster.accepted(request.mcsLabel("a"));
+  }
+
+  @Test
   void theLowestTierGoesAndNobodyElseWhileItCleansUp() {
     cancelling();
     planned(job("mid", 4));

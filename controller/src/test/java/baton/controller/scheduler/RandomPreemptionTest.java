@@ -20,6 +20,7 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.preemption.PreemptMode;
+import baton.controller.scheduler.select.NodePool;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
@@ -233,10 +234,16 @@ class RandomPreemptionTest {
       idle = isHigh(job) || isShielded(job) ? idle : idle.without(job.id());
     }
     boolean fits = !Scheduler.starts(idle, cluster.now(), Budget.unlimited()).isEmpty();
+    NodePool all = NodePool.exhaustive(cluster.state(), cluster.now());
+    Plan expected =
+        new SchedulingCycle(cluster.state(), cluster.now(), all).goOn(Budget.unlimited());
     Plan plan = cluster.schedule();
     List<JobId> victims = site.victims();
     if (!plan.failures().isEmpty()) {
       return plan.failures().toString();
+    }
+    if (!plan.toCommand(cluster.now()).equals(expected.toCommand(cluster.now()))) {
+      return "shortcuts changed the plan";
     }
     if (victims.isEmpty() && !plan.preemptions().isEmpty()) {
       return "apply refused a current plan";
