@@ -133,9 +133,9 @@ final class BackfillSchedule {
     return new BackfillSchedule(this, pool.withoutJobs(jobs));
   }
 
-  /** A view of this schedule in which a job avoids the rooms that preemptors have cleared. */
-  BackfillSchedule withoutClearedRooms(Job job, Partition partition) {
-    return new BackfillSchedule(this, pool.withoutClearedRooms(job, partition));
+  /** A view of this schedule in which a job avoids the rooms of these preemptors. */
+  BackfillSchedule withoutClearedRooms(Job job, Partition partition, List<Job> preemptors) {
+    return new BackfillSchedule(this, pool.withoutClearedRooms(job, partition, preemptors));
   }
 
   /** Notes that a job was started by the plan itself. */

@@ -31,6 +31,7 @@ import baton.controller.scheduler.CycleContext.Held;
 import baton.controller.scheduler.PreemptableJobs.Candidate;
 import baton.controller.scheduler.VictimSearch.Room;
 import baton.controller.scheduler.queue.ArrayRun;
+import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.Clearance;
@@ -512,12 +513,33 @@ final class PlannedPreemptions {
     }
     BackfillSchedule whole = schedule.withoutJobs(gone::contains);
     BackfillSchedule besideRooms = whole;
-    if (sparesSome) {
-      for (Turn turn : turns) {
-        besideRooms = besideRooms.withoutClearedRooms(turn.job(), turn.partition());
-      }
+    List<Job> withRooms = preemptorsWithRooms();
+    for (Turn turn : turns) {
+      // the victims that it had to spare may have gone, so their preemptor stands for them
+      List<Job> avoided =
+          sparesSome
+              ? withRooms
+              : withRooms.stream().filter(other -> isOtherTenant(other, turn)).toList();
+      besideRooms = besideRooms.withoutClearedRooms(turn.job(), turn.partition(), avoided);
     }
     return new Outlook(gone, whole, besideRooms);
+  }
+
+  /** A held job may never use its room, and a wide job that avoided it would get no slot. */
+  private List<Job> preemptorsWithRooms() {
+    List<Job> found = new ArrayList<>();
+    for (Job job : snapshot.pendingJobs()) {
+      if (!job.clearedRooms().isEmpty()
+          && Eligibility.reason(snapshot.config(), job, now) == null) {
+        found.add(job);
+      }
+    }
+    return found;
+  }
+
+  private boolean isOtherTenant(Job other, Turn turn) {
+    Partition theirs = snapshot.partitions().get(other.partition()).orElse(Partition.DEFAULT);
+    return !running.tenantOf(other, theirs).equals(running.tenantOf(turn.job(), turn.partition()));
   }
 
   private PreemptableJobs running() {

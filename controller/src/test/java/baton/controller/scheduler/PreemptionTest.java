@@ -244,6 +244,35 @@ class PreemptionTest {
   }
 
   @Test
+  void norIfTheVictimWasTheLastJobThatItHadToSpare() {
+    cluster = Fixture.withNodes(3);
+    cancelling("MCSParameters=enforced,select");
+    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    JobId victim = planned(job("low", 4).mcsLabel("b").timeLimitMinutes(600));
+    planned(job("high", 4).mcsLabel("c").timeLimitMinutes(30));
+    planned(job("high", 4).mcsLabel("c").timeLimitMinutes(100));
+    planned(job("high", 8).mcsLabel("a"));
+    JobId preemptor = planned(job("high", 4).mcsLabel("b"));
+    assertEquals(List.of(victim), preempted());
+    cleanUp(victim);
+    assertEquals(JobState.RUNNING, stateOf(preemptor));
+  }
+
+  @Test
+  void theRoomOfAHeldJobKeepsNoJobFromItsSlot() {
+    cancelling("MCSParameters=enforced,select");
+    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    JobId victim = planned(job("low", 4).mcsLabel("b"));
+    JobId spared = planned(job("low", 4).mcsLabel("c"));
+    JobId held = planned(job("high", 4).mcsLabel("b"));
+    cluster.update(held, JobChanges.builder().priority(0));
+    cleanUp(victim);
+    JobId wide = planned(job("high", 8).mcsLabel("a"));
+    assertEquals(JobState.PENDING, stateOf(held));
+    assertEquals(cluster.job(spared).endTime(), cluster.job(wide).expectedStart());
+  }
+
+  @Test
   void aJobClaimsWhatTheVictimOfAnotherLabelLeavesInTheSamePlan() {
     JobId last = behindAPreemptorOfAnotherLabel(job("high", 3));
     cluster.schedule();

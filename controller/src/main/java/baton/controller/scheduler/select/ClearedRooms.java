@@ -1,13 +1,13 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Allocation;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.topology.UnitIndex;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -58,9 +58,13 @@ final class ClearedRooms {
     return anywhere.get();
   }
 
-  /** The nodes on which a job would be in the way of a room's preemptor. */
-  BitSet closedTo(Job job, Partition partition) {
-    return withExclusiveBlocks(job, partition, all());
+  /** The nodes on which a job would be in the way of these preemptors. */
+  BitSet closedTo(Job job, Partition partition, List<Job> preemptors) {
+    BitSet rooms = new BitSet();
+    for (Job preemptor : preemptors) {
+      preemptor.clearedRooms().forEach(room -> rooms.or(placesOf(preemptor, room)));
+    }
+    return withExclusiveBlocks(job, partition, rooms);
   }
 
   /** The nodes of all rooms, as a copy. */
@@ -81,15 +85,19 @@ final class ClearedRooms {
   private void collect() {
     cleared = new BitSet();
     shared = new BitSet();
-    ClusterState state = nodes.snapshot();
-    for (Job job : state.pendingJobs()) {
+    for (Job job : nodes.snapshot().pendingJobs()) {
       for (Allocation room : job.clearedRooms()) {
-        Partition partition = state.partitions().get(job.partition()).orElse(Partition.DEFAULT);
-        BitSet places = withExclusiveBlocks(job, partition, nodes.placesOf(room));
+        BitSet places = placesOf(job, room);
         places.stream().filter(cleared::get).forEach(shared::set);
         cleared.or(places);
       }
     }
+  }
+
+  private BitSet placesOf(Job job, Allocation room) {
+    Partition partition =
+        nodes.snapshot().partitions().get(job.partition()).orElse(Partition.DEFAULT);
+    return withExclusiveBlocks(job, partition, nodes.placesOf(room));
   }
 
   /** Extends nodes to their whole blocks if the job shares none. */

@@ -232,9 +232,9 @@ public final class NodePool {
         new NodePool(nodes, from, until, heldAt, closed, new AbsentJobs(jobs)), overlap, room);
   }
 
-  /** The same without the nodes on which a job would take the room that preemptors have cleared. */
-  public NodePool withoutClearedRooms(Job job, Partition partition) {
-    return alsoWithout(nodes.clearedRooms.closedTo(job, partition));
+  /** The same without the nodes on which a job would take the rooms of these preemptors. */
+  public NodePool withoutClearedRooms(Job job, Partition partition, List<Job> preemptors) {
+    return alsoWithout(nodes.clearedRooms.closedTo(job, partition, preemptors));
   }
 
   /** As {@link #without}, but the nodes that are closed already stay so. */
