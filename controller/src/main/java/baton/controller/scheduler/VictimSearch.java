@@ -169,10 +169,15 @@ final class VictimSearch {
     int before = removed.size();
     while (removed.size() < before + count && order.hasNext()) {
       Candidate next = order.next();
-      boolean isInTheWay =
-          clearance.wantsAny(next.places) && !running.isShielded(next, job, partition);
-      if (isInTheWay || holdsLacking(next)) {
-        usableNodes.put(next, clearance.remove(next.components, next.places));
+      boolean hasLicense = holdsLacking(next);
+      if (!hasLicense && !clearance.wantsAny(next.places)) {
+        continue;
+      }
+      // the job of another user or label may lose its licenses, but its nodes stay closed
+      boolean isShielded = running.isShielded(next, job, partition);
+      if (hasLicense || !isShielded) {
+        List<Job> leaving = isShielded ? List.of() : next.components;
+        usableNodes.put(next, clearance.remove(leaving, next.places));
         removed.add(next);
       }
     }

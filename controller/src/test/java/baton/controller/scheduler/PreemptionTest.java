@@ -630,6 +630,17 @@ class PreemptionTest {
     assertEquals(JobState.RUNNING, stateOf(high));
   }
 
+  @ParameterizedTest
+  @CsvSource({"4, true", "8, false"})
+  void aJobOfAnotherLabelLosesItsLicenseButNotItsNode(int cpus, boolean preempts) {
+    cancelling(
+        "Licenses=a:1", "PreemptParameters=reclaim_licenses", "MCSParameters=enforced,select");
+    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    JobId holder = planned(job("low", 4).mcsLabel("other").licenses("a"));
+    planned(job("high", cpus).mcsLabel("own").licenses("a"));
+    assertEquals(preempts ? List.of(holder) : List.of(), preempted());
+  }
+
   @Test
   void anArrayPreemptsOnlyUpToItsThrottle() {
     configure(PreemptMode.CANCEL.bit(), 600);
