@@ -1,10 +1,9 @@
 package baton.controller.scheduler;
 
 import baton.controller.model.ClusterConfig;
-import baton.controller.model.Format;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
@@ -49,7 +48,7 @@ final class BackfillScheduler {
   private final PendingJobs waiting;
 
   /** Before format 5 the log drops a start's lower limit, so the job would overrun its gap. */
-  private final boolean shortens;
+  private final ClusterState snapshot;
 
   /** The limits that forbade the places that this pass has found. */
   private final Map<Held, JobReason> forbidden = new HashMap<>();
@@ -67,7 +66,7 @@ final class BackfillScheduler {
     this.hetTurns = cycle.hetTurns;
     this.heldBack = cycle.heldBack;
     this.waiting = waiting;
-    this.shortens = cycle.snapshot.facts().format().atLeast(Format.V5);
+    this.snapshot = cycle.snapshot;
   }
 
   /**
@@ -149,15 +148,10 @@ final class BackfillScheduler {
     return OptionalLong.of(fits);
   }
 
-  /** A job with --deadline has a --time-min of one minute that it did not ask for. */
   private boolean mayShorten(JobQueue.Entry entry) {
-    JobRequest request = entry.job().request();
-    return shortens
-        && request.timeMinMinutes() != 0
-        && request.timeMinMinutes()
-            < RequestShape.time(entry.asked(), entry.partition()).toMinutes()
-        && request.deadline() == null
-        && !ExpectedTimes.hasSoftLimit(config, entry.job());
+    return ExpectedTimes.mayBeShortened(snapshot, entry.job())
+        && entry.job().request().timeMinMinutes()
+            < RequestShape.time(entry.asked(), entry.partition()).toMinutes();
   }
 
   private JobQueue.Entry shortest(JobQueue.Entry entry) {

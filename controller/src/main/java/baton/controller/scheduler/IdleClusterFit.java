@@ -20,6 +20,7 @@ final class IdleClusterFit implements StartLimits.Prospect {
   private final NodePool idle;
   private final Map<Key, Optional<Allocation>> known = new HashMap<>();
   private final Map<Key, Optional<Allocation>> knownAtBest = new HashMap<>();
+  private final Map<Key, Optional<Allocation>> knownInAnyGap = new HashMap<>();
   private final Map<Without, Optional<Allocation>> knownWithout = new HashMap<>();
 
   /** Limits narrow a range of nodes, so equal requests may get different allocations. */
@@ -46,12 +47,20 @@ final class IdleClusterFit implements StartLimits.Prospect {
   Optional<Allocation> atBest(Job job, Partition partition) {
     return knownAtBest.computeIfAbsent(
         Key.of(job, partition),
-        key -> {
-          ReservedNodes left = idle.reservedForGood(job, partition, key.shape().time());
-          return left.hindrance() == null && !left.keepsSome()
-              ? of(job, partition)
-              : Optional.ofNullable(NodeSelector.find(idle, job, partition, left));
-        });
+        key -> within(idle.reservedForGood(job, partition, key.shape().time()), job, partition));
+  }
+
+  /** As {@link #atBest}, and without the reservations that repeat too often for the job. */
+  Optional<Allocation> inAnyGap(Job job, Partition partition) {
+    return knownInAnyGap.computeIfAbsent(
+        Key.of(job, partition),
+        key -> within(idle.reservedInAnyGap(job, partition, key.shape().time()), job, partition));
+  }
+
+  private Optional<Allocation> within(ReservedNodes left, Job job, Partition partition) {
+    return left.hindrance() == null && !left.keepsSome()
+        ? of(job, partition)
+        : Optional.ofNullable(NodeSelector.find(idle, job, partition, left));
   }
 
   /**

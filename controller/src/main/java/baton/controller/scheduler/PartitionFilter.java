@@ -11,6 +11,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.ReservationFit;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
@@ -20,9 +21,11 @@ import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
+import baton.controller.scheduler.select.ExpectedTimes;
 import baton.controller.scheduler.select.NodePool;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -49,6 +52,7 @@ final class PartitionFilter {
   private final Instant now;
   private final PartitionAdmission admission;
   private final Feasibility feasibility;
+  private final ExtraFilter extra;
   private final Map<RequestShape, Optional<Feasibility.Infeasible>> verdicts = new HashMap<>();
   private final Map<Reserved, Boolean> tooSmall = new HashMap<>();
   private final Map<RequestShape, Optional<JobReason>> unfitReasons = new HashMap<>();
@@ -82,6 +86,7 @@ final class PartitionFilter {
     this.snapshot = snapshot;
     this.now = now;
     this.feasibility = new Feasibility(snapshot);
+    this.extra = new ExtraFilter(snapshot);
     this.admission = new PartitionAdmission(snapshot);
   }
 
@@ -180,7 +185,24 @@ final class PartitionFilter {
     return candidate.timeLimitMinutes() <= partition.maxTimeMinutes()
         && admission.denial(candidate, partition) == null
         && (job.request().reservation() == null || !isReservationTooSmall(job, partition))
-        && fitsWhenIdle(job, partition);
+        && fitsWhenIdle(job, partition)
+        && idle().inAnyGap(atItsLeast(job), partition).isPresent();
+  }
+
+  /**
+   * The job as it must fit a partition that is worth waiting for. One without a limit needs only
+   * its --time-min there, if backfill can shorten it.
+   */
+  private Job atItsLeast(Job job) {
+    Job narrowed = extra.narrowed(job);
+    boolean shrinks =
+        job.timeLimitMinutes() == NoVal.NO_VAL
+            && SchedulerParameters.hasBackfill(snapshot.config())
+            && ExpectedTimes.mayBeShortened(snapshot, job)
+            && !HetGroups.isComponent(job);
+    return shrinks
+        ? narrowed.toBuilder().timeLimitMinutes(job.request().timeMinMinutes()).build()
+        : narrowed;
   }
 
   /** Whether the idle partition has nodes for the job, and its limits allow it to take them. */

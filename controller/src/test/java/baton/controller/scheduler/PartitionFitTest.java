@@ -7,19 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateJob;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -207,6 +213,72 @@ final class PartitionFitTest {
         scheduled(Fixture.batch().timeMinMinutes(40).excludedNodes(excluded), "short", "last");
     assertEquals(JobState.RUNNING, job.state());
     assertEquals(PartitionName.of(chosen), job.partition());
+  }
+
+  /** Partition short allows 60 minutes. The other has no MaxTime, but something is in the way. */
+  @ParameterizedTest
+  @CsvSource({
+    "down, false, short",
+    "down, true, short",
+    "reserved, false, short",
+    "reserved, true, short",
+    "reserved from next week, false, last",
+    "reserved daily, false, last",
+    "reserved daily without backfill, false, short",
+    "reserved hourly, false, short",
+    "other extra, false, short",
+    "other extra, true, short"
+  })
+  void aJobDoesNotWaitForMoreTimeWhereItCannotStart(
+      String obstacle, boolean hasLimit, String chosen) {
+    Partition brief = partition("short", "n1").maxTimeMinutes(60).build();
+    List<Partition> both = List.of(brief, partition("last", "n3").build());
+    cluster.configure(
+        config ->
+            config.release("26.05").schedulerParameters("extra_constraints").partitions(both));
+    JobRequest.Builder request =
+        hasLimit
+            ? Fixture.batch().timeLimitMinutes(90).timeMinMinutes(40)
+            : Fixture.batch().timeMinMinutes(70);
+    switch (obstacle) {
+      case "down" -> cluster.setNode(NodeName.of("n3"), NodeState.DOWN.value());
+      case "reserved" -> reserveLast(Duration.ZERO, NoVal.INFINITE, 0);
+      case "reserved from next week" -> reserveLast(Duration.ofDays(7), NoVal.INFINITE, 0);
+      case "reserved hourly" ->
+          reserveLast(Duration.ofMinutes(5), 10, ReservationFlag.HOURLY.bit());
+      case "reserved daily" -> reserveLast(Duration.ofHours(5), 10, ReservationFlag.DAILY.bit());
+      case "reserved daily without backfill" -> {
+        cluster.configure(config -> config.schedulerParameters("bf_interval=-1"));
+        reserveLast(Duration.ofHours(5), 10, ReservationFlag.DAILY.bit());
+      }
+      default -> {
+        Node node = cluster.state().nodes().require(NodeName.of("n1"));
+        cluster.show(state -> state.with(node.toBuilder().extra("{\"rack\":\"a\"}").build()));
+        request.extra("rack=a");
+      }
+    }
+    Job job = scheduled(request, "short", "last");
+    assertEquals(JobState.RUNNING, job.state());
+    assertEquals(PartitionName.of(chosen), job.partition());
+  }
+
+  private void reserveLast(Duration delay, long minutes, long flags) {
+    ReservationChanges kept =
+        ReservationChanges.builder()
+            .name("kept")
+            .users("root")
+            .nodes("n3")
+            .start(cluster.now().plus(delay))
+            .durationMinutes(minutes)
+            .flags(flags)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(kept)
+            .build());
   }
 
   @Test

@@ -55,6 +55,16 @@ public final class ReservedNodesCache {
    * the end of one that repeats.
    */
   public ReservedNodes forGood(Job job, Partition partition, Duration time) {
+    return lasting(job, partition, time, one -> false);
+  }
+
+  /** The same, also without those that repeat too often for a job of this length. */
+  public ReservedNodes inAnyGap(Job job, Partition partition, Duration time) {
+    return lasting(job, partition, time, one -> Reservations.leavesNoGap(one, time));
+  }
+
+  private ReservedNodes lasting(
+      Job job, Partition partition, Duration time, Predicate<Reservation> alsoInTheWay) {
     if (job.request().reservation() != null) {
       return ReservedNodes.withinOwn(state, job.request());
     }
@@ -62,8 +72,9 @@ public final class ReservedNodesCache {
     return outside(
         ReservedNodes.closedTo(state, job),
         one ->
-            (Reservations.isEndless(one) || ReservedNodes.endFloats(one))
-                && ReservedNodes.holdsNodes(one, now, now, until),
+            alsoInTheWay.test(one)
+                || ((Reservations.isEndless(one) || ReservedNodes.endFloats(one))
+                    && ReservedNodes.holdsNodes(one, now, now, until)),
         partition);
   }
 

@@ -1,6 +1,8 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gang.Gang;
@@ -18,6 +20,17 @@ public final class ExpectedTimes {
     return job.request().timeMinMinutes() != 0
         && SchedulerParameters.TIME_MIN_AS_SOFT_LIMIT.in(config)
         && Behaviour.KNOWS_TIME_MIN_AS_SOFT_LIMIT.in(EmulatedRelease.of(config));
+  }
+
+  /**
+   * True if backfill may cut the job's time to fit a gap. A job with --deadline has a --time-min of
+   * one minute that it did not ask for.
+   */
+  public static boolean mayBeShortened(ClusterState state, Job job) {
+    return job.request().timeMinMinutes() != 0
+        && job.request().deadline() == null
+        && state.facts().format().atLeast(Format.V5)
+        && !hasSoftLimit(state.config(), job);
   }
 
   /**

@@ -303,6 +303,11 @@ public final class NodePool {
     return nodes.reserved().forGood(job, partition, time);
   }
 
+  /** The same, also without the reservations that repeat too often for it. */
+  public ReservedNodes reservedInAnyGap(Job job, Partition partition, Duration time) {
+    return nodes.reserved().inAnyGap(job, partition, time);
+  }
+
   Instant until() {
     return until;
   }
