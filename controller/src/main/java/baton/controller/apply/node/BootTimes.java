@@ -12,6 +12,7 @@ import baton.controller.model.RunningStep;
 import baton.controller.rules.node.BootEvidence;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 
@@ -23,6 +24,9 @@ import java.util.Set;
  * last answered right after its boot, as it does with {@code slurmd -b}, and would end its jobs.
  */
 final class BootTimes {
+  /** By default, munge refuses an older message. */
+  private static final Duration LONGEST_DELAY = Duration.ofMinutes(5);
+
   private BootTimes() {}
 
   /** Takes back a later boot time if the registration shows that the node has not rebooted. */
@@ -51,9 +55,10 @@ final class BootTimes {
   private static boolean isSameBoot(Change change, Node node, NodeRegistration said) {
     if (!node.registration().isEmpty()) {
       NodeRegistration last = node.registration().get(0);
-      // A surviving job outweighs an uptime that has fallen.
+      // An uptime that has fallen proves nothing in a late registration, or beside an older job.
       return !BootEvidence.mayHaveRebooted(last, said)
-          || (BootEvidence.wasUpAt(last.madeAt(), said) && runsOlderJob(change, said));
+          || (BootEvidence.wasUpAt(last.madeAt(), said)
+              && (mayBeOvertaken(last, said) || runsOlderJob(change, said)));
     }
     // After a takeover, only the last answer is known, and only by slurmctld's clock.
     Instant heard = node.lastResponse();
@@ -61,6 +66,14 @@ final class BootTimes {
         && (!said.bootTime().isAfter(heard.plus(NodeLifecycle.BOOT_DRIFT))
             || BootEvidence.wasUpAt(heard, said)
             || runsOlderJob(change, said));
+  }
+
+  /**
+   * Whether a delay explains the later boot time. Such a registration cannot list the jobs that
+   * have started since, and after a step of the node's clock it looks just like a reboot.
+   */
+  private static boolean mayBeOvertaken(NodeRegistration last, NodeRegistration said) {
+    return !ReportedWork.isAfter(said.bootTime().minus(LONGEST_DELAY), last.bootTime());
   }
 
   private static boolean runsOlderJob(Change change, NodeRegistration said) {

@@ -370,6 +370,26 @@ final class BootTimesTest {
     assertEquals(JobState.RUNNING, site.jobState());
   }
 
+  /**
+   * The node's first slurmd reports after 5 seconds. A second one overtakes that registration, and
+   * the node gets a job, which the first cannot list.
+   */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the clock was stepped forward in between, 60, 5, 30",
+    "the first was slow to list its steps, 0, 20, 30",
+    "it arrives just before its credential expires, 60, 5, 300"
+  })
+  void norDoesAnOvertakenRegistrationThatPrecedesTheJob(
+      String kind, long step, long reported, long delay) {
+    Site site = new Site(Format.newest(), 0, Fixture.batch().batch(false).script(null));
+    site.register(step + ELAPSED, step + ELAPSED, ELAPSED);
+    site.cluster.pass(5 + delay - ELAPSED);
+    site.register(5, reported, 5);
+    assertEquals(JobState.RUNNING, site.jobState());
+    assertEquals(site.boot, site.node().registration().get(0).bootTime());
+  }
+
   /** With slurmd -b, a clock that is set back before slurmd's start yields a negative uptime. */
   @Test
   void norDoesAnUptimeThatHadWrappedAround() {
