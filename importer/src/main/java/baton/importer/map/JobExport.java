@@ -435,7 +435,9 @@ final class JobExport {
     if (now.state() != JobState.NODE_FAIL || !isNew) {
       return;
     }
-    inDetails(saved, details -> details.requeue(0));
+    if (now.request().batch()) {
+      inDetails(saved, details -> details.requeue(0));
+    }
     boolean isAlone =
         HetGroups.isComponent(now)
             && state.jobs().get(now.hetJobId()).stream()

@@ -486,6 +486,9 @@ class StateExportTest {
     Job leader = fixture.job("script");
     Job component = failed.toBuilder().hetJobId(leader.id()).hetOffset(1).build();
     assertEquals(JobState.FAILED.value(), savedAlone(fixture, component).jobState());
+    Job allocation =
+        failed.toBuilder().request(failed.request().toBuilder().batch(false).build()).build();
+    assertEquals(1, savedAlone(fixture, allocation).details().requeue(), "it is never requeued");
   }
 
   /** Its grace time is over by now. */
