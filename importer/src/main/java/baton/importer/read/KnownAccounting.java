@@ -1,5 +1,7 @@
 package baton.importer.read;
 
+import baton.controller.model.job.Sluid;
+import baton.controller.rules.tres.TresId;
 import baton.importer.state.ClusterName;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.QosRecord;
@@ -48,7 +50,7 @@ final class KnownAccounting {
     this.numbersCluster = numbersCluster;
     this.path = files.associations().path();
     this.tresPath = files.tres().path();
-    this.tres = files.tres().records().stream().mapToInt(record -> record.tres().size()).sum();
+    int savedTres = files.tres().records().stream().mapToInt(record -> record.tres().size()).sum();
     boolean holdsAssociations = false;
     boolean holdsQos = false;
     for (AccountingSection section : files.associations().records()) {
@@ -68,6 +70,8 @@ final class KnownAccounting {
     if ((accounted || !files.qosUsage().records().isEmpty()) && !holdsQos) {
       findings.tell(path, "holds no section of QOS");
     }
+    // Baton exports no last_tres for a cluster that has always counted only the basic TRES.
+    this.tres = files.tres().header().isEmpty() && !used ? TresId.BASIC.size() : savedTres;
     if (used && tres == 0) {
       findings.tell(tresPath, "holds no TRES, but " + path + " has accounting data");
     }
@@ -158,7 +162,7 @@ final class KnownAccounting {
         && number != 0
         && job.federation().present() == 0
         && cluster.isPresent()
-        && cluster.get().id().orElse(0) != number) {
+        && Sluid.clusterNumber(cluster.get().name(), cluster.get().id().orElse(0)) != number) {
       findings.tellOnce(
           ClusterName.FILE, "has a different cluster id than the jobs, which have " + number);
     }

@@ -17,11 +17,15 @@ import baton.importer.Fixture;
 import baton.importer.StateExporter;
 import baton.importer.UnreadableContent;
 import baton.importer.WrittenScripts;
+import baton.importer.read.ConsistencyCheck;
 import baton.importer.read.StateDirectory;
+import baton.importer.read.StateFile;
+import baton.importer.read.StateFiles;
 import baton.importer.read.StateSource;
 import baton.importer.state.Fault;
 import baton.importer.state.JobFiles;
 import baton.importer.state.StateFormats;
+import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -29,6 +33,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -128,6 +133,29 @@ class StateExporterTest {
         .filter(job -> job.arrayJobId().value() == 0 && !HetGroups.isComponent(job))
         .findFirst()
         .orElseThrow();
+  }
+
+  /** A cluster that never had a slurmctld or a slurmdbd has no files of accounting. */
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  void anExportWithoutAccountingIsConsistent(String release) throws IOException {
+    baton.controller.apply.Fixture cluster = baton.controller.apply.Fixture.withNodes(1);
+    cluster.accepted(baton.controller.apply.Fixture.batch().batch(false).script(null));
+    cluster.schedule();
+    StateExporter.export(
+        cluster.state(),
+        StateSource.of(Files.createDirectory(directory.resolve("none"))),
+        id -> Optional.empty(),
+        Release.ofLabel(release).orElseThrow(),
+        new WrittenScripts(),
+        Files.createDirectory(directory.resolve("saved")));
+    StateDirectory saved =
+        StateDirectory.open(StateSource.of(directory.resolve("saved"))).orElseThrow();
+    ConsistencyCheck check =
+        new ConsistencyCheck(StateFiles.read(saved), saved.release(), saved.paths());
+    StateFile<JobStateHeader, SavedJob> jobs = saved.scan(StateFormats.JOBS, check::accept);
+    assertEquals(1, jobs.count());
+    assertEquals(List.of(), check.end(jobs.header().orElseThrow()));
   }
 
   /** With slurmdbd, slurmctld 26.05 does not start without it. */
