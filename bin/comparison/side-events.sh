@@ -170,10 +170,23 @@ event_user() {
 # A handback and a takeover. Clients must not notice, so nothing happens on slurmctld's side.
 event_migrate() {
   [ "$controller" != slurmctld ] || return 0
+  local deleted partition
+  deleted=$(deleted_partitions)
   migrate handback start controller1-slurmctld "$release"
   await_nodes
   require_slurmctld
   migrate takeover stop controller1-slurmctld
+  # slurmctld's start has restored them, but only on this side.
+  for partition in $deleted; do as_root scontrol delete "$partition" || true; done
+}
+
+# Prints PartitionName=NAME for each partition that slurm.conf has and the controller lacks.
+deleted_partitions() {
+  local shown partition
+  shown=$(as_root scontrol -a -o show partition)
+  while read -r partition _; do
+    [[ $partition != PartitionName=* || $partition = *=DEFAULT || $shown = *"$partition "* ]] || echo "$partition"
+  done <"$dir/conf/slurm.conf"
 }
 
 # A takeover also works from a dead slurmctld, which may have crashed on the state that Baton wrote.

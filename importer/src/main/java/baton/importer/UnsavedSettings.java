@@ -25,7 +25,7 @@ final class UnsavedSettings {
 
   private UnsavedSettings() {}
 
-  /** A line for each partition that has some. */
+  /** A line for each partition that has some, or was deleted. */
   static List<String> of(ClusterState state) {
     List<String> lines = new ArrayList<>();
     for (Partition now : state.partitions().values()) {
@@ -40,6 +40,13 @@ final class UnsavedSettings {
         lines.add(
             "partition %s has %s, which slurmctld does not save: unless slurm.conf says so, set it again with scontrol update; jobs start without it until then"
                 .formatted(now.name(), String.join(" ", changed)));
+      }
+    }
+    for (Partition configured : state.config().partitions()) {
+      if (state.partitions().get(configured.name()).isEmpty()) {
+        lines.add(
+            "partition %s was deleted, but slurmctld will restore it: take it out of slurm.conf, or delete it again"
+                .formatted(configured.name()));
       }
     }
     return lines;

@@ -51,6 +51,13 @@ class UnsavedSettingsTest {
   }
 
   @Test
+  void aDeletedPartitionIsNamed() {
+    ClusterConfig config = ClusterConfig.builder().partitions(List.of(CONFIGURED)).build();
+    String line = UnsavedSettings.of(ClusterState.builder().config(config).build()).get(0);
+    assertEquals("partition big was deleted", line.substring(0, line.indexOf(',')));
+  }
+
+  @Test
   void whatScontrolChangedIsNamed() {
     assertEquals(
         List.of(
