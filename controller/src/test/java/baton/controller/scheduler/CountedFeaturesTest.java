@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -71,6 +72,15 @@ final class CountedFeaturesTest {
                 .nodes(nodes)
                 .parameters(List.of(types)));
     reportGpus(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a*2", "[a*1&b*1]"})
+  void aDrainedNamedNodeDoesNotExcuseTooFewNodesForTheCounts(String features) {
+    cluster.setNode(NodeName.of("n4"), NodeFlag.DRAIN.bit());
+    JobRequest.Builder request = Fixture.batch().requiredNodes("n4").features(features);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(request.maxNodes(1).build()));
+    cluster.accepted(request.maxNodes(2));
   }
 
   @Test

@@ -48,6 +48,9 @@ public enum FitRule implements FormatRule {
   /** A job with --nodelist fits only the alternatives in brackets that a selection tries. */
   NAMED_NODES_LIMIT_ALTERNATIVES(Format.V5),
 
+  /** A job whose counted features exceed its nodes is refused even if it names a drained node. */
+  COUNTS_PRECEDE_NAMED_NODES(Format.V5),
+
   /** A job may list its numbers of nodes; any from the least to the most did. */
   NODE_COUNTS_ARE_LISTED(Format.V5),
 

@@ -261,6 +261,15 @@ public final class Constraints {
     return counts;
   }
 
+  /** The fewest nodes that can satisfy all counts, whatever features the nodes have. */
+  long leastCountedNodes() {
+    long least = 0;
+    for (Count count : counts) {
+      least = count.apart() ? least + count.nodes() : Math.max(least, count.nodes());
+    }
+    return least;
+  }
+
   /** True if counts are of different nodes: then no alternative is for all of them. */
   public boolean isApart() {
     return counts.stream().anyMatch(Count::endsApart);

@@ -229,7 +229,8 @@ public record Feasibility(ClusterState state) {
 
   /**
    * True if the job names a node that is down, drained or reserved, and no named node is wrong for
-   * it. slurmctld then lets the job wait without asking whether it could ever run.
+   * it. slurmctld then lets the job wait without asking whether it could ever run. It only checks
+   * first that the job may have enough nodes for its counted features.
    */
   public boolean awaitsNamedNode(Job job, Partition partition, Instant now) {
     if (job.request().requiredNodes() == null) {
@@ -251,7 +252,15 @@ public record Feasibility(ClusterState state) {
       }
       awaits |= !NodeLifecycle.isAvailable(state, node) || !reserved.isOpen(node.name());
     }
-    return awaits && !named.isEmpty();
+    return awaits && !named.isEmpty() && !countsExceedNodes(request, partition, named.size());
+  }
+
+  /** FitRule.COUNTS_PRECEDE_NAMED_NODES. */
+  private boolean countsExceedNodes(JobRequest request, Partition partition, int named) {
+    long counted = Constraints.of(request.features()).leastCountedNodes();
+    return state.facts().format().atLeast(Format.V5)
+        && counted > 0
+        && counted > mostNodes(request, partition, named);
   }
 
   /** True if the request excludes a node that it must have. */
