@@ -1662,6 +1662,17 @@ final class ListedCausesTest {
     assertFalse(larger.passAfter("conf PriorityFavorSmall=YES;" + steps, behind));
   }
 
+  @Test
+  void newGpusPerTaskExcuseADeniedUpdateOnlyForTheOwner() throws IOException {
+    Results denied =
+        new Results(
+            "22.05", "stderr: Access/permission denied for job {a};exit code 1", "exit code 0");
+    String steps = "a = %s x;bob scontrol update JobId={a} TresPerTask=gres:gpu:2";
+    assertTrue(denied.passAfter(steps.formatted("bob sbatch --gres=gpu:2")));
+    assertFalse(denied.passAfter(steps.formatted("alice sbatch --gres=gpu:2")));
+    assertFalse(denied.passAfter(steps.formatted("bob sbatch")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
