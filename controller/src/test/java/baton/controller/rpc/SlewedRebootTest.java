@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node reboots while the cluster's time runs at half speed. Its uptime does not. */
 final class SlewedRebootTest {
@@ -43,27 +44,40 @@ final class SlewedRebootTest {
   }
 
   /**
-   * The order is the last command for 100 seconds. Only then does the slew begin, as after a
-   * correction of the clock or a start of the controller. The node registers 20 seconds later.
+   * The slew begins 100 seconds after the order. RebootProgram may still be at work, and would
+   * reboot the node under new jobs.
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "a new boot, 0, 60, IDLE",
-    "the same if its first registration failed, 10, 60, IDLE",
-    "the old slurmd, 1120, 1120, DOWN",
-    "a new slurmd on the old kernel, 0, 1120, DOWN",
-    "a slurmd that may have taken the order, 125, 130, DOWN",
-    "a slurmd whose clock has gone back since its start, -200, 130, DOWN"
+    "a reconfiguration, 0, 1120",
+    "its clock was stepped forward, 3600, 1120",
+    "it was paused and its clock has caught up, 3600, 1000",
+    "its clock was stepped back and its uptime is a younger host's, -200, 500"
   })
-  void soDoesANewSlurmdOfABootThatPrecedesTheSlew(
-      String kind, long slurmdAge, long uptime, NodeState expected) {
+  void aNewSlurmdOnTheOldKernelEndsNoOrder(String kind, long step, long uptime) {
     register(1000, 1000);
     lead(3600);
     orderReboot();
     pass(100);
     pass(20);
-    register(slurmdAge, uptime);
-    assertEquals(expected, nodeState());
+    nodeClock += step;
+    register(0, uptime);
+    assertEquals(NodeState.DOWN, nodeState());
+  }
+
+  /** The node's clock makes a reconfiguration look like a reboot, so only the date refutes that. */
+  @ParameterizedTest
+  @ValueSource(longs = {40, 540, 3600})
+  void aSteppedNodeThatBootedDuringTheSlewStaysUp(long lead) {
+    lead(lead);
+    pass(0);
+    orderReboot();
+    pass(1000);
+    register(0, 5);
+    pass(100);
+    nodeClock += 3600;
+    register(0, 104);
+    assertEquals(NodeState.IDLE, nodeState());
   }
 
   /** The node was booting by itself, perhaps with the image that the order should replace. */

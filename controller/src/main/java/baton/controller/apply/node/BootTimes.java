@@ -24,9 +24,6 @@ import java.util.Set;
  * last answered right after its boot, as it does with {@code slurmd -b}, and would end its jobs.
  */
 final class BootTimes {
-  /** By default, munge refuses an older message. */
-  private static final Duration LONGEST_DELAY = Duration.ofMinutes(5);
-
   private BootTimes() {}
 
   /** Takes back a later boot time if the registration shows that the node has not rebooted. */
@@ -38,7 +35,7 @@ final class BootTimes {
         || said.bootTime() == null
         || NodeLifecycle.isBootExpected(node)
         || !change.follows(NodeRule.ONLY_REBOOTS_ADVANCE_BOOT_TIMES)
-        || !isSameBoot(change, node, said)) {
+        || !isSameBoot(change, node, withUptime(said, command.time()))) {
       return command;
     }
     Instant boot = earlier(said.bootTime(), node.lastResponse());
@@ -55,10 +52,8 @@ final class BootTimes {
   private static boolean isSameBoot(Change change, Node node, NodeRegistration said) {
     if (!node.registration().isEmpty()) {
       NodeRegistration last = node.registration().get(0);
-      // An uptime that has fallen proves nothing in a late registration, or beside an older job.
-      return !BootEvidence.mayHaveRebooted(last, said)
-          || (BootEvidence.wasUpAt(last.madeAt(), said)
-              && (mayBeOvertaken(last, said) || runsOlderJob(change, said)));
+      // An uptime that has fallen proves nothing: the registration may have been overtaken.
+      return BootEvidence.isSameSlurmd(said, last) || BootEvidence.wasUpAt(last.madeAt(), said);
     }
     // After a takeover, only the last answer is known, and only by slurmctld's clock.
     Instant heard = node.lastResponse();
@@ -68,12 +63,12 @@ final class BootTimes {
             || runsOlderJob(change, said));
   }
 
-  /**
-   * Whether a delay explains the later boot time. Such a registration cannot list the jobs that
-   * have started since, and after a step of the node's clock it looks just like a reboot.
-   */
-  private static boolean mayBeOvertaken(NodeRegistration last, NodeRegistration said) {
-    return !ReportedWork.isAfter(said.bootTime().minus(LONGEST_DELAY), last.bootTime());
+  /** A registration that was sent to the log just before format 5 was adopted has no uptime. */
+  private static NodeRegistration withUptime(NodeRegistration said, Instant arrival) {
+    long seconds = Duration.between(said.bootTime(), arrival).toSeconds();
+    return said.uptimeSeconds() == 0 && seconds > 0
+        ? said.toBuilder().uptimeSeconds(seconds).build()
+        : said;
   }
 
   private static boolean runsOlderJob(Change change, NodeRegistration said) {

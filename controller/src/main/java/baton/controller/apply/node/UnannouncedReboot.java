@@ -13,7 +13,6 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.node.BootEvidence;
 import baton.protocol.type.JobId;
 import java.util.Set;
 
@@ -30,8 +29,7 @@ final class UnannouncedReboot {
         .anyMatch(
             last ->
                 ReportedWork.isAfter(said.bootTime(), last.bootTime())
-                    && (ReportedWork.isAfter(said.slurmdStartTime(), last.slurmdStartTime())
-                        || BootEvidence.uptimeFell(last, said)));
+                    && ReportedWork.isAfter(said.slurmdStartTime(), last.slurmdStartTime()));
   }
 
   /** Where agents write slurm.conf, requeues or repairs the jobs that the reboot has harmed. */

@@ -11,11 +11,6 @@ public final class BootEvidence {
 
   private BootEvidence() {}
 
-  /** Whether the node may have booted between two registrations. */
-  public static boolean mayHaveRebooted(NodeRegistration last, NodeRegistration said) {
-    return !isSameSlurmd(said, last) && (!wasUpAt(last.madeAt(), said) || uptimeFell(last, said));
-  }
-
   public static boolean isSameSlurmd(NodeRegistration said, NodeRegistration last) {
     return said.slurmdStartTime() != null && said.slurmdStartTime().equals(last.slurmdStartTime());
   }
@@ -28,28 +23,6 @@ public final class BootEvidence {
     return nodeTime != null
         && said.madeAt() != null
         && !earliestReading(said).minusSeconds(said.uptimeSeconds()).isAfter(nodeTime);
-  }
-
-  /**
-   * Whether the uptime shows a reboot, even one that has set the node's clock back. It also falls
-   * if a registration was overtaken, or if the clock of {@code slurmd -b} goes back. But the boot
-   * then keeps its time on the node's clock.
-   */
-  public static boolean uptimeFell(NodeRegistration last, NodeRegistration said) {
-    return hasUptime(last)
-        && hasUptime(said)
-        && said.uptimeSeconds() < last.uptimeSeconds()
-        && Duration.between(ownBootTime(last), ownBootTime(said)).abs().compareTo(LONGEST_REPORT)
-            > 0;
-  }
-
-  /** The uptime of {@code slurmd -b} wraps around if its clock goes back before its start. */
-  private static boolean hasUptime(NodeRegistration said) {
-    return said.madeAt() != null && ownBootTime(said).isAfter(Instant.EPOCH);
-  }
-
-  private static Instant ownBootTime(NodeRegistration said) {
-    return said.madeAt().minusSeconds(said.uptimeSeconds());
   }
 
   /** The first moment on the node's clock at which slurmd may have read its uptime. */

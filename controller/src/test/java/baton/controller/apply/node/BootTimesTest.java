@@ -7,6 +7,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.Configure;
 import baton.controller.command.LaunchLost;
+import baton.controller.command.NodeRegistered;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodesResponded;
 import baton.controller.command.RebootNodes;
@@ -323,18 +324,16 @@ final class BootTimesTest {
   /** The node registers after 1,000 seconds. 60 seconds later, its clock is 120 seconds behind. */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "a reboot, 30, NODE_FAIL",
-    "a step and a reconfiguration, 1060, RUNNING",
-    "the same with slurmd -b whose uptime follows the clock, 940, RUNNING"
+    "a step and a reconfiguration, 1060",
+    "the same with slurmd -b whose uptime follows the clock, 940"
   })
-  void aShorterUptimeShowsARebootThatSetsTheClockBack(String kind, long uptime, JobState expected) {
+  void aClockThatGoesBackEndsNoJob(String kind, long uptime) {
     Site site = new Site(Format.newest(), 0, Fixture.batch().batch(false).script(null));
     site.cluster.pass(1000 - ELAPSED);
     site.register(0, 1000, 1000);
     site.cluster.pass(60);
     site.register(940, 940, uptime);
-    assertEquals(expected, site.jobState());
-    assertEquals(expected == JobState.NODE_FAIL, site.node().baseState() == NodeState.DOWN);
+    assertEquals(JobState.RUNNING, site.jobState());
   }
 
   /** The controller's clock jumps by an hour, so every boot seems to follow the last answer. */
@@ -342,7 +341,11 @@ final class BootTimesTest {
   @CsvSource({
     "an overtaken registration of the old slurmd, 0, 998, 998",
     "slurmd -b after a step and a reconfiguration, 940, 940, 940",
-    "a step and a reconfiguration, 940, 940, 1060"
+    "a step and a reconfiguration, 940, 940, 1060",
+    "a virtual machine that was paused for 900 seconds, 1960, 1960, 1060",
+    "a container that moved to a younger host, 1060, 1060, 100",
+    "an uptime of zero from the same slurmd, 1000, 1060, 0",
+    "an uptime of zero from a new one after a step back, 940, 940, 0"
   })
   void aShorterUptimeOfTheSameBootEndsNoJob(String kind, long started, long reported, long uptime) {
     Site site = new Site(Format.newest(), 0, Fixture.batch().batch(false).script(null));
@@ -378,7 +381,8 @@ final class BootTimesTest {
   @CsvSource({
     "the clock was stepped forward in between, 60, 5, 30",
     "the first was slow to list its steps, 0, 20, 30",
-    "it arrives just before its credential expires, 60, 5, 300"
+    "it is very late or the controller's clock was stepped too, 60, 5, 3600",
+    "the same with a slow listing and a steady clock on the node, 0, 20, 3600"
   })
   void norDoesAnOvertakenRegistrationThatPrecedesTheJob(
       String kind, long step, long reported, long delay) {
@@ -388,6 +392,35 @@ final class BootTimesTest {
     site.register(5, reported, 5);
     assertEquals(JobState.RUNNING, site.jobState());
     assertEquals(site.boot, site.node().registration().get(0).bootTime());
+  }
+
+  /** A registration that was stored before format 5 has no uptime. */
+  @Test
+  void norDoesAReconfigurationAfterAnUpgrade() {
+    Site site = new Site(Format.newest(), 0);
+    site.register(0, ELAPSED, ELAPSED);
+    NodeRegistration old = site.node().registration().get(0).toBuilder().uptimeSeconds(0).build();
+    site.cluster.show(
+        state -> state.with(site.node().toBuilder().registration(List.of(old)).build()));
+    site.cluster.pass(3600);
+    site.register(30, 30, 30);
+    assertEquals(JobState.RUNNING, site.jobState());
+  }
+
+  /** The leader encoded it in format 4, and format 5 was adopted before it was applied. */
+  @Test
+  void norDoesARegistrationWithoutAnUptime() {
+    Site site = new Site(Format.newest(), 0);
+    Instant now = site.cluster.now();
+    NodeRegistration said =
+        site.node().registration().get(0).toBuilder()
+            .slurmdStartTime(now.minusSeconds(1))
+            .madeAt(now.minusSeconds(1))
+            .bootTime(site.boot.plusSeconds(1))
+            .uptimeSeconds(0)
+            .build();
+    site.cluster.apply(NodeRegistered.builder().time(now).registration(said).build());
+    assertEquals(JobState.RUNNING, site.jobState());
   }
 
   /** With slurmd -b, a clock that is set back before slurmd's start yields a negative uptime. */
@@ -403,20 +436,7 @@ final class BootTimesTest {
     assertEquals(JobState.RUNNING, site.jobState());
   }
 
-  /** The node's clock went back before the start of its last slurmd. */
-  @Test
-  void aRebootThatSetsTheClockBackIsShownToItsSteps() {
-    Site site = new Site(Format.newest(), 0);
-    site.cluster.configure(config -> config.returnToService(2));
-    site.cluster.pass(1000 - ELAPSED);
-    site.register(1000, 1000, 1000);
-    Node before = site.node();
-    site.cluster.pass(60);
-    site.register(940, 940, 30);
-    assertTrue(UnannouncedReboot.isShownBy(before, site.node().registration().get(0)));
-  }
-
-  /** Its uptime has grown, and its times look like those of a late registration. */
+  /** The reboot sets the clock back, so its times look like those of a late registration. */
   @Test
   void aMissedRebootStillEndsItsScript() {
     Site site = new Site(Format.newest(), 0);
