@@ -46,8 +46,6 @@ final class BackfillScheduler {
   private final HetBackfill hetTurns;
   private final Map<Held, JobReason> heldBack;
   private final PendingJobs waiting;
-
-  /** Before format 5 the log drops a start's lower limit, so the job would overrun its gap. */
   private final ClusterState snapshot;
 
   /** The limits that forbade the places that this pass has found. */

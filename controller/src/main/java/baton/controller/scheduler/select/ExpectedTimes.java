@@ -24,7 +24,8 @@ public final class ExpectedTimes {
 
   /**
    * True if backfill may cut the job's time to fit a gap. A job with --deadline has a --time-min of
-   * one minute that it did not ask for.
+   * one minute that it did not ask for. Before format 5 the log drops a start's lower limit, so the
+   * job would overrun its gap.
    */
   public static boolean mayBeShortened(ClusterState state, Job job) {
     return job.request().timeMinMinutes() != 0
