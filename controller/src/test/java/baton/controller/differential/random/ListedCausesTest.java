@@ -1510,6 +1510,35 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAJobThatSharesNoCoresExcusesItsWaitForResources() throws IOException {
+    Results reason =
+        new Results(
+            "22.05",
+            "JOBID|REASON;{b}|Resources",
+            "JOBID|REASON;{b}|ReqNodeNotAvail, UnavailableNodes:n2");
+    String steps =
+        "a = bob sbatch x;root scontrol update NodeName=n2 State=DRAIN;b = bob sbatch x;"
+            + "root scontrol update JobId={%s} OverSubscribe=no";
+    String queue = STATES + "RUNNING|n3|None";
+    assertTrue(reason.passAfter(steps.formatted("b"), queue));
+    assertFalse(reason.passAfter(steps.formatted("a"), queue));
+    assertFalse(reason.passAfter(steps.formatted("b"), STATES + "COMPLETED|n3|None"));
+  }
+
+  @Test
+  void onlyARequeuedJobExcusesTheLimitOfItsDeadline() throws IOException {
+    String row = "JOBID|STATE|TIME_LIMIT;{a}|%s|%s";
+    String steps = "a = bob sbatch --deadline=now+259250seconds x;root scontrol %s {a}";
+    for (String state : List.of("PENDING", "RUNNING")) {
+      Results limit =
+          new Results(
+              "22.05", row.formatted(state, "3-00:00:00"), row.formatted(state, "UNLIMITED"));
+      assertEquals(state.equals("PENDING"), limit.passAfter(steps.formatted("requeue")));
+      assertFalse(limit.passAfter(steps.formatted("hold")));
+    }
+  }
+
+  @Test
   void onlyARefusedImmediateJobExcusesAJobBeyondTheSubmitLimit() throws IOException {
     Results refusal =
         new Results("24.11", "exit code 0", "stderr: sbatch: error: AssocMaxSubmitJobLimit");
