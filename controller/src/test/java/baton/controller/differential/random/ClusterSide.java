@@ -176,6 +176,11 @@ final class ClusterSide implements Side, AutoCloseable {
     return jobIds.keySet();
   }
 
+  @Override
+  public String release() {
+    return options.release();
+  }
+
   private UserShell.Output runClient(Step step) throws IOException {
     // With two ids that do not exist, squeue treats even an empty list as a filter.
     String all =

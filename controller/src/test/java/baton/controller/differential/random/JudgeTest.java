@@ -72,6 +72,17 @@ final class JudgeTest {
   }
 
   @Test
+  void thePlayerLetsSlurmctldSaveASkippedJobIdBeforeItReconfigures() throws IOException {
+    String test = "alice sbatch --test-only programs/stay";
+    String refused = "a = alice sbatch --partition=missing programs/stay";
+    assertTrue(pausesOn("22.05", test, "event reconfigure"));
+    assertTrue(pausesOn("22.05", refused, "event set MaxMemPerCPU=500"));
+    assertFalse(pausesOn("22.05", "a = alice sbatch --hold programs/stay", "event reconfigure"));
+    assertFalse(pausesOn("22.05", refused, "event migrate"));
+    assertFalse(pausesOn("24.11", refused, "event reconfigure"));
+  }
+
+  @Test
   void thePlayerWaitsLongerForALateScript() throws IOException {
     String states = "JOBID|STATE|NODELIST|REASON|COMMAND\n{a}|%s|n1|None|programs/brief";
     assertTrue(catchesUp("squeue", states.formatted("COMPLETED"), states.formatted("RUNNING")));
@@ -120,7 +131,12 @@ final class JudgeTest {
   }
 
   private boolean pausesIn(String... lines) throws IOException {
+    return pausesOn("22.05", lines);
+  }
+
+  private boolean pausesOn(String release, String... lines) throws IOException {
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    theirs.release = release;
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
     Player player =
         new Player(theirs, ours, noRows(), Runnable::run, millis -> ours.played += "pause");
@@ -811,6 +827,7 @@ final class JudgeTest {
     private final Set<String> jobs = new HashSet<>();
     private final Map<String, Function<ScriptedSide, String>> answers = new HashMap<>();
     private String played = "";
+    private String release = "22.05";
     private Session session = SESSION;
     private int sessions;
     private int queries;
@@ -836,7 +853,9 @@ final class JudgeTest {
     @Override
     public List<String> run(Step step) {
       played += step.text();
-      step.label().ifPresent(jobs::add);
+      step.label()
+          .filter(label -> !step.text().contains("--partition=missing"))
+          .ifPresent(jobs::add);
       for (Map.Entry<String, Function<ScriptedSide, String>> answer : answers.entrySet()) {
         if (step.text().contains(answer.getKey())) {
           return answer.getValue().apply(this).lines().toList();
@@ -859,6 +878,11 @@ final class JudgeTest {
     @Override
     public Set<String> jobs() {
       return jobs;
+    }
+
+    @Override
+    public String release() {
+      return release;
     }
   }
 }

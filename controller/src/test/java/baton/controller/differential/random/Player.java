@@ -60,6 +60,9 @@ final class Player {
    */
   private static final int NEXT_SECOND_MILLIS = 1000;
 
+  /** slurmctld saves its jobs at most every five seconds, and checks once a second if it may. */
+  private static final int STATE_SAVE_MILLIS = 6000;
+
   enum Pace {
     /** Continues once both sides agree, and does not ask after a step that starts nothing. */
     FAST,
@@ -227,6 +230,9 @@ final class Player {
       if (step.suspendsJobs() || (step.updatesReservation() && session.hasAccounting())) {
         sleepMillis.accept(NEXT_SECOND_MILLIS);
       }
+      if (step.reconfigures() && mayReuseJobId()) {
+        sleepMillis.accept(STATE_SAVE_MILLIS);
+      }
       Outputs outputs = run(step);
       compare(played, outputs).ifPresent(this::found);
       boolean succeeded = outputs.expected().contains(SUCCESS);
@@ -252,9 +258,7 @@ final class Player {
           && (step.resumesNodes() || effective.stream().anyMatch(Step::reservesCountOfNodes))) {
         sleepMillis.accept(BACKGROUND_MILLIS);
       }
-      boolean wasRefused =
-          step.label().filter(label -> !expected.jobs().contains(label)).isPresent();
-      if (wasRefused
+      if (wasRefused(step)
           || expected.jobs().isEmpty()
           || (pace == Pace.FAST && step.startsNothing(succeeded))) {
         return true;
@@ -262,6 +266,19 @@ final class Player {
       boolean agree = awaitAgreement(append(played, JobStates.QUERY), pace);
       lastOutput = outputs.expected();
       return agree;
+    }
+
+    /**
+     * A reconfigured slurmctld 22.05 continues at the job id in its saved state. If that is old, a
+     * later job gets an id that a refusal or a test has used up, and sorts before earlier jobs.
+     */
+    private boolean mayReuseJobId() {
+      return expected.release().equals("22.05")
+          && played.stream().anyMatch(step -> step.submitsUnnamedJob() || wasRefused(step));
+    }
+
+    private boolean wasRefused(Step submission) {
+      return submission.label().filter(label -> !expected.jobs().contains(label)).isPresent();
     }
 
     /** If no finding tells why the states have diverged, rows have accepted it. */

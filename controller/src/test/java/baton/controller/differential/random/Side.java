@@ -26,4 +26,7 @@ interface Side {
 
   /** The labels of the jobs that were accepted since {@link #prepare}. */
   Set<String> jobs();
+
+  /** The release of Slurm's programs, such as {@code 22.05}. */
+  String release();
 }

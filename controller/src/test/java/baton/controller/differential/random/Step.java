@@ -87,6 +87,10 @@ record Step(String text) {
     return isEvent() && program().matches("slurmdbd|database");
   }
 
+  boolean reconfigures() {
+    return isEvent() && program().matches("reconfigure|set");
+  }
+
   boolean setsNodeState() {
     return command().matches("scontrol update NodeName=.* State=.*");
   }
