@@ -42,7 +42,13 @@ public final class WarningSignal {
       return isNear;
     }
     // With 0 seconds, the signal is only for preemption.
-    return seconds != 0 && !job.startTime().plusSeconds(SETUP_SECONDS).isAfter(now);
+    return seconds != 0 && !launched(job).plusSeconds(SETUP_SECONDS).isAfter(now);
+  }
+
+  /** PrologSlurmctld delays the launch, but not the start time. */
+  private static Instant launched(Job job) {
+    boolean isLater = job.launchTime() != null && job.launchTime().isAfter(job.startTime());
+    return isLater ? job.launchTime() : job.startTime();
   }
 
   /** Sends the --signal of a running job whose time limit is near. */
@@ -67,7 +73,9 @@ public final class WarningSignal {
 
   /** SIGCONT comes first, because a stopped process could not handle the signal. */
   static void send(Change change, Job job, int signal, int flags) {
-    owe(change, job, SIGCONT, flags);
+    if (signal != SIGCONT || !change.follows(JobRule.WARNINGS_REACH_THEIR_HANDLERS)) {
+      owe(change, job, SIGCONT, flags);
+    }
     owe(change, job, signal, flags);
   }
 

@@ -3,10 +3,12 @@ package baton.controller.apply.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.ScriptEnded;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.JobState;
+import baton.controller.model.Parameter;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,27 @@ class WarningSignalTest {
     JobId id = started(600);
     assertEquals(List.of(), signalsAfter(14, id));
     assertEquals(List.of(SIGCONT, SIGUSR1), signalsAfter(1, id));
+  }
+
+  @Test
+  void thatTimeBeginsAfterPrologSlurmctld() {
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/bin/true").build();
+    cluster.configure(config -> config.parameters(List.of(prolog)));
+    JobId id = started(600);
+    assertEquals(List.of(), signalsAfter(20, id));
+    Effect running = cluster.state().effectsOf(id).get(0);
+    cluster.apply(ScriptEnded.builder().time(cluster.now()).effectId(running.id()).build());
+    assertEquals(List.of(), signalsAfter(14, id));
+    assertEquals(List.of(SIGCONT, SIGUSR1), signalsAfter(1, id));
+  }
+
+  @Test
+  void aWarningOfSigcontComesOnce() {
+    JobId id =
+        cluster.accepted(
+            Fixture.batch().timeLimitMinutes(2).warnSignal(SIGCONT).warnTimeSeconds(30));
+    cluster.schedule();
+    assertEquals(List.of(SIGCONT), signalsAfter(90, id));
   }
 
   @Test
