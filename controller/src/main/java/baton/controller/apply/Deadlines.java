@@ -136,7 +136,7 @@ public final class Deadlines {
         StepKey::of,
         step -> {
           Job job = change.job(step.jobId());
-          if (job != null && Steps.isDue(step, job, change.now())) {
+          if (job != null && Steps.isDue(change.state(), step, job, change.now())) {
             Steps.timeOut(change, step);
           }
         });

@@ -315,7 +315,7 @@ public final class TimerWorker implements Worker {
         StepKey::of,
         step -> {
           Job job = state.jobs().get(step.jobId()).orElse(null);
-          return job != null && Steps.isDue(step, job, now);
+          return job != null && Steps.isDue(state, step, job, now);
         });
   }
 

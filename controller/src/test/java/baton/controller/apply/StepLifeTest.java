@@ -310,9 +310,9 @@ class StepLifeTest {
   void aStepIsEndedWhenItsOwnTimeIsUp() {
     Step step = created(asks(1, 1).timeLimitMinutes(1));
     cluster.pass(59);
-    assertFalse(Steps.isDue(step, cluster.job(job), cluster.now()));
+    assertFalse(Steps.isDue(cluster.state(), step, cluster.job(job), cluster.now()));
     cluster.pass(1);
-    assertTrue(Steps.isDue(step, cluster.job(job), cluster.now()));
+    assertTrue(Steps.isDue(cluster.state(), step, cluster.job(job), cluster.now()));
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(step.stepId(), owed(EffectKind.KILL_STEP_TIME_LIMIT).stepId());
     cluster.apply(TimePassed.builder().time(cluster.now()).build());

@@ -9,6 +9,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ApplyPlan;
+import baton.controller.command.CreateStep;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
@@ -32,6 +33,8 @@ import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
+import baton.controller.model.Step;
+import baton.controller.model.StepRequest;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PreemptFlag;
@@ -498,6 +501,35 @@ class PreemptionTest {
     assertEquals(JobState.PENDING, stateOf(again));
     assertEquals(1, cluster.job(again).restartCount());
     assertEquals(List.of(once), preempted());
+  }
+
+  @Test
+  void aGraceTimeOutlastsTheTimeLimitOfAStep() {
+    configure(PreemptMode.CANCEL.bit(), 100);
+    JobId low = planned(job("low", 8));
+    StepRequest minute =
+        StepRequest.builder()
+            .userId(Fixture.ALICE.uid())
+            .minNodes(1)
+            .maxNodes(1)
+            .taskCount(1)
+            .cpuCount(1)
+            .taskDistribution(2)
+            .timeLimitMinutes(1)
+            .build();
+    cluster.apply(
+        CreateStep.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(low)
+            .request(minute)
+            .protocolVersion(9728)
+            .build());
+    planned(job("high", 8));
+    pass(98);
+    assertEquals(
+        List.of(JobState.RUNNING),
+        cluster.state().steps().values().stream().map(Step::state).toList());
   }
 
   @Test

@@ -13,6 +13,9 @@ public enum StepRule implements FormatRule {
   /** Steps of a job that goes back to the queue are heard of until its nodes have cleaned up. */
   STEPS_END_AFTER_A_REQUEUE(Format.V2),
 
+  /** A step's time limit does not cut its job's grace time short. */
+  STEPS_GET_THE_WHOLE_GRACE_TIME(Format.V5),
+
   /** Steps of a heterogeneous job's components have numbers from one count. */
   HET_STEPS_ARE_COUNTED_ONCE(Format.V5),
 

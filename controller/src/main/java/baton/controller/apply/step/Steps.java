@@ -8,6 +8,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.StepRule;
 import baton.controller.command.StepCompleted;
 import baton.controller.command.UpdateStep;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
@@ -22,6 +23,7 @@ import baton.controller.model.flag.StepFlag;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.accounting.StepUsages;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -140,14 +142,16 @@ public final class Steps {
   }
 
   /** True if a step has run for as long as it may; the leader asks before it speaks. */
-  public static boolean isDue(Step step, Job job, Instant now) {
+  public static boolean isDue(ClusterState state, Step step, Job job, Instant now) {
     return step.state() == JobState.RUNNING
         && step.timeLimitMinutes() != NoVal.INFINITE
         && step.timeLimitMinutes() != NoVal.NO_VAL
         && JobLifecycle.isRunning(job)
         && !step.startTime()
             .plusSeconds(step.suspendedSeconds() + step.timeLimitMinutes() * 60)
-            .isAfter(now);
+            .isAfter(now)
+        && !(PreemptionPolicy.isInGraceTime(state, job)
+            && StepRule.STEPS_GET_THE_WHOLE_GRACE_TIME.holdsIn(state));
   }
 
   /** A step's time is up: its nodes end it as they end a job. */
