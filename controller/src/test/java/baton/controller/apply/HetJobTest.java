@@ -11,6 +11,7 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.CreateStep;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.JobAllocationCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.LaunchLost;
 import baton.controller.command.RequeueJob;
@@ -59,6 +60,7 @@ class HetJobTest {
   private final Fixture cluster = Fixture.withNodes(3);
   private long memoryMiB = 100;
   private String dependency;
+  private boolean hasScript = true;
 
   @Test
   void componentsAreNumberedFromTheirLeader() {
@@ -682,6 +684,58 @@ class HetJobTest {
     }
   }
 
+  /** Returns the second component, which has an hour. The leader has a minute. */
+  private JobId afterTheLeadersTimeout() {
+    JobId leader = submitted(1, 1);
+    JobId second = JobId.of(leader.value() + 1);
+    cluster.update(Fixture.ROOT, leader, JobChanges.builder().timeLimitMinutes(1));
+    cluster.update(Fixture.ROOT, second, JobChanges.builder().timeLimitMinutes(60));
+    cluster.schedule();
+    cluster.pass(60);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.TIMEOUT, cluster.job(leader).state());
+    return second;
+  }
+
+  @Test
+  void componentsEndWithAScriptThatTimesOut() {
+    assertEquals(JobState.TIMEOUT, cluster.job(afterTheLeadersTimeout()).state());
+  }
+
+  @Test
+  void aComponentOfAnAllocationHasItsOwnTimeLimit() {
+    hasScript = false;
+    JobId second = afterTheLeadersTimeout();
+    cluster.pass(59 * 60 - 1);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.RUNNING, cluster.job(second).state());
+    cluster.pass(1);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.TIMEOUT, cluster.job(second).state());
+  }
+
+  @Test
+  void aComponentThatOutlivesItsLeaderEndsWithTheClient() {
+    hasScript = false;
+    JobId second = afterTheLeadersTimeout();
+    cluster.apply(
+        JobAllocationCompleted.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(cluster.job(second).hetJobId())
+            .waitStatus(0)
+            .build());
+    assertEquals(JobState.COMPLETE, cluster.job(second).state());
+  }
+
+  @Test
+  void aComponentThatOutlivesItsLeaderIsCancelledByTheLeadersId() {
+    hasScript = false;
+    JobId second = afterTheLeadersTimeout();
+    cluster.apply(kill(cluster.job(second).hetJobId()));
+    assertEquals(JobState.CANCELLED, cluster.job(second).state());
+  }
+
   private SignalJob kill(JobId id) {
     return SignalJob.builder()
         .time(cluster.now())
@@ -700,7 +754,7 @@ class HetJobTest {
     for (int count : nodes) {
       JobRequest.Builder request =
           Fixture.batch().minNodes(count).maxNodes(count).minCpus(count).dependency(dependency);
-      if (!components.isEmpty()) {
+      if (!components.isEmpty() || !hasScript) {
         request.batch(false).script(null).memoryMiB(memoryMiB);
       }
       components.add(

@@ -36,6 +36,9 @@ public enum HetJobRule implements FormatRule {
    */
   COMPONENTS_GET_LICENSES_TOGETHER(Format.V5),
 
+  /** Components of salloc or srun run on after their leader's time limit; they ended with it. */
+  ALLOCATED_COMPONENTS_HAVE_THEIR_OWN_TIME(Format.V5),
+
   /** SchedulerParameters=whole_hetjob is honoured. */
   WHOLE_HETJOB_IS_HONOURED(Format.V5);
 

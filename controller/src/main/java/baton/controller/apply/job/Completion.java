@@ -99,7 +99,25 @@ public final class Completion {
     if (!change.access(command.caller()).may(Permission.END_ALLOCATION, job)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
-    return complete(change, job, command.caller().uid(), false, command.waitStatus());
+    Reply reply = complete(change, job, command.caller().uid(), false, command.waitStatus());
+    if (leavesComponentsRunning(change, change.job(job.id()))) {
+      for (Job component : HetGroups.components(change.state(), job)) {
+        complete(change, component, command.caller().uid(), false, command.waitStatus());
+      }
+    }
+    return reply;
+  }
+
+  /**
+   * True for a leader whose time is up, but whose salloc or srun may still work in the other
+   * components. A script cannot, because it ends with the leader.
+   */
+  public static boolean leavesComponentsRunning(Change change, Job leader) {
+    return HetGroups.isLeader(leader)
+        && !leader.request().batch()
+        && leader.state() == JobState.TIMEOUT
+        && leader.reason() == JobReason.TIME_LIMIT
+        && change.follows(HetJobRule.ALLOCATED_COMPONENTS_HAVE_THEIR_OWN_TIME);
   }
 
   public static Reply epilogCompleted(Change change, EpilogCompleted command) {

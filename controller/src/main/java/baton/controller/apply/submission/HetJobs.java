@@ -5,6 +5,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
+import baton.controller.apply.job.Completion;
 import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.NextRun;
@@ -143,6 +144,9 @@ public final class HetJobs {
   }
 
   private static void followAll(Change change, Job leader) {
+    if (Completion.leavesComponentsRunning(change, leader)) {
+      return;
+    }
     change.eachUntilDone(
         "ending heterogeneous job component",
         HetGroups.components(change.state(), leader),

@@ -22,10 +22,11 @@ final class HetSignals {
 
   /** Accepted if it reaches any component; otherwise the reply for the leader stands. */
   static Reply signal(Change change, SignalJob command) {
+    boolean hadEnded = JobLifecycle.isFinished(change.job(command.jobId()));
     Reply reply = Signalling.signal(change, command);
     Job leader = change.job(command.jobId());
-    if (!JobLifecycle.isRunning(leader) || Signalling.isForScript(command)) {
-      return reply; // components follow a leader that has ended, and have no script
+    if (!(JobLifecycle.isRunning(leader) || hadEnded) || Signalling.isForScript(command)) {
+      return reply; // components follow a leader that ends now, and have no script
     }
     for (Job component : HetGroups.of(change.state(), leader)) {
       if (HetGroups.isFollower(component) && reaches(change, command, component)) {
