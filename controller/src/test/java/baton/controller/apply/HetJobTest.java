@@ -728,6 +728,41 @@ class HetJobTest {
     assertEquals(JobState.COMPLETE, cluster.job(second).state());
   }
 
+  /** slurmctld can cancel a leader alone, and Baton may take over afterwards. */
+  @Test
+  void theClientReleasesComponentsHoweverTheirLeaderHasEnded() {
+    hasScript = false;
+    JobId second = afterTheLeadersTimeout();
+    Job leader = cluster.job(cluster.job(second).hetJobId());
+    cluster.show(state -> state.with(leader.toBuilder().state(JobState.CANCELLED).build()));
+    cluster.apply(
+        JobAllocationCompleted.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(leader.id())
+            .build());
+    assertEquals(JobState.COMPLETE, cluster.job(second).state());
+  }
+
+  @Test
+  void aComponentOutlivesTheAgeAtWhichItsLeaderWouldBeForgotten() {
+    hasScript = false;
+    cluster.configure(config -> config.minJobAgeSeconds(10));
+    JobId second = afterTheLeadersTimeout();
+    JobId leader = cluster.job(second).hetJobId();
+    cluster.apply(
+        EpilogCompleted.builder()
+            .time(cluster.now())
+            .jobId(leader)
+            .node(cluster.job(leader).completingNodes().get(0))
+            .build());
+    cluster.pass(600);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.RUNNING, cluster.job(second).state());
+    cluster.apply(kill(leader));
+    assertEquals(JobState.CANCELLED, cluster.job(second).state());
+  }
+
   @Test
   void aComponentThatOutlivesItsLeaderIsCancelledByTheLeadersId() {
     hasScript = false;

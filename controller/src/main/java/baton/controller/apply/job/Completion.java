@@ -12,6 +12,7 @@ import baton.controller.apply.health.NodeFault;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobAllocationCompleted;
+import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -100,7 +101,9 @@ public final class Completion {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     Reply reply = complete(change, job, command.caller().uid(), false, command.waitStatus());
-    if (leavesComponentsRunning(change, change.job(job.id()))) {
+    // Components follow only a leader that ends now. slurmctld may have ended one in any way.
+    boolean isOutlived = JobLifecycle.isFinished(job) && mayBeOutlived(change.state(), job);
+    if (isOutlived || leavesComponentsRunning(change, change.job(job.id()))) {
       for (Job component : HetGroups.components(change.state(), job)) {
         complete(change, component, command.caller().uid(), false, command.waitStatus());
       }
@@ -108,16 +111,21 @@ public final class Completion {
     return reply;
   }
 
-  /**
-   * True for a leader whose time is up, but whose salloc or srun may still work in the other
-   * components. A script cannot, because it ends with the leader.
-   */
+  /** True for a leader whose time is up, but whose other components run on. */
   public static boolean leavesComponentsRunning(Change change, Job leader) {
+    return mayBeOutlived(change.state(), leader)
+        && leader.state() == JobState.TIMEOUT
+        && leader.reason() == JobReason.TIME_LIMIT;
+  }
+
+  /**
+   * True for a leader whose salloc or srun can go on working in the other components. A script
+   * cannot, because it ends with the leader.
+   */
+  public static boolean mayBeOutlived(ClusterState state, Job leader) {
     return HetGroups.isLeader(leader)
         && !leader.request().batch()
-        && leader.state() == JobState.TIMEOUT
-        && leader.reason() == JobReason.TIME_LIMIT
-        && change.follows(HetJobRule.ALLOCATED_COMPONENTS_HAVE_THEIR_OWN_TIME);
+        && HetJobRule.ALLOCATED_COMPONENTS_HAVE_THEIR_OWN_TIME.holdsIn(state);
   }
 
   public static Reply epilogCompleted(Change change, EpilogCompleted command) {
