@@ -2,6 +2,7 @@ package baton.controller.forecast;
 
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
+import baton.controller.apply.job.Completion;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.Caller;
@@ -25,6 +26,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PlannedOutage;
@@ -160,9 +162,31 @@ final class IdealCluster {
 
   /** The job ends well now, unless it has ended. */
   void end(JobId id) {
-    if (state.jobs().get(id).filter(JobLifecycle::isRunning).isPresent()) {
-      apply(JobAllocationCompleted.builder().time(now).caller(ROOT).jobId(id).build());
+    Job job = state.jobs().get(id).filter(JobLifecycle::isRunning).orElse(null);
+    if (job == null) {
+      return;
     }
+    // A release would end these too, and a timeout would fail the job's afterok dependents.
+    List<Job> staying = outliving(job);
+    staying.forEach(component -> setLeader(component.id(), JobId.of(0)));
+    apply(JobAllocationCompleted.builder().time(now).caller(ROOT).jobId(id).build());
+    staying.forEach(component -> setLeader(component.id(), id));
+  }
+
+  /** The components that run on when this job has used its time. */
+  private List<Job> outliving(Job job) {
+    if (!Completion.mayBeOutlived(state, job) || job.endTime() == null) {
+      return List.of();
+    }
+    return HetGroups.components(state, job).stream()
+        .filter(JobLifecycle::isActive)
+        .filter(one -> one.endTime() == null || one.endTime().isAfter(job.endTime()))
+        .toList();
+  }
+
+  private void setLeader(JobId component, JobId leader) {
+    state = state.with(state.jobs().require(component).toBuilder().hetJobId(leader).build());
+    work.changed(0);
   }
 
   /** Nodes that are down but alive answer a ping. True if ReturnToService has brought one back. */

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.explain.Explainer;
 import baton.controller.explain.ForecastWords;
@@ -23,7 +25,10 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the simulation's random clusters do not reach: see {@code ForecastSimulationTest}. */
 class ForecasterTest {
@@ -89,6 +94,24 @@ class ForecasterTest {
     assertEquals(
         new Forecast(Certainty.DEPENDS_ON_UNLIMITED_JOB, null, endless, null),
         ask(queued(wholeNode(10))).forecast());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 10", "false, 60"})
+  void onlyAScriptTakesItsOtherComponentsWithIt(boolean hasScript, long minutes) {
+    List<PartitionName> both = List.of(PartitionName.of("it's"));
+    JobRequest.Builder leader = hasScript ? wholeNode(10) : wholeNode(10).batch(false).script(null);
+    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
+    List<SubmitJob> components =
+        Stream.of(leader, wholeNode(60).batch(false).script(null))
+            .map(request -> one.request(request.partitions(both).build()).build())
+            .toList();
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+    cluster.schedule();
+    JobId wide = queued(wholeNode(10).partitions(both).minNodes(2).minCpus(8));
+    assertEquals(
+        Forecast.at(Certainty.IF_LIMITS_ARE_USED, cluster.now().plusSeconds(minutes * 60)),
+        ask(wide).forecast());
   }
 
   /** On the node that the other jobs of these tests cannot use. */
