@@ -6,7 +6,13 @@ random_sessions=baton.controller.differential.random.RandomSessions
 
 # exec_random_sessions FILE...
 exec_random_sessions() {
-  local file
+  local file files
+  if [ -n "$regressions" ]; then
+    [[ $# = 0 && -z $seed$only ]] || die -2 "--regressions chooses the sessions; omit files, --seed and --only"
+    mapfile -t files < <(grep -l "^# Releases:.* $release" "$sessions"/random/*.session)
+    [ ${#files[@]} -gt 0 ] || die "no file in $sessions/random names release $release"
+    set -- "${files[@]}"
+  fi
   [[ $# = 0 || -z $seed$only ]] || die -2 "--seed and --only generate sessions; omit them to replay $1"
   [[ ${seed:=$((SRANDOM % 1000000000))} =~ ^[0-9]{1,18}$ ]] || die -2 "--seed takes a number of up to 18 digits"
   [[ ${minutes:=10} =~ ^[1-9][0-9]{0,4}$ ]] || die -2 "--minutes 1 to 99999"

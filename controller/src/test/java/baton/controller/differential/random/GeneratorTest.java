@@ -270,11 +270,22 @@ final class GeneratorTest {
     assertTrue(commands.contains("programs/show-priorities"));
   }
 
+  /** {@code --regressions} would never play a file that names no release. */
   @Test
-  void everyKeptSessionCanBeRead() throws IOException {
+  void everyKeptSessionNamesReleasesOnWhichItCanBeRead() throws IOException {
+    String prefix = "# Releases: ";
     try (Stream<Path> files = Files.list(RULES.resolveSibling("sessions/random"))) {
       for (Path file : files.toList()) {
-        assertFalse(Session.read(file, "22.05").steps().isEmpty());
+        List<String> releases =
+            Session.readLines(file).stream()
+                .filter(line -> line.startsWith(prefix))
+                .flatMap(line -> Stream.of(line.substring(prefix.length()).split(" ", -1)))
+                .toList();
+        assertFalse(releases.isEmpty(), file + " needs a line such as '" + prefix + "22.05'");
+        for (String release : releases) {
+          assertTrue(Session.RELEASES.contains(release), file + " names '" + release + "'");
+          assertFalse(Session.read(file, release).steps().isEmpty());
+        }
       }
     }
   }
