@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.StateMachine;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What slurmctld was in the middle of when it ended. */
 final class BegunBySlurmctldTest {
   private static final int USR1 = 10;
+  private static final int SIGCONT = 18;
 
   private final ImportedFixture fixture = ImportedFixture.of("24.11");
   private final long savedAt = fixture.jobs().header().orElseThrow().savedAt();
@@ -54,11 +56,12 @@ final class BegunBySlurmctldTest {
     return StateMachine.apply(fixture.state().with(job), passed).next();
   }
 
-  private static long signals(ClusterState state, Job job) {
+  private static List<Integer> signals(ClusterState state, Job job) {
     return state.effects().values().stream()
         .filter(effect -> effect.kind() == EffectKind.SIGNAL_JOB)
         .filter(effect -> job.id().equals(effect.jobId()))
-        .count();
+        .map(Effect::signal)
+        .toList();
   }
 
   /** A second signal may end a job that writes its checkpoint. */
@@ -67,11 +70,11 @@ final class BegunBySlurmctldTest {
     SavedJob.Builder warned =
         running.toBuilder().warnSignal(USR1).warnTime(600).timeLimit(100).endTime(savedAt + 500);
     Job before = taken(warned.warnFlags(1).build());
-    assertEquals(1, signals(after(before, 1), before));
+    assertEquals(List.of(SIGCONT, USR1), signals(after(before, 1), before));
     Job since = taken(warned.warnFlags(1 | KillFlag.WARN_SENT.bit()).build());
     assertTrue(since.warnSent());
     assertEquals(1, since.request().warnFlags());
-    assertEquals(0, signals(after(since, 1), since));
+    assertEquals(List.of(), signals(after(since, 1), since));
   }
 
   /** This cluster has no preemption any more, so the job is spared when its grace time ends. */
