@@ -8,6 +8,7 @@ import baton.controller.command.RequeueJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.job.Sluid;
+import baton.protocol.type.ClusterNumber;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ final class SluidTest {
   void theClustersNumberStandsInFront() {
     JobId id = cluster.accepted(Fixture.batch());
     int number =
-        Sluid.clusterNumber(
+        ClusterNumber.of(
             cluster.state().config().clusterName(), cluster.state().facts().clusterNumber());
     assertEquals(number, cluster.job(id).sluid().value() >>> 52);
   }

@@ -18,7 +18,6 @@ import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.ShowFlag;
-import baton.controller.model.job.Sluid;
 import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
 import baton.controller.rules.job.JobArrays;
@@ -37,6 +36,7 @@ import baton.protocol.state.SavedPartition;
 import baton.protocol.state.SavedReservation;
 import baton.protocol.state.SavedTres;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.ClusterNumber;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -109,7 +109,7 @@ public final class StateExport {
                 .cluster()
                 .orElseGet(
                     () ->
-                        Sluid.clusterNumber(
+                        ClusterNumber.of(
                             state.config().clusterName(), state.facts().clusterNumber())),
             background.qos().stream()
                 .filter(qos -> qos.name() != null)

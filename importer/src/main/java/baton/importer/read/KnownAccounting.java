@@ -1,13 +1,13 @@
 package baton.importer.read;
 
-import baton.controller.model.job.Sluid;
-import baton.controller.rules.tres.TresId;
 import baton.importer.state.ClusterName;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.QosRecord;
 import baton.protocol.state.AccountingSection;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedUsage;
+import baton.protocol.type.BasicTres;
+import baton.protocol.type.ClusterNumber;
 import baton.protocol.type.NoVal;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,7 +71,7 @@ final class KnownAccounting {
       findings.tell(path, "holds no section of QOS");
     }
     // Baton exports no last_tres for a cluster that has always counted only the basic TRES.
-    this.tres = files.tres().header().isEmpty() && !used ? TresId.BASIC.size() : savedTres;
+    this.tres = files.tres().header().isEmpty() && !used ? BasicTres.NAMES.size() : savedTres;
     if (used && tres == 0) {
       findings.tell(tresPath, "holds no TRES, but " + path + " has accounting data");
     }
@@ -162,7 +162,7 @@ final class KnownAccounting {
         && number != 0
         && job.federation().present() == 0
         && cluster.isPresent()
-        && Sluid.clusterNumber(cluster.get().name(), cluster.get().id().orElse(0)) != number) {
+        && ClusterNumber.of(cluster.get().name(), cluster.get().id().orElse(0)) != number) {
       findings.tellOnce(
           ClusterName.FILE, "has a different cluster id than the jobs, which have " + number);
     }

@@ -19,6 +19,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.ClusterNumber;
 import baton.protocol.type.JobId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -261,8 +262,7 @@ final class RunRecords {
         MessageType.DBD_JOB_COMPLETE,
         JobRecords.resized(change.state(), before, change.now()));
     if (isNumbered()) {
-      int cluster =
-          Sluid.clusterNumber(change.config().clusterName(), change.facts().clusterNumber());
+      int cluster = ClusterNumber.of(change.config().clusterName(), change.facts().clusterNumber());
       long last = JobRecords.index(change.before(), before);
       change.putRecordIndex(job, Sluid.ofResized(cluster, job.id(), change.now(), last).value());
     } else {

@@ -14,6 +14,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.job.Sluid;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.protocol.type.ClusterNumber;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -245,7 +246,7 @@ public final class Change extends ChangingState {
   public Sluid newSluid(JobId id, Instant submitted) {
     Instant since = submitted == null ? now : submitted;
     return follows(JobRule.JOBS_HAVE_SLUIDS)
-        ? Sluid.of(Sluid.clusterNumber(config().clusterName(), facts().clusterNumber()), id, since)
+        ? Sluid.of(ClusterNumber.of(config().clusterName(), facts().clusterNumber()), id, since)
         : Sluid.NONE;
   }
 

@@ -1,5 +1,6 @@
 package baton.controller.model.job;
 
+import baton.protocol.type.ClusterNumber;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 
@@ -21,11 +22,6 @@ public record Sluid(long value) {
   private static final int TIME_SHIFT = 10;
   private static final long COUNT = 1 << TIME_SHIFT;
   private static final long MILLIS = 1000;
-
-  /** slurmctld's numbers of clusters: 2 to 4095. */
-  private static final int LOWEST_CLUSTER = 2;
-
-  private static final int CLUSTERS = 4096 - LOWEST_CLUSTER;
 
   public static Sluid of(long value) {
     return value == 0 ? NONE : new Sluid(value);
@@ -64,14 +60,7 @@ public record Sluid(long value) {
 
   /** What slurmctld keeps as index in the database is the SLUID from 24.11 on, a count before. */
   public static Sluid ofDatabaseIndex(long index) {
-    return index >>> CLUSTER_SHIFT < LOWEST_CLUSTER ? NONE : of(index);
-  }
-
-  /** The number that a cluster was given, or else one that follows from its name. */
-  public static int clusterNumber(String name, int given) {
-    return given != 0
-        ? given
-        : LOWEST_CLUSTER + Math.floorMod(String.valueOf(name).hashCode(), CLUSTERS);
+    return index >>> CLUSTER_SHIFT < ClusterNumber.LOWEST ? NONE : of(index);
   }
 
   /** As Slurm writes it: an s, and 13 digits of five bits. */

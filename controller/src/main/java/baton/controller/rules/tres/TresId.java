@@ -1,5 +1,6 @@
 package baton.controller.rules.tres;
 
+import baton.protocol.type.BasicTres;
 import java.util.List;
 
 /** Numbers that slurmdbd gives the same trackable resources in every database. */
@@ -11,8 +12,7 @@ public final class TresId {
   public static final long BILLING = 5;
 
   /** The resources that every cluster counts, in the order of their numbers, which begin with 1. */
-  public static final List<String> BASIC =
-      List.of("cpu", "mem", "energy", "node", "billing", "fs/disk", "vmem", "pages");
+  public static final List<String> BASIC = BasicTres.NAMES;
 
   private TresId() {}
 }
