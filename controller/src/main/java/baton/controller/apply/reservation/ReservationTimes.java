@@ -159,7 +159,7 @@ public final class ReservationTimes {
       return;
     }
     for (Reservation one : change.reservations().values()) {
-      if (one.id() == next.reservationId() && isOver(one, change.now())) {
+      if (one.id() == next.reservationId() && Reservations.isOver(one, change.now())) {
         Reservation ended = ReservationScripts.queueDue(change, one);
         StoredReservations.put(change, repeated(ended, next.start(), next.end()));
       }
@@ -181,7 +181,8 @@ public final class ReservationTimes {
 
   /** True if its next time is to be worked out. */
   public static boolean isRepeatDue(Reservation reservation, Instant now) {
-    return Reservations.hasAny(reservation, ReservationFlag.REPEATING) && isOver(reservation, now);
+    return Reservations.hasAny(reservation, ReservationFlag.REPEATING)
+        && Reservations.isOver(reservation, now);
   }
 
   /**
@@ -198,25 +199,13 @@ public final class ReservationTimes {
     return next;
   }
 
-  /** True if it has ended for good, and binds its jobs to its times. */
-  public static boolean isClosed(Reservation reservation, Instant now) {
-    return isOver(reservation, now)
-        && !Reservations.hasAny(reservation, ReservationFlag.REPEATING)
-        && !Reservations.has(reservation, ReservationFlag.FLEXIBLE);
-  }
-
-  private static boolean isOver(Reservation reservation, Instant now) {
-    boolean floats = Reservations.has(reservation, ReservationFlag.FLOATING);
-    return !floats && (reservation.skipped() || !reservation.end().isAfter(now));
-  }
-
   /** True if time alone changes something about a reservation. */
   public static boolean isDue(ClusterState state, Instant now) {
     for (Reservation one : state.reservations().values()) {
       if (begins(one, now)
           || unmarksNodes(state, one, now)
           || ReservationScripts.areDue(state, one, now)
-          || (isOver(one, now) && ends(state, one, now))
+          || (Reservations.isOver(one, now) && ends(state, one, now))
           || !idleSince(state, one, now).equals(one)) {
         return true;
       }
@@ -240,7 +229,9 @@ public final class ReservationTimes {
     if (!next.equals(one)) {
       StoredReservations.put(change, next);
     }
-    if (isOver(next, now) && ends(change.state(), next, now) && endJobs(change, next)) {
+    if (Reservations.isOver(next, now)
+        && ends(change.state(), next, now)
+        && endJobs(change, next)) {
       change.attempt("removing reservation", next, Reservation::name, over -> remove(change, over));
     }
   }
@@ -252,7 +243,7 @@ public final class ReservationTimes {
   /** It may stay for jobs that overrun it, but keeps nobody off its nodes. */
   private static boolean unmarksNodes(ClusterState state, Reservation one, Instant now) {
     return one.begun()
-        && isClosed(one, now)
+        && Reservations.isClosed(one, now)
         && ReservationRule.MARKS_END_WITH_THE_RESERVATION.holdsIn(state);
   }
 

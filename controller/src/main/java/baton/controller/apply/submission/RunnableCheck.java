@@ -5,7 +5,6 @@ import baton.controller.apply.change.FitRule;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.change.SubmissionRule;
 import baton.controller.apply.job.PartitionOrder;
-import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -62,7 +61,7 @@ final class RunnableCheck {
   private static boolean hasOnlyEndedReservations(Change change, JobRequest request) {
     List<Reservation> named = Reservations.namedBy(change.reservations(), request).toList();
     return !named.isEmpty()
-        && named.stream().allMatch(one -> ReservationTimes.isClosed(one, change.now()))
+        && named.stream().allMatch(one -> Reservations.isClosed(one, change.now()))
         && change.follows(ReservationRule.ENDED_RESERVATIONS_TAKE_NO_JOBS);
   }
 

@@ -77,6 +77,19 @@ public final class Reservations {
     return !span.start().isAfter(now) && span.end().isAfter(now);
   }
 
+  /** True if it has ended for good, and binds its jobs to its times. */
+  public static boolean isClosed(Reservation reservation, Instant now) {
+    return isOver(reservation, now)
+        && !hasAny(reservation, ReservationFlag.REPEATING)
+        && !has(reservation, ReservationFlag.FLEXIBLE);
+  }
+
+  /** True if its present period has ended or is skipped. */
+  public static boolean isOver(Reservation reservation, Instant now) {
+    boolean floats = has(reservation, ReservationFlag.FLOATING);
+    return !floats && (reservation.skipped() || !reservation.end().isAfter(now));
+  }
+
   /**
    * The next time of one that comes again, at the same hour by the wall clock. As with slurmctld
    * the weekday is that of {@code now}.
