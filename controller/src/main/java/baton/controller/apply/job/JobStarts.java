@@ -1,7 +1,6 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.StoredCounts;
-import baton.controller.apply.accrue.AccrueTurns;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
@@ -33,7 +32,6 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.fit.BatchFeatures;
 import baton.controller.rules.fit.PartitionMemory;
-import baton.controller.rules.job.EligibleTime;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -42,7 +40,6 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.placement.ExclusiveBlocks;
-import baton.controller.rules.priority.TrialCpus;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.TaskRanks;
 import baton.controller.rules.tres.JobTres;
@@ -88,7 +85,7 @@ public final class JobStarts {
           Job job = change.job(wait.jobId());
           // An array whose tasks were started by this very plan is what the plan knew.
           if (waiting.contains(wait.jobId()) && isCurrent(job, job.version())) {
-            waitOn(change, job, wait);
+            JobWaits.store(change, job, wait);
           }
         });
     return change.accepted();
@@ -290,7 +287,9 @@ public final class JobStarts {
             .expectedNodes(null)
             .clearedRooms(List.of())
             .eligibleTime(
-                job.eligibleTime() == null || wasThrottled(change, job) ? now : job.eligibleTime())
+                job.eligibleTime() == null || JobWaits.wasThrottled(change, job)
+                    ? now
+                    : job.eligibleTime())
             .lastScheduleTime(now)
             .timeLimitMinutes(limitMinutes)
             .heldLicenses(held.text())
@@ -315,12 +314,6 @@ public final class JobStarts {
     }
   }
 
-  /** Its wait for other tasks of its array was no wait for the cluster. */
-  private static boolean wasThrottled(Change change, Job job) {
-    return job.reason() == JobReason.ARRAY_TASK_LIMIT
-        && change.follows(AccountingRule.THROTTLED_TASKS_ARE_NOT_ELIGIBLE);
-  }
-
   /** A requeued job shows how its last run ended until the next one starts. */
   private static Job withoutResult(Change change, Job job) {
     return job.restartCount() > 0 && change.follows(JobRule.RUNS_BEGIN_WITHOUT_A_RESULT)
@@ -336,40 +329,5 @@ public final class JobStarts {
     }
     return BatchFeatures.host(
         job.request(), nodes, node -> NodeLifecycle.activeFeatures(change.node(node)));
-  }
-
-  private static void waitOn(Change change, Job job, JobWait wait) {
-    boolean eligible =
-        !EligibleTime.isDeferredBy(wait.reason()) && Priorities.mayAge(change, job.request());
-    Job.Builder next =
-        job.toBuilder()
-            .reason(wait.reason())
-            .stateDescription(wait.stateDescription())
-            .expectedStart(wait.expectedStart())
-            .expectedNodes(wait.expectedNodes())
-            .trialCpus(TrialCpus.of(change.state(), job, change.now()))
-            .lastScheduleTime(change.now());
-    if (wait.partition() != null && change.partition(wait.partition()) != null) {
-      next.partition(wait.partition());
-      next.priority(Priorities.now(change, next.build()));
-    }
-    if (wait.reason() == JobReason.BAD_CONSTRAINTS && BadConstraintsHold.is(change, job)) {
-      // The held job goes on showing the CPUs with which it failed.
-      Partition only = change.partition(job.partition());
-      next.priority(0).request(PartitionMemory.in(change.state(), only, job.request()));
-    }
-    StoredCounts.waits(change, next);
-    boolean isLetGo = wasThrottled(change, job) && wait.reason() != JobReason.ARRAY_TASK_LIMIT;
-    if (eligible && (job.eligibleTime() == null || isLetGo)) {
-      next.eligibleTime(change.now());
-    }
-    if (eligible && job.accrueTime() == null && !AccrueTurns.isQueued(change, next.build())) {
-      next.accrueTime(change.now());
-    }
-    if (EligibleTime.isRevokedBy(wait.reason())
-        && change.follows(AccountingRule.INVALID_JOBS_ARE_NOT_ELIGIBLE)) {
-      next.eligibleTime(null).accrueTime(null);
-    }
-    change.put(next);
   }
 }
