@@ -3,6 +3,7 @@ package baton.controller.apply.job;
 import static baton.controller.model.job.SignalNumbers.SIGTERM;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.notice.WarningSignal;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;

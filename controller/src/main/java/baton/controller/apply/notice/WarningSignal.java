@@ -1,4 +1,4 @@
-package baton.controller.apply.job;
+package baton.controller.apply.notice;
 
 import static baton.controller.model.job.SignalNumbers.SIGCONT;
 
@@ -62,17 +62,17 @@ public final class WarningSignal {
   }
 
   /** True if the job has a --signal, and this run has not had it. */
-  static boolean isUnsent(Job job) {
+  public static boolean isUnsent(Job job) {
     return job.request().warnSignal() != 0 && !job.warnSent();
   }
 
   /** Sends the job's --signal. */
-  static void sendOwn(Change change, Job job) {
+  public static void sendOwn(Change change, Job job) {
     send(change, job, job.request().warnSignal(), ownFlags(job));
   }
 
   /** SIGCONT comes first, because a stopped process could not handle the signal. */
-  static void send(Change change, Job job, int signal, int flags) {
+  public static void send(Change change, Job job, int signal, int flags) {
     if (signal != SIGCONT || !change.follows(JobRule.WARNINGS_REACH_THEIR_HANDLERS)) {
       owe(change, job, SIGCONT, flags);
     }
