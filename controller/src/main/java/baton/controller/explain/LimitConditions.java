@@ -21,6 +21,7 @@ import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.TresId;
 import baton.controller.rules.tres.TresText;
+import baton.protocol.type.BasicTres;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -237,8 +238,8 @@ final class LimitConditions {
     if (limit.tres() == ExceededLimit.NO_TRES) {
       return limit.rule().measure() == Measure.JOBS ? "jobs" : "minutes";
     }
-    if (limit.tres() <= TresId.BASIC.size()) {
-      return TresId.BASIC.get((int) limit.tres() - 1);
+    if (limit.tres() <= BasicTres.NAMES.size()) {
+      return BasicTres.NAMES.get((int) limit.tres() - 1);
     }
     return inquiry.state.accounting().tres().stream()
         .filter(kind -> kind.id() == limit.tres())

@@ -5,7 +5,7 @@ import baton.controller.model.Usage;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.share.UsageSums;
 import baton.controller.rules.tres.OtherTres;
-import baton.controller.rules.tres.TresId;
+import baton.protocol.type.BasicTres;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -19,10 +19,10 @@ record TresColumns(List<TresKind> tres) {
   /** Those of a cluster without slurmdbd. scontrol checks a reservation's TRES against them. */
   static final TresColumns BASIC =
       new TresColumns(
-          IntStream.range(0, TresId.BASIC.size()).mapToObj(TresColumns::basic).toList());
+          IntStream.range(0, BasicTres.NAMES.size()).mapToObj(TresColumns::basic).toList());
 
   private static TresKind basic(int index) {
-    String[] parts = TresId.BASIC.get(index).split("/", 2);
+    String[] parts = BasicTres.NAMES.get(index).split("/", 2);
     return TresKind.builder()
         .id(index + 1L)
         .type(parts[0])

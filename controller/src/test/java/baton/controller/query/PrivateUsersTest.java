@@ -7,8 +7,8 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.fault.Failures;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.flag.PrivateDataFlag;
-import baton.controller.rules.tres.TresId;
 import baton.protocol.message.AssociationManagerRequest;
+import baton.protocol.type.BasicTres;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -45,7 +45,7 @@ class PrivateUsersTest {
         new Requester(Uid.of(2001), Gid.of(100), false, Release.V22_05, 0, cluster.now());
     AssociationManagerRequest asked = AssociationManagerRequest.builder().build();
     assertEquals(
-        TresId.BASIC,
+        BasicTres.NAMES,
         AccountingAnswers.of(Fixture.withNodes(1).state(), alice, asked, new Failures())
             .tresNames());
   }

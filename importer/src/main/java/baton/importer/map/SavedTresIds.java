@@ -8,6 +8,7 @@ import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.OtherTres;
 import baton.controller.rules.tres.TresId;
 import baton.importer.map.accounting.CountedTres;
+import baton.protocol.type.BasicTres;
 import baton.protocol.type.NoVal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -161,7 +162,7 @@ final class SavedTresIds {
     StringBuilder text = new StringBuilder();
     numbers.forEach(
         (name, number) -> {
-          boolean counted = TresId.BASIC.contains(name);
+          boolean counted = BasicTres.NAMES.contains(name);
           String amount =
               counted ? now.get(name) : now.getOrDefault(name, before.get(number.toString()));
           if (amount != null) {

@@ -7,9 +7,9 @@ import baton.controller.conf.value.ConfBits;
 import baton.controller.conf.value.ConfFlags;
 import baton.controller.conf.value.DebugFlags;
 import baton.controller.model.flag.Words;
-import baton.controller.rules.tres.TresId;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.JobDefault;
+import baton.protocol.type.BasicTres;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -146,7 +146,7 @@ public final class ShownConfiguration {
     if (more.contains("gres/gpu") && Behaviour.GPU_USE_IS_TRACKED.in(release)) {
       more.addAll(List.of("gres/gpumem", "gres/gpuutil"));
     }
-    Set<String> all = new LinkedHashSet<>(TresId.BASIC);
+    Set<String> all = new LinkedHashSet<>(BasicTres.NAMES);
     all.addAll(more);
     return String.join(",", all);
   }

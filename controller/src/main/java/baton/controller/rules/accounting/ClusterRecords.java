@@ -25,6 +25,7 @@ import baton.protocol.message.DbdClusterTres;
 import baton.protocol.message.DbdNodeState;
 import baton.protocol.message.DbdReservation;
 import baton.protocol.message.TresRecord;
+import baton.protocol.type.BasicTres;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Uid;
 import baton.protocol.type.WireTimes;
@@ -103,7 +104,7 @@ public final class ClusterRecords {
    */
   public static List<TresKind> counted(ClusterState state, List<TresKind> known) {
     Set<String> named = counted(state);
-    named.addAll(TresId.BASIC);
+    named.addAll(BasicTres.NAMES);
     return known.stream()
         .filter(kind -> named.contains(OtherTres.name(kind).toLowerCase(Locale.ROOT)))
         .toList();

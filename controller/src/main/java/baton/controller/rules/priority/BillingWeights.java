@@ -2,7 +2,7 @@ package baton.controller.rules.priority;
 
 import baton.controller.model.TresKind;
 import baton.controller.rules.tres.OtherTres;
-import baton.controller.rules.tres.TresId;
+import baton.protocol.type.BasicTres;
 import java.util.List;
 import java.util.Locale;
 
@@ -35,7 +35,7 @@ public final class BillingWeights {
   }
 
   private static boolean isCounted(String name, List<TresKind> counted) {
-    return TresId.BASIC.contains(name)
+    return BasicTres.NAMES.contains(name)
         || counted.stream().map(OtherTres::name).anyMatch(name::equalsIgnoreCase);
   }
 

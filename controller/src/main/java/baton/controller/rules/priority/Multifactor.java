@@ -24,7 +24,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.tres.Billing;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.controller.rules.tres.JobTres;
-import baton.controller.rules.tres.TresId;
+import baton.protocol.type.BasicTres;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
@@ -122,7 +122,9 @@ public final class Multifactor {
     this.tresWeights =
         text == null || text.isEmpty()
             ? null
-            : TresId.BASIC.stream().mapToDouble(name -> weights.getOrDefault(name, 0.0)).toArray();
+            : BasicTres.NAMES.stream()
+                .mapToDouble(name -> weights.getOrDefault(name, 0.0))
+                .toArray();
     this.others = OtherFactors.of(state, all ? weights : Map.of());
     this.shares = all ? new PartitionShares(state) : null;
     this.topQos =
@@ -165,11 +167,11 @@ public final class Multifactor {
   }
 
   /**
-   * What counts by {@code PriorityWeightTRES}: {@link TresId#BASIC}, then others that have a
+   * What counts by {@code PriorityWeightTRES}: {@link BasicTres#NAMES}, then others that have a
    * weight.
    */
   public List<String> tresNames() {
-    return joined(TresId.BASIC, others.names());
+    return joined(BasicTres.NAMES, others.names());
   }
 
   /** The weight of each of these; empty where TRES do not count. */
@@ -389,7 +391,7 @@ public final class Multifactor {
       return List.of();
     }
     boolean raw = PriorityFlag.NO_NORMAL_TRES.isIn(config.flags());
-    double[] parts = new double[TresId.BASIC.size()];
+    double[] parts = new double[BasicTres.NAMES.size()];
     if (shares != null) {
       JobTres counted = known.orElseGet(() -> JobTres.asked(state, request, partition));
       LongToDoubleFunction share = shares.of(counted, partition, raw);

@@ -3,7 +3,7 @@ package baton.controller.rules.priority;
 import baton.controller.model.ClusterState;
 import baton.controller.model.TresKind;
 import baton.controller.rules.tres.OtherTres;
-import baton.controller.rules.tres.TresId;
+import baton.protocol.type.BasicTres;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ record OtherFactors(Map<TresKind, Double> weights) {
     Map<TresKind, Double> weights = new LinkedHashMap<>();
     for (TresKind kind : state.accounting().tres()) {
       String name = OtherTres.name(kind).toLowerCase(Locale.ROOT);
-      if (!TresId.BASIC.contains(name) && text.containsKey(name)) {
+      if (!BasicTres.NAMES.contains(name) && text.containsKey(name)) {
         weights.put(kind, text.get(name));
       }
     }

@@ -1,8 +1,5 @@
 package baton.controller.rules.tres;
 
-import baton.protocol.type.BasicTres;
-import java.util.List;
-
 /** Numbers that slurmdbd gives the same trackable resources in every database. */
 public final class TresId {
   public static final long CPU = 1;
@@ -10,9 +7,6 @@ public final class TresId {
   public static final long ENERGY = 3;
   public static final long NODE = 4;
   public static final long BILLING = 5;
-
-  /** The resources that every cluster counts, in the order of their numbers, which begin with 1. */
-  public static final List<String> BASIC = BasicTres.NAMES;
 
   private TresId() {}
 }

@@ -5,6 +5,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.setting.StorageSettings;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.BasicTres;
 import baton.protocol.type.NoVal;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -123,7 +124,7 @@ public final class TresOption {
 
   /** What AccountingStorageTRES names: of nothing else can anything be reserved. */
   private static Set<String> counted(ClusterConfig config) {
-    Set<String> names = new HashSet<>(TresId.BASIC);
+    Set<String> names = new HashSet<>(BasicTres.NAMES);
     names.addAll(StorageSettings.TRES.in(config));
     return names;
   }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Accounting;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
@@ -31,8 +30,8 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.rules.tres.TresId;
 import baton.controller.scheduler.reservation.PartSearch;
+import baton.protocol.type.BasicTres;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
@@ -266,13 +265,7 @@ class MultifactorTest {
   }
 
   private static void reserve(Fixture cluster, ReservationChanges.Builder changes) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes.name("roots").users("root").build())
-            .build());
+    cluster.createReservation(changes.name("roots").users("root").build());
   }
 
   private static long cpusBehindReservation(Fixture cluster, JobRequest.Builder request) {
@@ -460,7 +453,7 @@ class MultifactorTest {
             .memoryMiB(memory)
             .build();
     Multifactor multifactor = Multifactor.of(format(withGpus(), Format.V5));
-    int standard = TresId.BASIC.size();
+    int standard = BasicTres.NAMES.size();
     assertEquals(
         List.of("gres/gpu", "license/matlab"),
         multifactor.tresNames().subList(standard, standard + 2));

@@ -5,10 +5,10 @@ import baton.controller.model.TresKind;
 import baton.controller.rules.accounting.AccountingRecords;
 import baton.controller.rules.accounting.ClusterRecords;
 import baton.controller.rules.tres.OtherTres;
-import baton.controller.rules.tres.TresId;
 import baton.protocol.message.TresRecord;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedTres;
+import baton.protocol.type.BasicTres;
 import baton.protocol.type.Ints;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ public final class CountedTres {
   /** As slurmdbd numbers them, and slurmctld without one. */
   private static List<TresRecord> basic() {
     List<TresRecord> basic = new ArrayList<>();
-    for (String item : TresId.BASIC) {
+    for (String item : BasicTres.NAMES) {
       String[] words = item.split("/", 2);
       String name = words.length > 1 ? words[1] : null;
       basic.add(TresRecord.builder().id(basic.size() + 1L).type(words[0]).name(name).build());
