@@ -144,13 +144,7 @@ class AdaptingReservationTest {
     for (String release : List.of("22.05", "24.11")) {
       Fixture fresh = Fixture.withNodes(2);
       fresh.configure(config -> config.release(release));
-      fresh.apply(
-          UpdateReservation.builder()
-              .time(fresh.now())
-              .caller(ROOT)
-              .create(true)
-              .changes(wish(flags).start(fresh.now()).nodeCount(1).build())
-              .build());
+      fresh.createReservation(wish(flags).start(fresh.now()).nodeCount(1).build());
       fresh.setNode(NodeName.of("n1"), DRAIN);
       fresh.schedule();
       assertEquals(
@@ -203,15 +197,7 @@ class AdaptingReservationTest {
   @Test
   void earlierFormatsRefuseThem() {
     Fixture old = Fixture.withNodes(1, Format.V4);
-    Reply reply =
-        old.apply(
-                UpdateReservation.builder()
-                    .time(old.now())
-                    .caller(ROOT)
-                    .create(true)
-                    .changes(wish(ReservationFlag.MAGNETIC.bit()).nodes("n1").build())
-                    .build())
-            .reply();
+    Reply reply = old.createReservation(wish(ReservationFlag.MAGNETIC.bit()).nodes("n1").build());
     assertEquals(SlurmError.ESLURM_NOT_SUPPORTED, ((Reply.Rejected) reply).error());
   }
 
@@ -355,13 +341,7 @@ class AdaptingReservationTest {
             .start(site.now())
             .durationMinutes(60)
             .build();
-    site.apply(
-        UpdateReservation.builder()
-            .time(site.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(counted)
-            .build());
+    site.createReservation(counted);
     Partition rest =
         site.state().config().partitions().get(0).toBuilder()
             .members(List.of(NodeName.of("n2")))

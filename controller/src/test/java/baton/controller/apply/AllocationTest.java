@@ -15,7 +15,6 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -363,13 +362,7 @@ class AllocationTest {
             .start(cluster.now().plusSeconds(600))
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(all)
-            .build());
+    cluster.createReservation(all);
     assertEquals(SlurmError.ESLURM_RESERVATION_BUSY, immediateError(job -> job));
     assertEquals(
         SlurmError.ESLURM_RESERVATION_BUSY,

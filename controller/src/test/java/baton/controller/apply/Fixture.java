@@ -14,9 +14,11 @@ import baton.controller.command.LaunchesSending;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
+import baton.controller.command.UpdateReservation;
 import baton.controller.conf.NodeLineReader;
 import baton.controller.fault.Failure;
 import baton.controller.model.BlobId;
@@ -258,6 +260,20 @@ public final class Fixture {
     return apply(
             UpdateJob.builder().time(now).caller(caller).jobId(id).changes(changes.build()).build())
         .reply();
+  }
+
+  /** An administrator creates a reservation. */
+  public Reply createReservation(ReservationChanges changes) {
+    return applyAsRoot(UpdateReservation.builder().create(true).changes(changes));
+  }
+
+  /** An administrator changes a reservation. */
+  public Reply updateReservation(ReservationChanges changes) {
+    return applyAsRoot(UpdateReservation.builder().changes(changes));
+  }
+
+  private Reply applyAsRoot(UpdateReservation.Builder command) {
+    return apply(command.time(now).caller(ROOT).build()).reply();
   }
 
   /** Some nodes take the order for a job's prolog. If none is named, all that are owed it do. */

@@ -16,7 +16,6 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -117,13 +116,7 @@ final class OneOfManyTest {
             .start(cluster.now())
             .durationMinutes(5)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes)
-            .build());
+    cluster.createReservation(changes);
     cluster.apply(timePassed());
   }
 

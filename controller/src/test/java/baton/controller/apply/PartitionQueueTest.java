@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -130,13 +129,7 @@ final class PartitionQueueTest {
     cluster.configure(config -> config.release(release));
     ReservationChanges.Builder forRoot =
         ReservationChanges.builder().name("r").users("root").nodes("n[1-3]").durationMinutes(600);
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(forRoot.start(cluster.now()).build())
-            .build());
+    cluster.createReservation(forRoot.start(cluster.now()).build());
     JobId first = cluster.accepted(asking(20, "main").requiredNodes("n3"));
     JobId updated = cluster.accepted(asking(20, "main"));
     cluster.schedule();
@@ -228,19 +221,13 @@ final class PartitionQueueTest {
   }
 
   private void reserveLastNode() {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name("his")
-                    .users("bob")
-                    .nodes("n3")
-                    .start(cluster.now())
-                    .durationMinutes(60)
-                    .build())
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("his")
+            .users("bob")
+            .nodes("n3")
+            .start(cluster.now())
+            .durationMinutes(60)
             .build());
   }
 
@@ -266,19 +253,13 @@ final class PartitionQueueTest {
 
   @Test
   void aJobWhoseReservationIsNowhereInItsPartitionsIsNotHeld() {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name("hers")
-                    .users("alice")
-                    .nodes("n1")
-                    .start(cluster.now().plusSeconds(1))
-                    .durationMinutes(60)
-                    .build())
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("hers")
+            .users("alice")
+            .nodes("n1")
+            .start(cluster.now().plusSeconds(1))
+            .durationMinutes(60)
             .build());
     // once it has begun, such a job would be refused
     JobId id = cluster.accepted(asking(20, "tiny", "lazy").userName("alice").reservation("hers"));

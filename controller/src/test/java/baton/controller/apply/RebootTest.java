@@ -10,7 +10,6 @@ import baton.controller.command.RebootNodes;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -66,20 +65,14 @@ class RebootTest {
   }
 
   private static void reserve(Fixture cluster, String nodes, long flags) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name("disks")
-                    .users("root")
-                    .nodes(nodes)
-                    .flags(flags)
-                    .start(cluster.now())
-                    .durationMinutes(60)
-                    .build())
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("disks")
+            .users("root")
+            .nodes(nodes)
+            .flags(flags)
+            .start(cluster.now())
+            .durationMinutes(60)
             .build());
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(1, cluster.state().reservations().size());

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SuspendJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
@@ -236,15 +235,7 @@ class ReservationPartsTest {
       return found.refusal().name();
     }
     Reply reply =
-        cluster
-            .apply(
-                UpdateReservation.builder()
-                    .time(cluster.now())
-                    .caller(ROOT)
-                    .create(true)
-                    .changes(read.changes().toBuilder().parts(found.parts()).build())
-                    .build())
-            .reply();
+        cluster.createReservation(read.changes().toBuilder().parts(found.parts()).build());
     return reply instanceof Reply.Rejected refused
         ? refused.error().name()
         : given(cluster.state().reservations().values());

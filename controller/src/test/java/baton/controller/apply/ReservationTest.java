@@ -64,15 +64,7 @@ class ReservationTest {
   }
 
   private Reply make(ReservationChanges.Builder changes) {
-    return fixture
-        .apply(
-            UpdateReservation.builder()
-                .time(fixture.now())
-                .caller(ROOT)
-                .create(true)
-                .changes(changes.build())
-                .build())
-        .reply();
+    return fixture.createReservation(changes.build());
   }
 
   private void made(ReservationChanges.Builder changes) {
@@ -155,14 +147,7 @@ class ReservationTest {
   }
 
   private Reply update(ReservationChanges.Builder changes) {
-    return fixture
-        .apply(
-            UpdateReservation.builder()
-                .time(fixture.now())
-                .caller(ROOT)
-                .changes(changes.name("hers").build())
-                .build())
-        .reply();
+    return fixture.updateReservation(changes.name("hers").build());
   }
 
   /** scontrol makes these of {@code Nodes+=} and {@code Nodes-=}. */
@@ -592,14 +577,7 @@ class ReservationTest {
   }
 
   private Reply change(ReservationChanges.Builder changes) {
-    return fixture
-        .apply(
-            UpdateReservation.builder()
-                .time(fixture.now())
-                .caller(ROOT)
-                .changes(changes.name("hers").build())
-                .build())
-        .reply();
+    return fixture.updateReservation(changes.name("hers").build());
   }
 
   private static SlurmError error(Reply reply) {

@@ -13,7 +13,6 @@ import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
-import baton.controller.command.UpdateReservation;
 import baton.controller.forecast.Certainty;
 import baton.controller.forecast.Forecast;
 import baton.controller.forecast.Forecaster;
@@ -219,13 +218,7 @@ class ExplainedCasesTest {
             .nodes("n1")
             .accounts("lab")
             .start(cluster.now());
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(repair.durationMinutes(NoVal.INFINITE).build())
-            .build());
+    cluster.createReservation(repair.durationMinutes(NoVal.INFINITE).build());
     cluster.accepted(job().requiredNodes("n2").timeLimitMinutes(NoVal.INFINITE));
     JobId id = cluster.accepted(job().requiredNodes("n1"));
     cluster.schedule();
@@ -917,13 +910,7 @@ class ExplainedCasesTest {
             .start(cluster.now().plusSeconds(inSeconds))
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes)
-            .build());
+    cluster.createReservation(changes);
     assertEquals(1, cluster.state().reservations().size());
   }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.forecast.Forecaster;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -103,13 +102,7 @@ class ReservationGapsTest {
   }
 
   private void reserve(ReservationChanges.Builder changes) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes.build())
-            .build());
+    cluster.createReservation(changes.build());
     assertEquals(1, cluster.state().reservations().size());
   }
 

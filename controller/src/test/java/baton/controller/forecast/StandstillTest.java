@@ -8,7 +8,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
-import baton.controller.command.UpdateReservation;
 import baton.controller.explain.Explainer;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
@@ -203,13 +202,7 @@ class StandstillTest {
   }
 
   private void create(ReservationChanges.Builder changes) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes.build())
-            .build());
+    cluster.createReservation(changes.build());
   }
 
   private static JobRequest.Builder job(long hours) {

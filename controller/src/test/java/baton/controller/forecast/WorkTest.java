@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Association;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.accounting.AssociationId;
@@ -52,13 +51,7 @@ class WorkTest {
               .start(cluster.now().plusSeconds(i * 7200L))
               .durationMinutes(60)
               .build();
-      cluster.apply(
-          UpdateReservation.builder()
-              .time(cluster.now())
-              .caller(Fixture.ROOT)
-              .create(true)
-              .changes(changes)
-              .build());
+      cluster.createReservation(changes);
     }
     assertTrue(afterACycle().isSpent());
   }

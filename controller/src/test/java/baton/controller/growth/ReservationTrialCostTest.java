@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
@@ -48,13 +47,8 @@ final class ReservationTrialCostTest {
 
   static Runnable replacing(String release) {
     Fixture cluster = cluster(release);
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(wish(cluster).nodeCount(JOBS).flags(ReservationFlag.REPLACE.bit()).build())
-            .build());
+    cluster.createReservation(
+        wish(cluster).nodeCount(JOBS).flags(ReservationFlag.REPLACE.bit()).build());
     for (int i = 0; i < JOBS; i++) {
       cluster.accepted(
           Fixture.batch().userName("alice").reservation("course").minCpus(4).timeLimitMinutes(10));

@@ -110,21 +110,15 @@ final class WithReservations {
     for (int i = 0; i < jobs; i++) {
       cluster.accepted(Fixture.batch().name("other" + i).priorityAsked(0));
     }
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name(NAME)
-                    .users("alice")
-                    .nodes("n1")
-                    .start(cluster.now())
-                    .durationMinutes(60)
-                    .flags(ReservationFlag.PURGE_WHEN_IDLE.bit())
-                    .purgeAfterSeconds(60)
-                    .build())
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name(NAME)
+            .users("alice")
+            .nodes("n1")
+            .start(cluster.now())
+            .durationMinutes(60)
+            .flags(ReservationFlag.PURGE_WHEN_IDLE.bit())
+            .purgeAfterSeconds(60)
             .build());
     return cluster;
   }

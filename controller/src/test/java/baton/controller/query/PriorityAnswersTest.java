@@ -9,7 +9,6 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.TopJobs;
-import baton.controller.command.UpdateReservation;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
@@ -121,13 +120,7 @@ final class PriorityAnswersTest {
             .start(cluster.now().plusSeconds(600))
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(later)
-            .build());
+    cluster.createReservation(later);
     JobId unused = cluster.accepted(Fixture.batch().userName("alice").reservation("later"));
     assertEquals(List.of(), shown(cluster));
     cluster.pass(600);

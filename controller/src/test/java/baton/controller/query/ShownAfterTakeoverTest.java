@@ -7,7 +7,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
-import baton.controller.command.UpdateReservation;
 import baton.controller.fault.Failures;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
@@ -45,19 +44,13 @@ final class ShownAfterTakeoverTest {
 
   @Test
   void aNodeNamesItsReservation() {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name("course")
-                    .users("alice")
-                    .nodes("n1")
-                    .start(cluster.now())
-                    .durationMinutes(60)
-                    .build())
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("course")
+            .users("alice")
+            .nodes("n1")
+            .start(cluster.now())
+            .durationMinutes(60)
             .build());
     cluster.pass(1);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
@@ -134,13 +127,7 @@ final class ShownAfterTakeoverTest {
             .start(cluster.now().plusSeconds(600))
             .durationMinutes(10)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(floating)
-            .build());
+    cluster.createReservation(floating);
     assertEquals("ahead", node(0).reservationName());
     cluster.pass(1200);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());

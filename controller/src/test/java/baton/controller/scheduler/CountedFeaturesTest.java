@@ -12,7 +12,6 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.explain.Explainer;
 import baton.controller.explain.Outlook;
 import baton.controller.model.GresLine;
@@ -250,13 +249,7 @@ final class CountedFeaturesTest {
             .start(cluster.now())
             .durationMinutes(30 * 24 * 60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes)
-            .build());
+    cluster.createReservation(changes);
     JobId first = scheduled(Fixture.batch().requiredNodes("n2").minCpus(4)).id();
     Job job = scheduled(twoNodes("[a*1&b*1]"));
     assertEquals(JobReason.RESOURCES, job.reason());

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -68,13 +67,7 @@ final class ExpectedStartTest {
             .start(cluster.now().plusSeconds(600))
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(all)
-            .build());
+    cluster.createReservation(all);
     assertEquals(Optional.of(70L), minutesUntil(Fixture.batch().timeLimitMinutes(30)));
   }
 

@@ -12,7 +12,6 @@ import baton.controller.command.JobStart;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.fault.Failures;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Job;
@@ -752,13 +751,7 @@ class HetBackfillTest {
   }
 
   private void create(ReservationChanges.Builder changes) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes.build())
-            .build());
+    cluster.createReservation(changes.build());
     assertEquals(1, cluster.state().reservations().values().size());
   }
 

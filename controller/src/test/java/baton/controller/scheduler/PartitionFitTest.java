@@ -9,7 +9,6 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -272,13 +271,7 @@ final class PartitionFitTest {
             .durationMinutes(minutes)
             .flags(flags)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(kept)
-            .build());
+    cluster.createReservation(kept);
   }
 
   @Test

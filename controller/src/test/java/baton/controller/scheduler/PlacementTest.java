@@ -11,7 +11,6 @@ import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -152,13 +151,7 @@ final class PlacementTest {
   }
 
   private void reserve(ReservationChanges.Builder reservation) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(reservation.start(cluster.now()).durationMinutes(60).build())
-            .build());
+    cluster.createReservation(reservation.start(cluster.now()).durationMinutes(60).build());
   }
 
   @Test

@@ -18,7 +18,6 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
-import baton.controller.command.UpdateReservation;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CronSchedule;
@@ -179,10 +178,15 @@ class PreemptionTest {
     }
   }
 
-  @Test
-  void theNodeOfAnotherLabelIsSpared() {
+  /** Jobs share a node only if they have the same MCS label. */
+  private void cancellingWithLabels() {
     cancelling("MCSParameters=enforced,select");
     cluster.configure(config -> config.mcsPlugin("mcs/label"));
+  }
+
+  @Test
+  void theNodeOfAnotherLabelIsSpared() {
+    cancellingWithLabels();
     planned(job("low", 4).mcsLabel("other"));
     JobId own = planned(job("mid", 4).mcsLabel("own"));
     planned(job("high", 4).mcsLabel("own"));
@@ -208,8 +212,7 @@ class PreemptionTest {
 
   @Test
   void aPreemptorIsPlannedAfterTheJobOfAnotherLabel() {
-    cancelling("MCSParameters=enforced,select");
-    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    cancellingWithLabels();
     JobId low = planned(job("low", 8).mcsLabel("other"));
     JobId high = planned(job("high", 4).mcsLabel("own"));
     assertEquals(cluster.job(low).startTime().plusSeconds(3600), cluster.job(high).expectedStart());
@@ -218,8 +221,7 @@ class PreemptionTest {
   @Test
   void aSlotDoesNotMoveIntoRoomThatAnotherLabelHasCleared() {
     cluster = Fixture.withNodes(3);
-    cancelling("MCSParameters=enforced,select");
-    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    cancellingWithLabels();
     JobId victim = planned(job("low", 4).mcsLabel("b").timeLimitMinutes(600));
     planned(job("low", 4).mcsLabel("c").timeLimitMinutes(30));
     planned(job("low", 4).mcsLabel("c").timeLimitMinutes(100));
@@ -233,9 +235,8 @@ class PreemptionTest {
   @Test
   void norIntoItsBlockIfItWantsThatAlone() {
     cluster = Fixture.withNodes(4);
-    cancelling("MCSParameters=enforced,select");
-    cluster.configure(
-        config -> config.mcsPlugin("mcs/label").topologies(List.of(TestTopologies.blocks(4, 2))));
+    cancellingWithLabels();
+    cluster.configure(config -> config.topologies(List.of(TestTopologies.blocks(4, 2))));
     JobId victim = planned(job("low", 4).mcsLabel("b").requiredNodes("n1").timeLimitMinutes(600));
     planned(job("low", 4).mcsLabel("c").requiredNodes("n2").timeLimitMinutes(30));
     planned(job("low", 8).mcsLabel("c").timeLimitMinutes(100));
@@ -249,8 +250,7 @@ class PreemptionTest {
   @Test
   void norIfTheVictimWasTheLastJobThatItHadToSpare() {
     cluster = Fixture.withNodes(3);
-    cancelling("MCSParameters=enforced,select");
-    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    cancellingWithLabels();
     JobId victim = planned(job("low", 4).mcsLabel("b").timeLimitMinutes(600));
     planned(job("high", 4).mcsLabel("c").timeLimitMinutes(30));
     planned(job("high", 4).mcsLabel("c").timeLimitMinutes(100));
@@ -263,8 +263,7 @@ class PreemptionTest {
 
   @Test
   void theRoomOfAHeldJobKeepsNoJobFromItsSlot() {
-    cancelling("MCSParameters=enforced,select");
-    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    cancellingWithLabels();
     JobId victim = planned(job("low", 4).mcsLabel("b"));
     JobId spared = planned(job("low", 4).mcsLabel("c"));
     JobId held = planned(job("high", 4).mcsLabel("b"));
@@ -291,8 +290,7 @@ class PreemptionTest {
 
   /** The first job of label a looks ahead before a job of label b takes both nodes from one. */
   private JobId behindAPreemptorOfAnotherLabel(JobRequest.Builder request) {
-    cancelling("MCSParameters=enforced,select");
-    cluster.configure(config -> config.mcsPlugin("mcs/label"));
+    cancellingWithLabels();
     planned(job("low", 8).mcsLabel("b").timeLimitMinutes(600));
     cluster.accepted(job("high", 4).mcsLabel("a"));
     cluster.accepted(job("high", 4).mcsLabel("b"));
@@ -543,13 +541,7 @@ class PreemptionTest {
             .start(cluster.now())
             .durationMinutes(1)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(minute)
-            .build());
+    cluster.createReservation(minute);
     JobId low = planned(job("low", 8).account("lab").reservation("r"));
     Job.Builder victim =
         cluster.job(low).toBuilder()

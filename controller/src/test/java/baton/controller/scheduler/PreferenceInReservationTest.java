@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -43,13 +42,7 @@ final class PreferenceInReservationTest {
             .start(cluster.now().plusSeconds(60))
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(course)
-            .build());
+    cluster.createReservation(course);
     JobId id =
         cluster.accepted(Fixture.batch().reservation("course").features("slow").prefer(prefer));
     cluster.pass(60);

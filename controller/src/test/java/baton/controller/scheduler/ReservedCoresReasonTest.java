@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
@@ -33,13 +32,7 @@ final class ReservedCoresReasonTest {
             .durationMinutes(600)
             .build();
     PartSearch.Found found = PartSearch.of(cluster.state(), cores, Longs.of(2, 0), cluster.now());
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(cores.toBuilder().parts(found.parts()).build())
-            .build());
+    cluster.createReservation(cores.toBuilder().parts(found.parts()).build());
     assertEquals(1, cluster.state().reservations().values().size());
     cluster.accepted(Fixture.batch().requiredNodes(busy).timeLimitMinutes(10));
     cluster.schedule();
@@ -58,19 +51,13 @@ final class ReservedCoresReasonTest {
         List.of(Parameter.builder().name("PreemptType").value(type).build());
     cluster.configure(
         config -> config.preemptMode(PreemptMode.CANCEL.bit()).parameters(parameters));
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name("r")
-                    .users("alice")
-                    .nodes("n1")
-                    .start(cluster.now().plusSeconds(1500))
-                    .durationMinutes(600)
-                    .build())
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("r")
+            .users("alice")
+            .nodes("n1")
+            .start(cluster.now().plusSeconds(1500))
+            .durationMinutes(600)
             .build());
     cluster.accepted(Fixture.batch().requiredNodes("n2").timeLimitMinutes(10));
     cluster.schedule();

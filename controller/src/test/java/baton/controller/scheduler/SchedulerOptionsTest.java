@@ -15,7 +15,6 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -353,13 +352,7 @@ final class SchedulerOptionsTest {
             .start(cluster.now().plusSeconds(60L * minutesAhead))
             .durationMinutes(600)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes)
-            .build());
+    cluster.createReservation(changes);
   }
 
   /** Submits a heterogeneous job, and returns its second component. */

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -87,12 +86,6 @@ final class ShortenedJobsTest {
             .start(cluster.now().plusSeconds(seconds))
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(all)
-            .build());
+    cluster.createReservation(all);
   }
 }

@@ -8,7 +8,6 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -170,13 +169,7 @@ final class StartOrderTest {
             .start(cluster.now().plusSeconds(inSeconds))
             .durationMinutes(600)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(magnetic)
-            .build());
+    cluster.createReservation(magnetic);
   }
 
   private static JobRequest.Builder everything() {

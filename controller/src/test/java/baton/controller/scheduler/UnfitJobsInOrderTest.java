@@ -6,7 +6,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -100,13 +99,7 @@ final class UnfitJobsInOrderTest {
             .start(cluster.now())
             .durationMinutes(NoVal.INFINITE)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(kept)
-            .build());
+    cluster.createReservation(kept);
   }
 
   private void blockSide() {

@@ -11,7 +11,6 @@ import baton.controller.command.PartitionChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdatePartition;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
@@ -44,13 +43,7 @@ final class UnfitNamedNodesTest {
             .start(cluster.now())
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(kept)
-            .build());
+    cluster.createReservation(kept);
   }
 
   @Test

@@ -797,20 +797,14 @@ class DbdRecordsTest {
   void aLostNodeBeginsAnotherEventWhenItsMaintenanceBeginsAndEnds() {
     cluster.setNode(NodeName.of("n1"), DOWN);
     told();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name("upkeep")
-                    .users("root")
-                    .nodes("n[1-2]")
-                    .flags(ReservationFlag.MAINTENANCE.bit())
-                    .start(cluster.now().plusSeconds(5))
-                    .durationMinutes(1)
-                    .build())
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("upkeep")
+            .users("root")
+            .nodes("n[1-2]")
+            .flags(ReservationFlag.MAINTENANCE.bit())
+            .start(cluster.now().plusSeconds(5))
+            .durationMinutes(1)
             .build());
     assertEquals(List.of(), maintenanceTold());
     cluster.pass(5);
@@ -833,19 +827,13 @@ class DbdRecordsTest {
   @Test
   void aRunIsNotToldAgainWhenItsReservationEnds() {
     for (int minutes : List.of(1, 60)) {
-      cluster.apply(
-          UpdateReservation.builder()
-              .time(cluster.now())
-              .caller(Fixture.ROOT)
-              .create(true)
-              .changes(
-                  ReservationChanges.builder()
-                      .name("r" + minutes)
-                      .users("2001")
-                      .nodes(minutes == 1 ? "n1" : "n2")
-                      .start(cluster.now())
-                      .durationMinutes(minutes)
-                      .build())
+      cluster.createReservation(
+          ReservationChanges.builder()
+              .name("r" + minutes)
+              .users("2001")
+              .nodes(minutes == 1 ? "n1" : "n2")
+              .start(cluster.now())
+              .durationMinutes(minutes)
               .build());
     }
     JobId id = cluster.accepted(Fixture.batch().reservation("r1,r60"));
@@ -861,13 +849,8 @@ class DbdRecordsTest {
   void aRunThatOutlastsItsFlexibleReservationIsNotToldAgain() {
     ReservationChanges.Builder flexible =
         ReservationChanges.builder().name("r").users("2001").nodes("n1").start(cluster.now());
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(flexible.durationMinutes(1).flags(ReservationFlag.FLEXIBLE.bit()).build())
-            .build());
+    cluster.createReservation(
+        flexible.durationMinutes(1).flags(ReservationFlag.FLEXIBLE.bit()).build());
     JobId id = cluster.accepted(Fixture.batch().reservation("r"));
     cluster.schedule();
     told();
@@ -882,13 +865,7 @@ class DbdRecordsTest {
     Instant end = cluster.now().plusSeconds(60);
     ReservationChanges.Builder brief =
         ReservationChanges.builder().name("r").users("2001").nodes("n1").start(cluster.now());
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(brief.durationMinutes(1).build())
-            .build());
+    cluster.createReservation(brief.durationMinutes(1).build());
     told();
     cluster.pass(90);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());

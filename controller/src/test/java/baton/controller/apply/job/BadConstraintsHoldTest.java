@@ -11,7 +11,6 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.UpdateNodes;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Format;
@@ -86,13 +85,7 @@ class BadConstraintsHoldTest {
             .flags(ReservationFlag.IGNORE_JOBS.bit())
             .start(cluster.now())
             .durationMinutes(60);
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(reservation.build())
-            .build());
+    cluster.createReservation(reservation.build());
     assertEquals(Reply.ACCEPTED, cluster.update(wide, JobChanges.builder().features(features)));
     cluster.schedule();
     assertEquals(expected, cluster.job(wide).reason());

@@ -7,7 +7,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
@@ -73,13 +72,7 @@ final class PartitionOrderTest {
             .start(cluster.now().plusSeconds(3600))
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(later)
-            .build());
+    cluster.createReservation(later);
     JobId id =
         cluster.accepted(
             Fixture.batch().userName("alice").reservation("later").partitions(List.of(MAIN, OPEN)));

@@ -9,7 +9,6 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SetSuspendExclusions;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.EffectKind;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -135,13 +134,7 @@ class PowerPoliciesTest {
             .durationMinutes(60)
             .flags(ReservationFlag.MAINTENANCE.bit())
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(window)
-            .build());
+    cluster.createReservation(window);
     pass(11);
     assertEquals(List.of("/down[n2]"), calls());
   }

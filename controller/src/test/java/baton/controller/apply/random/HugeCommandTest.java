@@ -97,17 +97,11 @@ class HugeCommandTest {
     cluster.accepted(Fixture.batch().minNodes(2).minCpus(4).tresPerNode("gres:gpu:1"));
     cluster.schedule();
     cluster.accepted(Fixture.batch().arrayIndexes("0-999").priorityAsked(0));
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(ROOT)
-            .create(true)
-            .changes(
-                reservation(cluster.now().plusSeconds(1800))
-                    .name("r1")
-                    .nodes("n3")
-                    .flags(ReservationFlag.HOURLY.bit())
-                    .build())
+    cluster.createReservation(
+        reservation(cluster.now().plusSeconds(1800))
+            .name("r1")
+            .nodes("n3")
+            .flags(ReservationFlag.HOURLY.bit())
             .build());
     return cluster;
   }

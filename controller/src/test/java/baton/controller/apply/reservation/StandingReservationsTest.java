@@ -14,7 +14,6 @@ import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdatePartition;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -141,13 +140,7 @@ final class StandingReservationsTest {
         config -> config.release("26.05").parameters(List.of(Fixture.SLURMDBD, prolog)));
     for (ReservationChanges.Builder one :
         List.of(wish("later").start(limited.now().plusSeconds(9000)), wish("now"))) {
-      limited.apply(
-          UpdateReservation.builder()
-              .time(limited.now())
-              .caller(Fixture.ROOT)
-              .create(true)
-              .changes(one.build())
-              .build());
+      limited.createReservation(one.build());
     }
     JobId id =
         limited.accepted(

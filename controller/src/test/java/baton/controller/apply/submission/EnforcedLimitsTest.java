@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
@@ -129,19 +128,13 @@ final class EnforcedLimitsTest {
   }
 
   private void reserve(String name, int inSeconds) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name(name)
-                    .users("2001")
-                    .nodes("n2")
-                    .start(cluster.now().plusSeconds(inSeconds))
-                    .durationMinutes(60)
-                    .build())
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name(name)
+            .users("2001")
+            .nodes("n2")
+            .start(cluster.now().plusSeconds(inSeconds))
+            .durationMinutes(60)
             .build());
   }
 

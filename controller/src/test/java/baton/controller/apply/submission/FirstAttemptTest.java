@@ -9,7 +9,6 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -97,20 +96,14 @@ final class FirstAttemptTest {
   }
 
   private void reserve(String name, String nodes, long flags) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name(name)
-                    .users("2001")
-                    .nodes(nodes)
-                    .flags(flags)
-                    .start(cluster.now())
-                    .durationMinutes(60)
-                    .build())
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name(name)
+            .users("2001")
+            .nodes(nodes)
+            .flags(flags)
+            .start(cluster.now())
+            .durationMinutes(60)
             .build());
   }
 

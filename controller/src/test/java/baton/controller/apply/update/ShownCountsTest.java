@@ -11,7 +11,6 @@ import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -140,13 +139,7 @@ final class ShownCountsTest {
             .start(cluster.now())
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(two)
-            .build());
+    cluster.createReservation(two);
     assertEquals(2, nodesOf(small().userName("alice").reservation("two").maxNodes(3)));
   }
 

@@ -7,7 +7,6 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
@@ -188,13 +187,7 @@ final class TrialSizeTest {
     cluster.configure(config -> config.nodes(nodes));
     ReservationChanges.Builder forRoot =
         ReservationChanges.builder().name("r").users("root").nodes(reserved).durationMinutes(600);
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(forRoot.start(cluster.now()).build())
-            .build());
+    cluster.createReservation(forRoot.start(cluster.now()).build());
     JobId id = cluster.accepted(tasks(6));
     cluster.schedule();
     assertEquals(1, cluster.job(id).trialNodes());

@@ -6,7 +6,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -142,13 +141,7 @@ final class ComponentLimitsTest {
             .start(cluster.now().plusSeconds(1500))
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(later)
-            .build());
+    cluster.createReservation(later);
     limited.partition(main -> main.maxTimeMinutes(5));
     assertEquals(
         List.of(JobReason.RESERVATION, JobReason.PARTITION_TIME_LIMIT),

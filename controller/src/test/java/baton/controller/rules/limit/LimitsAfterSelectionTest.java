@@ -8,7 +8,6 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -130,13 +129,7 @@ final class LimitsAfterSelectionTest {
             .start(cluster.now().plusSeconds(gap * 60L))
             .durationMinutes(60)
             .build();
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(all)
-            .build());
+    cluster.createReservation(all);
     JobRequest.Builder request = exclusive ? wholeNode() : Fixture.batch();
     request.timeMinMinutes(10).timeLimitMinutes(time);
     List<JobId> jobs = List.of(cluster.accepted(request), cluster.accepted(request));
