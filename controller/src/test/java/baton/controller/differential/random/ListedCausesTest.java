@@ -310,6 +310,25 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aSocketLimitExcusesAnExclusiveJobOnlyIfANodeLacksItsMemory() throws IOException {
+    String steps =
+        "conf SelectTypeParameters=CR_Core_Memory;conf DefMemPerCPU=200;"
+            + "conf NodeName=n3 Sockets=2 CoresPerSocket=4 ThreadsPerCore=2 RealMemory=2000 Weight=1;"
+            + "conf PartitionName=main MaxCPUsPerSocket=2 OverSubscribe=EXCLUSIVE;"
+            + "a = bob salloc --immediate --nodes=3 2>&1";
+    String busy =
+        "salloc: error: Unable to allocate resources: Requested nodes are busy;exit code 1";
+    for (Results results :
+        List.of(earlyStart("26.05", "Resources"), new Results("26.05", busy, NEVER_FITS))) {
+      assertTrue(results.passAfter(steps));
+      assertFalse(results.passAfter(steps.replace("=2000", "=4000")));
+      assertFalse(results.passAfter(steps.replace(" MaxCPUsPerSocket=2", "")));
+      assertFalse(results.passAfter(steps.replace(" OverSubscribe=EXCLUSIVE", "")));
+    }
+    assertFalse(new Results("26.05", GRANTED, NEVER_FITS).passAfter(steps));
+  }
+
+  @Test
   void onlyAnUndoneChangeExcusesALateRelease() throws IOException {
     Results release =
         new Results("24.11", STATES + "PENDING||BadConstraints", STATES + "PENDING||Resources");
