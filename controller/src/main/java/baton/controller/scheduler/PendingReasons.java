@@ -186,16 +186,17 @@ final class PendingReasons {
     PartitionFilter.Exclusion exclusion = partitionFilter.exclusion(job, partition);
     boolean stays = backfill && exclusion.isKnownToBackfill();
     if (stage == Stage.BEHIND_OTHERS) {
-      if (stays && soFar == JobReason.RESOURCES) {
+      if (soFar == JobReason.RESOURCES) {
         // an earlier turn has replaced backfill's reason, and this one replaces that in turn
-        return PRIORITY;
+        return stays ? PRIORITY : beforeSelection(entry, stage);
       }
       if (stays && soFar == exclusion.reason()) {
         // backfill writes the text in each turn, so it names the last QOS
         return new Shown(exclusion.reason(), exclusion.text());
       }
-      boolean general = soFar == exclusion.reason() || soFar == JobReason.RESOURCES;
-      return general && !stays && !isToldBehindOthers(entry, exclusion, backfill)
+      return soFar == exclusion.reason()
+              && !stays
+              && !isToldBehindOthers(entry, exclusion, backfill)
           ? beforeSelection(entry, stage)
           : null;
     }

@@ -239,6 +239,23 @@ final class ExcludedJobsTest {
     assertEquals(JobReason.PRIORITY, reason(scheduled(everything().partitions(both))));
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.11", "26.05"})
+  void aBlockedPartitionThatExcludesAJobReplacesItsResources(String release) {
+    Partition all = cluster.state().config().partitions().get(0);
+    Partition open =
+        all.toBuilder().nodes("n1").members(List.of(NodeName.of("n1"))).priorityTier(5).build();
+    Partition closed =
+        all.toBuilder().name(PartitionName.of("closed")).flags(0).allowGroups("staff").build();
+    cluster.configure(
+        config ->
+            config.release(release).accountingStorageEnforce(0).partitions(List.of(open, closed)));
+    scheduled(allOfFirstNode());
+    scheduled(everything().partitions(List.of(closed.name())));
+    JobId id = scheduled(Fixture.batch().partitions(List.of(open.name(), closed.name())));
+    assertEquals(JobReason.PRIORITY, reason(id));
+  }
+
   @Test
   void licensesComeBeforeAccountsButNotBeforeQos() {
     scheduled(Fixture.batch().licenses("a:9"));
