@@ -949,6 +949,24 @@ final class ListedCausesTest {
     String inShort = steps.formatted("--partition=short", "-");
     assertTrue(refusal.passAfter("conf PartitionName=short Nodes=n1;" + inShort));
     assertFalse(refusal.passAfter("conf PartitionName=short MaxTime=30;" + inShort));
+    String limited = "conf PartitionName=main MaxTime=60;";
+    assertTrue(refusal.passAfter(limited + "conf PartitionName=short Nodes=n1;" + inShort));
+    assertFalse(refusal.passAfter(limited + "conf PartitionName=long Nodes=n1;" + inShort));
+  }
+
+  @Test
+  void onlyComponentsThatCannotRunExcuseAStartBehindThem() throws IOException {
+    String ahead = "JOBID|STATE|NODELIST|REASON;{a}+1|PENDING||Resources;{b}|";
+    Results start = new Results("24.11", ahead + "PENDING||Priority", ahead + "RUNNING|n1|None");
+    String jobs = "a = alice sbatch --ntasks=1 : --ntasks=%d x;b = bob sbatch x;";
+    String groups = jobs.formatted(1) + "root scontrol update PartitionName=main AllowGroups=";
+    assertTrue(start.passAfter(groups + "bob,users"));
+    assertFalse(start.passAfter(groups + "alice"));
+    String down = "root scontrol update NodeName=n3 State=DOWN;c = bob sbatch x;";
+    String busy = ahead.replace("{a}+1", "{c}|RUNNING|n2|None;{a}+1");
+    Results beside = new Results("24.11", busy + "PENDING||Priority", busy + "RUNNING|n1|None");
+    assertTrue(beside.passAfter(down + jobs.formatted(9) + "root squeue"));
+    assertFalse(beside.passAfter(down + jobs.formatted(2) + "root squeue"));
   }
 
   @Test
