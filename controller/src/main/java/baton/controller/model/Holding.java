@@ -25,6 +25,7 @@ import java.util.function.Predicate;
  * @param mcsLabel its MCS label; null for none
  * @param held what it holds there
  * @param wholeNode as in {@link Allocation}
+ * @param shareMode as in {@link JobRequest}; whole nodes hide it in {@code wholeNode}
  * @param suspended true while others may have its cores: an operator has suspended it
  */
 public record Holding(
@@ -35,6 +36,7 @@ public record Holding(
     String mcsLabel,
     Resources held,
     int wholeNode,
+    int shareMode,
     boolean suspended) {
 
   /**
@@ -73,13 +75,14 @@ public record Holding(
   public Holding keepingCores(BitString cores) {
     BitString kept = held.cores().and(cores);
     Resources rest = kept.isEmpty() ? held : held.withCores(kept);
-    return new Holding(jobId, node, partition, userId, mcsLabel, rest, wholeNode, kept.isEmpty());
+    return new Holding(
+        jobId, node, partition, userId, mcsLabel, rest, wholeNode, shareMode, kept.isEmpty());
   }
 
   /** This holding, without its claim to the whole node. A claim for a user or label stays. */
   public Holding sharingNode() {
     return wholeNode == 1
-        ? new Holding(jobId, node, partition, userId, mcsLabel, held, 0, suspended)
+        ? new Holding(jobId, node, partition, userId, mcsLabel, held, 0, shareMode, suspended)
         : this;
   }
 
@@ -109,6 +112,7 @@ public record Holding(
         job.request().mcsLabel(),
         NodeResources.heldBy(share),
         job.allocation().get(0).wholeNode(),
+        job.request().shareMode(),
         lendsCores(job));
   }
 
@@ -156,6 +160,7 @@ public record Holding(
           && holds(next)
           && old.allocation().equals(next.allocation())
           && lendsCores(old) == lendsCores(next)
+          && old.request().shareMode() == next.request().shareMode()
           && Objects.equals(old.partition(), next.partition())
           && Objects.equals(old.request().userId(), next.request().userId())
           && Objects.equals(old.request().mcsLabel(), next.request().mcsLabel());

@@ -2,6 +2,7 @@ package baton.controller.rules.node;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -9,7 +10,9 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.Settings;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Uid;
 import java.util.HashSet;
 import java.util.Set;
@@ -23,12 +26,16 @@ import java.util.Set;
 public final class NodeExclusivity {
   private final Set<PartitionName> userPartitions = new HashSet<>();
   private final ClusterConfig config;
+  private final boolean wholeNodesKeepTenants;
 
   /** All that decides from which jobs a request is separated. */
   public record Tenant(Uid user, String label, boolean ownsNode) {}
 
   public NodeExclusivity(ClusterState state) {
     this.config = state.config();
+    this.wholeNodesKeepTenants =
+        state.facts().format().atLeast(Format.V5)
+            && Behaviour.WHOLE_NODES_ARE_BITS.in(EmulatedRelease.of(config));
     for (Partition partition : state.partitions().values()) {
       if (PartitionFlag.EXCLUSIVE_USER.isIn(partition.flags())) {
         userPartitions.add(partition.name());
@@ -38,7 +45,13 @@ public final class NodeExclusivity {
 
   /** True if the job makes its user the node's owner. */
   public boolean ownsNode(Holding job) {
-    return job.wholeNode() == ShareMode.FOR_USER || userPartitions.contains(job.partition());
+    return keptFor(job) == ShareMode.FOR_USER || userPartitions.contains(job.partition());
+  }
+
+  /** Older releases forget a job's wish for one user or label once it gets whole nodes. */
+  private int keptFor(Holding job) {
+    boolean asked = job.shareMode() == ShareMode.FOR_USER || job.shareMode() == ShareMode.FOR_LABEL;
+    return asked && wholeNodesKeepTenants ? job.shareMode() : job.wholeNode();
   }
 
   /** The same for a job that has yet to start. */
@@ -49,7 +62,7 @@ public final class NodeExclusivity {
 
   /** The label that the job gives its node; null for none. */
   public String nodeLabel(Holding job) {
-    return nodeLabel(job.mcsLabel(), job.wholeNode());
+    return nodeLabel(job.mcsLabel(), keptFor(job));
   }
 
   private String nodeLabel(String label, int shareMode) {

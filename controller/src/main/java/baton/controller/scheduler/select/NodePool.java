@@ -620,6 +620,7 @@ public final class NodePool {
         job.request().mcsLabel(),
         NodeResources.heldBy(share),
         wholeNode,
+        job.request().shareMode(),
         false);
   }
 
