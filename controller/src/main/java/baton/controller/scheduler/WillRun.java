@@ -55,7 +55,8 @@ import java.util.stream.Stream;
  *
  * <p>Like slurmctld's, the estimate is simpler than a real selection. It uses only the nodes of
  * {@code --nodelist}, takes the most nodes of a range, ignores preferred and counted features and
- * the owners and MCS labels of nodes, and looks at reservations only once.
+ * the owners and MCS labels of nodes, and looks at reservations only once. It does not prefer the
+ * nodes of a FLEX reservation.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c.
  */
@@ -217,7 +218,7 @@ public final class WillRun {
     ReservedNodes reserved = ReservedNodes.forEstimate(state, job, partition, now, time);
     return reserved.hindrance() != null || awaitsNode(reserved)
         ? Optional.empty()
-        : Optional.of(new Opening(time, reserved));
+        : Optional.of(new Opening(time, reserved.withoutFirstChoice()));
   }
 
   private boolean awaitsNode(ReservedNodes reserved) {

@@ -10,6 +10,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
@@ -124,6 +125,27 @@ final class ExpectedStartTest {
     JobId id = three.accepted(Fixture.batch().minNodes(2).features("[fast*1&slow*1]"));
     three.schedule();
     assertEquals("n[2-3]", three.job(id).expectedNodes());
+  }
+
+  @Test
+  void onlyARealStartPrefersTheNodesOfAFlexReservation() {
+    Fixture two = Fixture.withNodes(2);
+    ReservationChanges flexible =
+        ReservationChanges.builder()
+            .name("flexible")
+            .users("-bob")
+            .nodes("n2")
+            .start(two.now())
+            .durationMinutes(60)
+            .flags(ReservationFlag.FLEXIBLE.bit())
+            .build();
+    two.createReservation(flexible);
+    JobId id = two.accepted(Fixture.batch().reservation("flexible").timeLimitMinutes(10));
+    assertEquals(
+        List.of(NodeName.of("n1")),
+        WillRun.of(two.state(), two.job(id), two.now()).orElseThrow().nodes());
+    two.schedule();
+    assertEquals(1, two.state().holdingsOn(NodeName.of("n2")).size());
   }
 
   @Test

@@ -464,6 +464,13 @@ public final class ReservedNodes {
     return left;
   }
 
+  /** The same without the {@link #firstChoice} of a FLEX reservation. */
+  public ReservedNodes withoutFirstChoice() {
+    ReservedNodes left = withoutParts();
+    left.closedParts.putAll(closedParts);
+    return left;
+  }
+
   /** The same for who does not mind whose cores there are beside his devices. */
   public ReservedNodes withoutCores() {
     ReservedNodes left = withoutParts();
@@ -473,8 +480,7 @@ public final class ReservedNodes {
 
   /** The same without some more cores of each node. */
   public ReservedNodes alsoWithout(Map<NodeName, BitString> cores) {
-    ReservedNodes left = withoutParts();
-    left.closedParts.putAll(closedParts);
+    ReservedNodes left = withoutFirstChoice();
     cores.forEach(
         (node, more) -> left.closedParts.merge(node, Resources.ofCores(more), Resources::plus));
     return left;
