@@ -45,7 +45,8 @@ final class PendingJobs {
   private boolean tellsReasons = true;
 
   /** A turn that ends at a limit. {@code otherwise} is null if it leaves no other reason. */
-  private record Limited(JobQueue.Entry entry, JobReason limit, PendingReasons.Shown otherwise) {}
+  private record Limited(
+      JobQueue.Entry entry, Stage stage, JobReason limit, PendingReasons.Shown otherwise) {}
 
   /** The turn of an excluded job, and how many turns in front of it backfill has to settle. */
   private record Excluded(JobQueue.Entry entry, int inFront) {}
@@ -161,7 +162,7 @@ final class PendingJobs {
     if (otherwise != null || PendingJob.hasSeveralPartitions(entry.job())) {
       unconfirmed
           .computeIfAbsent(entry.job().id(), id -> new ArrayList<>(1))
-          .add(new Limited(entry, limit, otherwise));
+          .add(new Limited(entry, stage, limit, otherwise));
     }
     return otherwise;
   }
@@ -198,9 +199,11 @@ final class PendingJobs {
     Limited last = turns.get(turns.size() - 1);
     Job job = last.entry().job();
     PendingReasons.Shown shown = last.otherwise();
+    // a lack of nodes replaces any limit, and only backfill could name that again
+    boolean isReplaced = !backfill && last.stage() == Stage.TOO_FEW_NODES;
     if (shown != null
         && !starts.has(job)
-        && turns.stream().noneMatch(turn -> isConfirmed(turn, isBackfillOver))) {
+        && (isReplaced || turns.stream().noneMatch(turn -> isConfirmed(turn, isBackfillOver)))) {
       PartitionName tried = PendingJob.hasSeveralPartitions(job) ? last.entry().name() : null;
       pendingReport.put(job, shown.reason(), shown.text(), null, null, tried);
     }

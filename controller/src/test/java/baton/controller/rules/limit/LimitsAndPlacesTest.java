@@ -346,6 +346,25 @@ final class LimitsAndPlacesTest {
   }
 
   @Test
+  void withoutBackfillALackOfNodesReplacesALimitUntilTheyReturn() {
+    limited.configure(config -> config.release("24.11").schedulerType("sched/builtin"));
+    limited.alice(alice -> alice.maxTresPerJob(TresAmounts.of("1=3")));
+    JobId id = sbatch(job().minCpus(4)).id();
+    assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(id).reason());
+
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    cluster.setNode(N2, NodeFlag.DRAIN.bit());
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(id).reason());
+
+    cluster.setNode(N2, NodeFlag.UNDRAIN.bit());
+    cluster.register(N2, told -> told);
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(id).reason());
+    assertEquals(JobState.RUNNING, sbatch(job()).state());
+  }
+
+  @Test
   void immediateReportsALimitBeforeTooFewNodes() {
     limited.qos(qos -> qos.maxTresPerUser(TresAmounts.of("1=2")));
     SubmitJob asked = placed(job().minCpus(5).maxNodes(1)).toBuilder().immediate(true).build();
