@@ -11,6 +11,9 @@ event() {
 
 event_wait() { sleep "$1"; }
 
+# Only the player of random sessions treats this differently: it then compares no job states after changes.
+event_expire() { sleep "$1"; }
+
 # require_daemon DAEMON: an event that replaces a daemon must not hide that it has crashed or hangs.
 require_daemon() {
   running_unpaused "$(<"$dir/run/$1.pid")" || die "$1 had stopped before the event, on the side of ${controller##*/}"

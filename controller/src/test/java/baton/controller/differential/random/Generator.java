@@ -155,6 +155,7 @@ final class Generator {
         yield "";
       }
       case "same" -> "{" + label(currentJob) + "}";
+      case "previous" -> "{" + label(currentJob - 1) + "}";
       default -> chooseLine(rule).map(this::expand).orElse("");
     };
   }

@@ -50,13 +50,35 @@ final class GeneratorTest {
         opening:
           1 <new> alice sbatch
         step:
-          1 <new> alice sbatch -d <job>;; root squeue -j <same>
+          1 <new> alice sbatch -d <job>;; root squeue -j <previous>,<same>
         closing:
           1
         """);
     assertEquals(
-        "root squeue -j {b}",
+        "root squeue -j {a},{b}",
         session(Grammar.read(folder), 1, Optional.empty()).steps().get(2).text());
+  }
+
+  @Test
+  void onlyTheAreaOfTimersWaitsForThem() throws IOException {
+    Optional<String> timers = Optional.of("timers");
+    Grammar separate = Grammar.forArea(RULES, timers);
+    Grammar common = Grammar.forArea(RULES, Optional.empty());
+    for (int seed = 0; seed < 300; seed++) {
+      Session session = session(separate, seed, timers);
+      assertTrue(session.letsTimersExpire());
+      assertEquals(session, Session.parse(session.lines()));
+      assertFalse(session(common, seed, Optional.empty()).letsTimersExpire());
+    }
+  }
+
+  @Test
+  void aMistypedAreaIsRefusedWithAllAreas() {
+    String message =
+        assertThrows(
+                IllegalArgumentException.class, () -> Grammar.forArea(RULES, Optional.of("timer")))
+            .getMessage();
+    assertTrue(message.matches("--only takes one of .*memory, .*timers, .*"), message);
   }
 
   @Test

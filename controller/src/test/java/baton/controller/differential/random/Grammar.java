@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -23,7 +24,8 @@ final class Grammar {
           "<(?:(?<choice>[^<> ]*\\|[^<> ]*)|\\+(?<fact>[a-z-]+)"
               + "|(?<sticky>=)?(?<rule>[a-z-]+)(?:\\*(?<min>\\d+)-(?<max>\\d+))?)>");
 
-  private static final Set<String> BUILT_IN = Set.of("new", "job", "same", "owner", "choose");
+  private static final Set<String> BUILT_IN =
+      Set.of("new", "job", "same", "previous", "owner", "choose");
   private static final Set<String> START_RULES = Set.of("site", "opening", "step", "closing");
   private static final Pattern RULE = Pattern.compile("[a-z-]+:");
   private static final Pattern ALTERNATIVE =
@@ -84,6 +86,28 @@ final class Grammar {
             throw new IllegalArgumentException(place + ": no line uses the rule " + rule);
           }
         });
+    return grammar;
+  }
+
+  /**
+   * An area with a folder has a grammar of its own, which other runs never use.
+   *
+   * @throws IllegalArgumentException if there is no such area
+   */
+  static Grammar forArea(Path folder, Optional<String> area) throws IOException {
+    List<String> separate;
+    try (Stream<Path> files = Files.list(folder)) {
+      separate = files.filter(Files::isDirectory).map(f -> f.getFileName().toString()).toList();
+    }
+    if (area.filter(separate::contains).isPresent()) {
+      return read(folder.resolve(area.get()));
+    }
+    Grammar grammar = read(folder);
+    if (!area.map(grammar.areas()::contains).orElse(true)) {
+      List<String> all =
+          Stream.concat(grammar.areas().stream(), separate.stream()).sorted().toList();
+      throw new IllegalArgumentException("--only takes one of " + String.join(", ", all));
+    }
     return grammar;
   }
 

@@ -83,6 +83,25 @@ final class JudgeTest {
   }
 
   @Test
+  void whereTimersExpireOnlyTheFirstDifferingQueryIsAFinding() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "");
+    ScriptedSide ours = new ScriptedSide(side -> "");
+    theirs.answer("squeue", side -> "JOBID|STATE\n{a}|RUNNING");
+    ours.answer("squeue", side -> "JOBID|STATE\n{a}|TIMEOUT");
+    for (String event : List.of("wait", "expire")) {
+      Session session =
+          Session.parse(
+              List.of("a = alice sbatch", "event " + event + " 90", "root squeue", "root squeue"));
+
+      List<Finding> findings = player(theirs, ours).play(session, Player.Pace.FAST).findings();
+
+      assertEquals(
+          List.of(event.equals("expire") ? session.last() : JobStates.QUERY),
+          findings.stream().map(finding -> finding.session().last()).toList());
+    }
+  }
+
+  @Test
   void thePlayerWaitsLongerForALateScript() throws IOException {
     String states = "JOBID|STATE|NODELIST|REASON|COMMAND\n{a}|%s|n1|None|programs/brief";
     assertTrue(catchesUp("squeue", states.formatted("COMPLETED"), states.formatted("RUNNING")));

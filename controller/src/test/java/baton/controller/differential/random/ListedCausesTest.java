@@ -31,6 +31,14 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aComponentMayTimeOutOnlyIfSlurmctldEndsItWithItsLeader() throws IOException {
+    String states = "JOBID|STATE;{a}+0|TIMEOUT;{a}+1|";
+    String steps = "a = alice sbatch --time=1 : --time=10 x;event expire 205";
+    assertTrue(new Results("22.05", states + "FAILED", states + "TIMEOUT").passAfter(steps));
+    assertFalse(new Results("22.05", states + "RUNNING", states + "TIMEOUT").passAfter(steps));
+  }
+
+  @Test
   void onlySlurmctldMayGiveAJobLessThanItsTimeMin() throws IOException {
     String cut = "JOBID|TIME_LIMIT;{a}|30:00";
     String full = "JOBID|TIME_LIMIT;{a}|1:00:00";

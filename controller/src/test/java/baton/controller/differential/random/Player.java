@@ -224,8 +224,10 @@ final class Player {
         return awaitAgreement(played, Pace.CAREFUL);
       }
       if (step.isQuery()) {
+        int earlierFindings = findings.size();
         query(step);
-        return true;
+        // Later queries would mostly show the same fault, and each verdict takes many minutes.
+        return findings.size() == earlierFindings || !session.letsTimersExpire();
       }
       if (step.suspendsJobs() || (step.updatesReservation() && session.hasAccounting())) {
         sleepMillis.accept(NEXT_SECOND_MILLIS);
@@ -259,6 +261,7 @@ final class Player {
         sleepMillis.accept(BACKGROUND_MILLIS);
       }
       if (wasRefused(step)
+          || session.letsTimersExpire()
           || expected.jobs().isEmpty()
           || (pace == Pace.FAST && step.startsNothing(succeeded))) {
         return true;

@@ -38,16 +38,12 @@ public final class RandomSessions {
 
   private RandomSessions(Options options, List<String> files) throws IOException {
     this.options = options;
-    this.grammar = Grammar.read(options.top().resolve("bin/comparison/grammar"));
+    this.grammar = Grammar.forArea(options.top().resolve("bin/comparison/grammar"), options.area());
     this.accepted =
         AcceptedDifferences.readForRandomSessions(
             options.top().resolve("docs/reference/differences.md"), options.release());
     this.report = new Report(options.results(), options.release(), System.out);
     this.nextSeed = new AtomicLong(options.seed());
-    if (!options.area().map(grammar.areas()::contains).orElse(true)) {
-      throw new IllegalArgumentException(
-          "--only takes one of " + String.join(", ", grammar.areas()));
-    }
     for (Map.Entry<String, Path> file : byResultName(files).entrySet()) {
       if (!options.isReleaseGiven()) {
         checkRelease(file.getValue(), options.release());

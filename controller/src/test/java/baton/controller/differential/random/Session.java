@@ -34,7 +34,7 @@ record Session(List<String> site, List<Step> steps) {
   /** The events of bin/comparison/side-events.sh. */
   private static final Pattern EVENT =
       Pattern.compile(
-          "event (wait [0-9.]+|(restart|join|kill|reboot|set|slurmdbd|database|user) .+"
+          "event ((wait|expire) [0-9.]+|(restart|join|kill|reboot|set|slurmdbd|database|user) .+"
               + "|reconfigure|migrate)");
 
   private static final Pattern ACCOUNTING =
@@ -158,6 +158,14 @@ record Session(List<String> site, List<Step> steps) {
   /** True if any response brings a down node back. */
   boolean returnsDownNodes() {
     return site.contains("conf ReturnToService=2");
+  }
+
+  /**
+   * slurmctld checks its timers only every 30 seconds, so the two sides may differ after any
+   * change. Only the queries of such a session compare job states.
+   */
+  boolean letsTimersExpire() {
+    return steps.stream().anyMatch(step -> step.text().startsWith("event expire "));
   }
 
   Session withSteps(List<Step> others) {
