@@ -200,7 +200,12 @@ final class PendingReasons {
           ? beforeSelection(entry, stage)
           : null;
     }
-    if (stage == Stage.TOO_FEW_NODES && !stays) {
+    // its turn with --prefer keeps its --nodelist from this one, but not from backfill
+    boolean missesOwnNodes =
+        job.request().prefer() != null && job.request().requiredNodes() != null;
+    if (stage == Stage.TOO_FEW_NODES
+        && !stays
+        && !(missesOwnNodes && isToldByBackfill(entry, exclusion, backfill))) {
       return nodesNotLeft(partition);
     }
     // a new job has met the lists at its submission, before its nodes were missed
@@ -221,10 +226,15 @@ final class PendingReasons {
     boolean stays =
         job.request().reservation() == null
             && (job.reason() == exclusion.reason() || isToldAtSubmission(job));
-    return stays
-        || (backfill
-            && exclusion.text() != null
-            && schedule.mayHaveRoomNow(entry.asked(), entry.partition()));
+    return stays || isToldByBackfill(entry, exclusion, backfill);
+  }
+
+  /** Backfill meets the access lists only if it tries to start the job. */
+  private boolean isToldByBackfill(
+      JobQueue.Entry entry, PartitionFilter.Exclusion exclusion, boolean backfill) {
+    return backfill
+        && exclusion.text() != null
+        && schedule.mayHaveRoomNow(entry.asked(), entry.partition());
   }
 
   /** If any partition admits a new job, its submission leaves the reason of that one. */

@@ -11,6 +11,7 @@ import baton.controller.command.SubmitJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
@@ -83,6 +84,19 @@ final class ExcludedJobsTest {
     scheduled(everything());
     JobId behind = scheduledForRoot(Fixture.batch());
     assertEquals(expected, cluster.job(behind).state());
+  }
+
+  @Test
+  void aPreferenceDoesNotMakeAnExcludedJobLackItsOwnListedNodes() {
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.toBuilder().features("fast").build())
+            .toList();
+    cluster.configure(
+        config -> config.release("24.11").schedulerType("sched/backfill").nodes(nodes));
+    JobId id = cluster.accepted(everything().requiredNodes("n[1-2]").prefer("fast"));
+    limited.partition(main -> main.allowGroups("staff"));
+    assertEquals(JobReason.PARTITION_CONFIG, reason(id));
   }
 
   @ParameterizedTest
