@@ -602,6 +602,21 @@ final class JudgeTest {
   }
 
   @Test
+  void aRowSeesTheReasonThatSlurmctldHasSetDuringARepeatedQuery() throws IOException {
+    List<String> lines = new ArrayList<>(SESSION.lines());
+    lines.add("alice srun --immediate programs/brief");
+    ScriptedSide theirs = new ScriptedSide(side -> side.queries < 2 ? "CPUs=2" : "CPUs=1");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+    String states = "JOBID|STATE|NODELIST|REASON\n{b}|PENDING||";
+    theirs.answer("squeue", side -> states + (side.queries < 2 ? "None" : "BadConstraints"));
+    ours.answer("squeue", side -> states + "BadConstraints");
+    theirs.answer("--immediate", side -> "JobId={b} Behind=yes");
+    ours.answer("--immediate", side -> "JobId={b} Behind=no");
+    assertEquals(
+        List.of(), player(theirs, ours).play(Session.parse(lines), Player.Pace.FAST).findings());
+  }
+
+  @Test
   void aValueThatAnotherRowAcceptsStillEndsTheSession() throws IOException {
     Player player = player(side -> "Stuck=often", side -> "Stuck=never");
     assertEquals(List.of(), player.play(SESSION, Player.Pace.FAST).findings());
@@ -832,6 +847,7 @@ final class JudgeTest {
         | all | `*JobName=*` | `Named=` | needs an update, which may fail |
         | all | `*--tmp=1*` | `Tried=` | needs an option of this job |
         | all | `*Partition=?,*` | `Listing=` | needs a list in this word |
+        | all | `*` | `Behind=yes => Behind=no IF QUEUE REASON=BadConstraints` | needs a reason |
         """);
     return new Player(
         theirs,

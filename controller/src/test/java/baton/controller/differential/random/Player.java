@@ -294,6 +294,7 @@ final class Player {
 
     private void query(Step step) {
       Optional<Finding> finding = compare(played, run(step));
+      boolean hasWaited = finding.isPresent();
       boolean isSlow =
           step.program().matches("sacct.*|sreport|programs/show-(processes|sizes)")
               || (step.showsNodes() && effective.stream().anyMatch(Step::changesReservation));
@@ -304,6 +305,10 @@ final class Player {
         }
       }
       finding.ifPresent(this::found);
+      if (hasWaited && !lastQueue.isEmpty()) {
+        // slurmctld may have set reasons meanwhile, which rows need for the next command.
+        lastQueue = onBoth(side -> side.run(JobStates.QUERY)).expected();
+      }
     }
 
     private boolean awaitAgreement(List<Step> steps, Pace wait) {
