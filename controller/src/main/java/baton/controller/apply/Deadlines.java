@@ -165,7 +165,7 @@ public final class Deadlines {
   /** True if something about this job is due at {@code now}; the leader asks before it speaks. */
   public static boolean isDue(ClusterState state, Job job, Instant now) {
     if (PreemptionPolicy.isInGraceTime(state, job)) {
-      return Preempting.isGraceOver(state, job, now) || SuspendRepeats.isDue(job, now);
+      return Preempting.isDue(state, job, now) || SuspendRepeats.isDue(job, now);
     }
     ClusterConfig config = state.config();
     Partition partition = state.partitions().get(job.partition()).orElse(null);
@@ -238,7 +238,7 @@ public final class Deadlines {
   private static void fallDue(Change change, Job due) {
     if (PreemptionPolicy.isInGraceTime(change.state(), due)) {
       Job victim = change.job(due.id());
-      if (Preempting.isGraceOver(change.state(), victim, change.now())) {
+      if (Preempting.isDue(change.state(), victim, change.now())) {
         Preempting.endGrace(change, victim);
       } else {
         SuspendRepeats.repeatIfDue(change, victim);

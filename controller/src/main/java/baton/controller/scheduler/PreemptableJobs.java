@@ -93,11 +93,11 @@ final class PreemptableJobs {
   }
 
   private void classify(Job job) {
-    if (policy.isLeaving(job)) {
+    if (policy.isLeaving(job, now)) {
       Instant patience = PreemptionPolicy.awaitedUntil(job, now);
       if (patience.isAfter(now)) {
         leave(new Candidate(snapshot, List.of(job)));
-        retryAt(patience);
+        retryAt(PreemptionPolicy.outlastsGraceTime(job) ? job.endTime() : patience);
       }
     } else if (!JobLifecycle.isPending(job)) {
       PreemptMode mode = policy.modeOf(job);

@@ -49,7 +49,8 @@ final class VainPreemptions implements TimedCluster.Observer {
 
   @Override
   public void rests(ClusterState state, Instant now) {
-    if (state.jobs().values().stream().noneMatch(PreemptionPolicy.of(state)::isLeaving)
+    if (state.jobs().values().stream()
+            .noneMatch(job -> PreemptionPolicy.of(state).isLeaving(job, now))
         && !preemptors.isEmpty()) {
       throw new AssertionError("victims in vain for jobs " + preemptors);
     }

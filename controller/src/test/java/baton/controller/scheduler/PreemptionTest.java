@@ -17,6 +17,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
@@ -499,6 +500,49 @@ class PreemptionTest {
     assertEquals(JobState.PENDING, stateOf(again));
     assertEquals(1, cluster.job(again).restartCount());
     assertEquals(List.of(once), preempted());
+  }
+
+  private void suspend(JobId id, boolean resume) {
+    cluster.apply(
+        SuspendJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .resume(resume)
+            .build());
+    cluster.schedule();
+  }
+
+  @Test
+  void aSuspendedVictimInNobodysWayIsRequeuedOnceItIsResumed() {
+    configure(PreemptMode.REQUEUE.bit(), 100);
+    JobId low = planned(job("low", 8).memoryMiB(1));
+    JobId high = planned(job("high", 8).memoryMiB(1));
+    suspend(low, false);
+    assertEquals(JobState.RUNNING, stateOf(high));
+    pass(1000);
+    assertEquals(JobState.SUSPENDED, stateOf(low));
+    suspend(low, true);
+    pass(1);
+    cleanUp(low);
+    assertEquals(JobState.PENDING, stateOf(low));
+    assertTrue(cluster.job(low).priority() > 0);
+  }
+
+  @Test
+  void aSuspendedVictimLosesItsMemoryAfterTheGraceTime() {
+    configure(PreemptMode.REQUEUE.bit(), 1000);
+    long allMiB = cluster.state().config().nodes().get(0).realMemoryMiB();
+    JobId low = planned(job("low", 8).memoryMiB(allMiB));
+    JobId high = planned(job("high", 8).memoryMiB(allMiB));
+    suspend(low, false);
+    pass(998);
+    assertEquals(List.of(), plan().preemptions());
+    pass(1);
+    cluster.schedule();
+    assertEquals(JobState.PENDING, stateOf(low));
+    cleanUp(low);
+    assertEquals(JobState.RUNNING, stateOf(high));
   }
 
   @Test

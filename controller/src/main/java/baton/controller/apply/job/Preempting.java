@@ -40,7 +40,7 @@ public final class Preempting {
       }
     }
     if (isGraceOver(change.state(), change.job(victim.id()), change.now())) {
-      stop(change, change.job(victim.id()));
+      endGrace(change, change.job(victim.id()));
     }
   }
 
@@ -66,6 +66,11 @@ public final class Preempting {
     return job.preemptTime() != null
         && JobLifecycle.isActive(job)
         && activeComponents(state, job).stream().noneMatch(one -> one.endTime().isAfter(now));
+  }
+
+  /** True if time alone now stops a job that is in its grace time. */
+  public static boolean isDue(ClusterState state, Job job, Instant now) {
+    return !PreemptionPolicy.outlastsGraceTime(job) && isGraceOver(state, job, now);
   }
 
   /** Stops a job that is in its grace time. */

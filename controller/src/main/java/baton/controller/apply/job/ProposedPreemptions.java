@@ -131,7 +131,7 @@ public final class ProposedPreemptions {
       }
     }
     PreemptionPolicy policy = PreemptionPolicy.of(change.state());
-    gone.removeIf(id -> change.job(id) == null || !policy.isLeaving(change.job(id)));
+    gone.removeIf(id -> change.job(id) == null || !policy.isLeaving(change.job(id), change.now()));
     for (Victim victim : proposal.victims()) {
       HetGroups.withOthers(change.state(), change.job(victim.jobId()))
           .forEach(job -> gone.add(job.id()));

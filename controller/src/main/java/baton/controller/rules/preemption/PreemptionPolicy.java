@@ -3,6 +3,7 @@ package baton.controller.rules.preemption;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.GangRole;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobSubsets;
@@ -77,8 +78,17 @@ public final class PreemptionPolicy {
   }
 
   /** True if a job will free its allocation without another preemption. */
-  public boolean isLeaving(Job job) {
-    return JobLifecycle.isCompleting(job) || isInGraceTime(state, job);
+  public boolean isLeaving(Job job, Instant now) {
+    return JobLifecycle.isCompleting(job)
+        || (isInGraceTime(state, job) && (!outlastsGraceTime(job) || job.endTime().isAfter(now)));
+  }
+
+  /**
+   * True for a job that only an operator can resume. It may be in nobody's way, and a requeue would
+   * hold it, so its grace time does not end it. A preemptor that needs its room does.
+   */
+  public static boolean outlastsGraceTime(Job job) {
+    return JobLifecycle.isSuspended(job) && (!GangRole.isWaiting(job) || job.priority() == 0);
   }
 
   /** True if preemption requeues a job, instead of ending or suspending it. */
@@ -291,7 +301,7 @@ public final class PreemptionPolicy {
   public Instant graceEnd(Job victim, Job preemptor, Instant now) {
     Instant end = now.plus(graceTime(victim, preemptor));
     Instant own = victim.endTime();
-    return own != null && (isLeaving(victim) || own.isBefore(end)) ? own : end;
+    return own != null && (isLeaving(victim, now) || own.isBefore(end)) ? own : end;
   }
 
   /** How long a victim may still run. */

@@ -254,7 +254,7 @@ public final class NodePool {
             state
                 .jobs()
                 .get(id)
-                .filter(policy::isLeaving)
+                .filter(job -> policy.isLeaving(job, now))
                 .filter(job -> PreemptionPolicy.awaitedUntil(job, now).isAfter(now))
                 .isPresent());
   }
