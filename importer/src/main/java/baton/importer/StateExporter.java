@@ -1,5 +1,6 @@
 package baton.importer;
 
+import baton.controller.apply.job.CronJobs;
 import baton.controller.fault.Failure;
 import baton.controller.journal.JobText;
 import baton.controller.model.BlobId;
@@ -9,7 +10,6 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.LineRange;
 import baton.controller.rules.AccountingSettings;
-import baton.controller.rules.job.Cron;
 import baton.importer.map.StateExport;
 import baton.importer.map.trigger.TriggerMap;
 import baton.importer.read.StateDirectory;
@@ -137,7 +137,7 @@ public final class StateExporter {
     for (Job job : state.jobs().values()) {
       Optional<Instant> begin =
           job.cronDue() && !job.request().cron().isEmpty()
-              ? Cron.next(job.request().cron().get(0), job.submitTime(), ZoneId.systemDefault())
+              ? CronJobs.nextStart(state, job, job.submitTime(), ZoneId.systemDefault())
               : Optional.empty();
       if (begin.isPresent()) {
         JobRequest request = job.request().toBuilder().beginTime(begin.get()).build();

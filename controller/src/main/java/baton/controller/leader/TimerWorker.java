@@ -2,6 +2,7 @@ package baton.controller.leader;
 
 import baton.controller.apply.Deadlines;
 import baton.controller.apply.accrue.AccrueTurns;
+import baton.controller.apply.job.CronJobs;
 import baton.controller.apply.node.NodePower;
 import baton.controller.apply.node.Reboots;
 import baton.controller.apply.reservation.ReservationTimes;
@@ -25,7 +26,6 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.Reservation;
 import baton.controller.model.StepKey;
-import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.MinutesWatch;
 import baton.controller.rules.reservation.Reservations;
@@ -254,7 +254,7 @@ public final class TimerWorker implements Worker {
         Job::id,
         job -> {
           if (job.cronDue() && starts.size() < MAX_STARTS) {
-            Cron.next(job.request().cron().get(0), now, zone)
+            CronJobs.nextStart(state, job, now, zone)
                 .ifPresent(
                     at ->
                         starts.add(

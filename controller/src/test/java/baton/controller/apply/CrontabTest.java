@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.job.CronJobs;
 import baton.controller.command.Caller;
 import baton.controller.command.CronStart;
 import baton.controller.command.CronStarts;
+import baton.controller.command.EpilogCompleted;
+import baton.controller.command.RequeueJob;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
@@ -26,10 +29,15 @@ import baton.controller.model.RunningStep;
 import baton.controller.model.flag.RequestFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.StepId;
 import baton.protocol.type.Uid;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A user's crontab, and what becomes of its jobs. */
 class CrontabTest {
@@ -168,6 +176,48 @@ class CrontabTest {
         CronStart.builder().jobId(job.id()).begin(fixture.now().plusSeconds(5)).build();
     fixture.apply(CronStarts.builder().time(fixture.now()).starts(List.of(stray)).build());
     assertEquals(fixture.now().plusSeconds(60), fixture.job(job.id()).request().beginTime());
+  }
+
+  /** A job for each minute, whose run began 15 seconds into one. */
+  private JobId running() {
+    fixture.pass(75 - fixture.now().getEpochSecond() % 60);
+    JobId id = accepted("one", line(0, Fixture.batch())).id();
+    fixture.pass(60);
+    fixture.schedule();
+    return id;
+  }
+
+  private Instant nextStart(JobId id) {
+    return CronJobs.nextStart(fixture.state(), fixture.job(id), fixture.now(), ZoneOffset.UTC)
+        .orElseThrow();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3, 5})
+  void aRunThatEndsIsFollowedInTheNextMinute(int exitCode) {
+    fixture.configure(config -> config.requeueExit(Longs.of(5)));
+    JobId id = running();
+    fixture.end(id, exitCode << 8);
+    assertEquals(fixture.now().plusSeconds(45), nextStart(id));
+  }
+
+  @Test
+  void aRequeueSkipsTheTimesWithinItsDelay() {
+    JobId id = running();
+    fixture.apply(RequeueJob.builder().time(fixture.now()).caller(ALICE).jobId(id).build());
+    NodeName node = NodeName.of("n1");
+    fixture.apply(EpilogCompleted.builder().time(fixture.now()).jobId(id).node(node).build());
+    assertEquals(fixture.now().plusSeconds(105), nextStart(id));
+  }
+
+  @Test
+  void aJobGainsNoAgeBeforeItsNextTime() {
+    JobId id = running();
+    fixture.end(id, 0);
+    Instant tomorrow = fixture.now().plusSeconds(86_400);
+    CronStart start = CronStart.builder().jobId(id).restartCount(1).begin(tomorrow).build();
+    fixture.apply(CronStarts.builder().time(fixture.now()).starts(List.of(start)).build());
+    assertEquals(tomorrow, fixture.job(id).accrueTime());
   }
 
   /** A line for each minute has been run so often after 45 days. */

@@ -127,6 +127,9 @@ public enum JobRule implements FormatRule {
   /** --requeue=expedite is honoured or refused; it counted as --requeue. */
   REQUEUES_MAY_BE_EXPEDITED(Format.V5),
 
+  /** A crontab's job waits out a requeue like any other, and gains age from its next time on. */
+  CRON_JOBS_WAIT_AFTER_REQUEUES(Format.V5),
+
   /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
   STARTS_ARE_ADMITTED_AGAIN(Format.V5);
 

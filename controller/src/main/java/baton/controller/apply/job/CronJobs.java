@@ -1,7 +1,9 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Transitions;
+import baton.controller.model.ClusterState;
 import baton.controller.model.CronSchedule;
 import baton.controller.model.Crontab;
 import baton.controller.model.Job;
@@ -11,8 +13,12 @@ import baton.controller.model.LineRange;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.JobLifecycle;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Jobs of scrontab, each of which is requeued for its next time whenever it ends. {@link JobEnd}
@@ -21,6 +27,8 @@ import java.util.List;
  * that ends without a run is over.
  */
 public final class CronJobs {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
   private CronJobs() {}
 
   /** The job as one that runs once, and its line as disabled: its user has signalled it. */
@@ -50,6 +58,27 @@ public final class CronJobs {
         .warnSent(false);
     NextRun.makeNew(change, next);
     return true;
+  }
+
+  /** After a run that has ended, the very next time counts. Only a requeue makes the job wait. */
+  static void dropDelay(Change change, Job.Builder next) {
+    Job job = next.build();
+    if (Cron.isOf(job) && change.follows(JobRule.CRON_JOBS_WAIT_AFTER_REQUEUES)) {
+      next.request(job.request().toBuilder().beginTime(change.now()).build());
+    }
+  }
+
+  /**
+   * The next time of a job that awaits one. As in slurmctld, that is after {@code now}, and not
+   * before the minute in which the delay of a requeue ends.
+   */
+  public static Optional<Instant> nextStart(ClusterState state, Job job, Instant now, ZoneId zone) {
+    Instant begin = job.request().beginTime();
+    boolean isDelayed =
+        begin != null
+            && begin.isAfter(now.plus(MINUTE))
+            && JobRule.CRON_JOBS_WAIT_AFTER_REQUEUES.holdsIn(state);
+    return Cron.next(job.request().cron().get(0), isDelayed ? begin.minus(MINUTE) : now, zone);
   }
 
   public static JobRequest once(JobRequest request) {

@@ -161,8 +161,8 @@ public final class JobEnd {
     Job.Builder done = ended.toBuilder().stateFlags(ended.stateFlags() & ~JobFlag.COMPLETING.bit());
     if (job.state() == JobState.PENDING) {
       NextRun.makeNew(change, done);
-    } else if (!NextRun.byExitCode(change, job, done)) {
-      CronJobs.again(change, job, done);
+    } else if (NextRun.byExitCode(change, job, done) || CronJobs.again(change, job, done)) {
+      CronJobs.dropDelay(change, done);
     }
     change.put(done);
   }

@@ -1,6 +1,7 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.job.CronJobs;
@@ -88,8 +89,11 @@ public final class Crontabs {
         start -> {
           Job job = change.job(start.jobId());
           if (job != null && job.cronDue() && job.restartCount() == start.restartCount()) {
+            boolean accrues =
+                job.accrueTime() != null && change.follows(JobRule.CRON_JOBS_WAIT_AFTER_REQUEUES);
             change.put(
                 job.toBuilder()
+                    .accrueTime(accrues ? start.begin() : job.accrueTime())
                     .cronDue(false)
                     .request(job.request().toBuilder().beginTime(start.begin()).build())
                     .eligibleTime(start.begin()));
