@@ -82,6 +82,33 @@ class TriggerExportTest {
     assertEquals(List.of(), told);
   }
 
+  /** What slurmctld loads of a trigger that n2 has pulled. */
+  private static SavedTrigger pulledByN2(int type, String resource, int flags) {
+    ClusterState state = with(ImportedFixture.of("24.11").state(), 101, type, resource);
+    EventTrigger pulled =
+        state.triggers().get(TriggerId.of(101)).orElseThrow().toBuilder()
+            .events(TriggerEvent.DOWN)
+            .flags(flags)
+            .happened(List.of("n2"))
+            .build();
+    List<SavedTrigger> saved = TriggerMap.saved(state.with(pulled), List.of(), told -> {});
+    return saved.get(saved.size() - 1);
+  }
+
+  @Test
+  void aJobsTriggerThatItsNodePulledStaysPulledBothWays() {
+    String job = ImportedFixture.of("24.11").job("held").id().toString();
+    SavedTrigger saved = pulledByN2(TriggerEvent.OF_JOB, job, 0);
+    assertEquals(1, saved.state());
+    assertEquals(List.of(job), TriggerMap.taken(List.of(saved)).get(0).happened());
+  }
+
+  @Test
+  void aPulledTriggerNamesOnlyItsCauseUnlessItIsPermanent() {
+    assertEquals("n2", pulledByN2(TriggerEvent.OF_NODES, "*", 0).resourceId());
+    assertEquals("*", pulledByN2(TriggerEvent.OF_NODES, "*", TriggerEvent.STAYS).resourceId());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"22.05", "24.11", "26.05"})
   void jobsAndNodesThatAreGoneAreNotNamed(String release) throws IOException {

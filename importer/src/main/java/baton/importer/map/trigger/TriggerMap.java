@@ -26,6 +26,8 @@ public final class TriggerMap {
   /** Its program was started: it is over. */
   private static final int FIRED = 2;
 
+  private static final long NODES_OF_JOB = TriggerEvent.UP | TriggerEvent.DOWN | TriggerEvent.FAIL;
+
   private TriggerMap() {}
 
   /** Those that wait for something to happen to jobs and nodes. */
@@ -64,17 +66,33 @@ public final class TriggerMap {
 
   /**
    * slurmctld does not save which nodes pulled a trigger, and names all that it watches after a
-   * restart. A job's end is seen again.
+   * restart. A job's end or time is seen again, but not what happened to its nodes.
    */
   private static List<String> happened(SavedTrigger saved) {
-    boolean isPulled = saved.state() == PULLED && saved.resourceType() == TriggerEvent.OF_NODES;
-    return isPulled ? hosts(Objects.requireNonNullElse(saved.resourceId(), "*")) : List.of();
+    boolean isSeenAgain =
+        saved.resourceType() == TriggerEvent.OF_JOB && (saved.triggerType() & NODES_OF_JOB) == 0;
+    return saved.state() == PULLED && !isSeenAgain
+        ? hosts(Objects.requireNonNullElse(saved.resourceId(), "*"))
+        : List.of();
   }
 
-  private static int state(EventTrigger trigger) {
-    boolean isPulled =
-        trigger.resourceType() == TriggerEvent.OF_NODES && !trigger.happened().isEmpty();
-    return isPulled ? PULLED : 0;
+  /** slurmctld passes the saved nodes to the program, so they become those that pulled it. */
+  private static SavedTrigger withEvents(
+      ClusterState state, SavedTrigger saved, EventTrigger trigger) {
+    List<String> happened = trigger.happened();
+    SavedTrigger.Builder next = saved.toBuilder().state(happened.isEmpty() ? 0 : PULLED);
+    List<String> nodes = happened.stream().filter(name -> isNode(state, name)).toList();
+    // a permanent one would watch only these from then on
+    boolean narrows =
+        trigger.resourceType() == TriggerEvent.OF_NODES
+            && (trigger.flags() & TriggerEvent.STAYS) == 0
+            && !nodes.isEmpty()
+            && !happened.equals(happened(saved));
+    return (narrows ? next.resourceId(HostList.of(nodes).sorted().ranged()) : next).build();
+  }
+
+  private static boolean isNode(ClusterState state, String name) {
+    return state.order().indexOf(NodeName.of(name)) >= 0;
   }
 
   /**
@@ -111,8 +129,7 @@ public final class TriggerMap {
   private static Optional<SavedTrigger> withKnownNodes(
       ClusterState state, SavedTrigger saved, Consumer<String> told) {
     List<String> named = hosts(saved.resourceId());
-    List<String> known =
-        named.stream().filter(node -> state.order().indexOf(NodeName.of(node)) >= 0).toList();
+    List<String> known = named.stream().filter(node -> isNode(state, node)).toList();
     if (known.isEmpty()) {
       told.accept(name(saved) + " stays behind: there is no node " + saved.resourceId());
       return Optional.empty();
@@ -147,13 +164,13 @@ public final class TriggerMap {
     for (SavedTrigger one : was) {
       TriggerId id = TriggerId.of(one.triggerId());
       if (isTaken(one)) {
-        now.get(id).ifPresent(kept -> all.add(one.toBuilder().state(state(kept)).build()));
+        now.get(id).ifPresent(kept -> all.add(withEvents(state, one, kept)));
         now = now.without(id);
       } else {
         all.add(one);
       }
     }
-    now.values().stream().map(TriggerMap::saved).forEach(all::add);
+    now.values().forEach(one -> all.add(withEvents(state, saved(one), one)));
     return all;
   }
 
@@ -168,7 +185,6 @@ public final class TriggerMap {
         .userId(trigger.userId())
         .groupId(trigger.groupId())
         .program(trigger.program())
-        .state(state(trigger))
         .build();
   }
 }
