@@ -3,6 +3,7 @@ package baton.controller.apply;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.node.NodeFailure;
+import baton.controller.apply.notice.Triggers;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.DeleteNodes;
 import baton.controller.model.Node;
@@ -53,6 +54,7 @@ final class DeletedNodes {
     NodeFailure.gone(change, gone.stream().sorted().toList());
 
     ReservationTimes.reconfigured(change);
+    Triggers.nodesEdited(change);
     return Reply.ACCEPTED;
   }
 

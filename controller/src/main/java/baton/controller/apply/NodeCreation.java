@@ -6,6 +6,7 @@ import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.Registration;
 import baton.controller.apply.node.TopologyUpdates;
+import baton.controller.apply.notice.Triggers;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.CreateNodes;
 import baton.controller.command.NodeRegistered;
@@ -79,6 +80,7 @@ final class NodeCreation {
               + ")");
     }
     add(change, nodes.values());
+    Triggers.nodesEdited(change);
     BadConstraintsHold.releaseFitting(change);
     return Reply.ACCEPTED;
   }

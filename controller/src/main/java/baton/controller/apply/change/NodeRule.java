@@ -69,8 +69,13 @@ public enum NodeRule implements FormatRule {
   /** A node is idle since its first registration; before, since its first job. */
   UNUSED_NODES_ARE_IDLE(Format.V5),
 
-  /** State=FAIL fires triggers, and any node update fires those for a reconfiguration. */
+  /**
+   * State=FAIL and a repeated state fire triggers. Any update fires those for a reconfiguration.
+   */
   NODE_UPDATES_FIRE_TRIGGERS(Format.V5),
+
+  /** A trigger's program runs as the user who set it; it ran as SlurmUser, who may be root. */
+  TRIGGERS_RUN_AS_THEIR_USER(Format.V5),
 
   /** A trigger can be set again while it waits for its offset; that was a duplicate. */
   FIRED_TRIGGERS_ARE_NO_DUPLICATES(Format.V5),

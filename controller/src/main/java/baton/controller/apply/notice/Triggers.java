@@ -5,8 +5,6 @@ import baton.controller.apply.change.NodeRule;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
-import baton.controller.model.Effect;
-import baton.controller.model.EffectKind;
 import baton.controller.model.EventTrigger;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
@@ -23,17 +21,14 @@ import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
-import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -46,7 +41,7 @@ import java.util.stream.Collectors;
  */
 public final class Triggers {
   private static final long LOOK_SECONDS = 15;
-  private static final String RECONFIGURED = "reconfig";
+  static final String RECONFIGURED = "reconfig";
 
   /** To look through a list for fewer names takes less than to make a set of it. */
   private static final int FEW = 10;
@@ -119,6 +114,26 @@ public final class Triggers {
       command.nodes().forEach(name -> events.put(name, TriggerEvent.RESUMED));
       note(change, events);
     }
+    if (change.follows(NodeRule.NODE_UPDATES_FIRE_TRIGGERS) && !change.triggers().isEmpty()) {
+      Map<NodeName, Long> events = new LinkedHashMap<>();
+      command.nodes().forEach(name -> events.put(name, repeated(change, name, command.state())));
+      note(change, events);
+    }
+    nodesEdited(change);
+  }
+
+  /** The events of a state that is set again. {@link #notice} sees only changes. */
+  private static long repeated(Change change, NodeName name, long state) {
+    Node node = change.node(name);
+    if (state == NodeState.DOWN.value()) {
+      return NodeLifecycle.isDown(node) ? TriggerEvent.DOWN : 0;
+    }
+    boolean isFlag = state == NodeFlag.DRAIN.bit() || state == NodeFlag.FAIL.bit();
+    return isFlag ? events(change, node.toBuilder().flags(node.flags() & ~state).build(), node) : 0;
+  }
+
+  /** An operator updates, creates or deletes nodes. That counts as a reconfiguration. */
+  public static void nodesEdited(Change change) {
     if (change.follows(NodeRule.NODE_UPDATES_FIRE_TRIGGERS)) {
       reconfigured(change);
     }
@@ -169,7 +184,7 @@ public final class Triggers {
     return trigger.toBuilder().happened(happened).build();
   }
 
-  private static boolean isOfNodes(EventTrigger trigger) {
+  static boolean isOfNodes(EventTrigger trigger) {
     return trigger.resourceType() == TriggerEvent.OF_NODES;
   }
 
@@ -296,33 +311,12 @@ public final class Triggers {
     return trigger.toBuilder().due(change.now().plusSeconds(seconds)).build();
   }
 
-  /** Nodes take precedence over a reconfiguration in the same period. */
-  private static String argument(Change change, List<String> happened) {
-    List<String> names = new ArrayList<>(happened);
-    if (names.size() > 1 && change.follows(NodeRule.NODE_UPDATES_FIRE_TRIGGERS)) {
-      names.remove(RECONFIGURED);
-    }
-    return HostList.of(names).sorted().ranged();
-  }
-
   /** Runs it if it is due; null if it goes with that. */
   private static EventTrigger run(Change change, EventTrigger trigger) {
     if (trigger == null || trigger.due() == null || trigger.due().isAfter(change.now())) {
       return trigger;
     }
-    List<String> words = Arrays.asList(trigger.program().trim().split(" +", -1));
-    List<String> arguments = new ArrayList<>(words.subList(1, words.size()));
-    arguments.add(
-        isOfNodes(trigger)
-            ? argument(change, trigger.happened())
-            : Objects.requireNonNullElse(trigger.resource(), ""));
-    change.owe(
-        Effect.builder()
-            .kind(EffectKind.RUN_TRIGGER)
-            .jobId(JobId.of(0))
-            .text(words.get(0))
-            .arguments(arguments)
-            .environment(List.of("SLURM_CONF=")));
+    TriggerPrograms.owe(change, trigger);
     return (trigger.flags() & TriggerEvent.STAYS) != 0 ? waiting(trigger) : null;
   }
 }

@@ -78,8 +78,8 @@ public final class TriggerHandlers {
   }
 
   /**
-   * Programs are run as SlurmUser, so that nobody else may name one: not root either, unless he is
-   * SlurmUser.
+   * A program runs as the user who sets it. Only a controller that is root can become another user,
+   * so otherwise only SlurmUser may set one.
    */
   private static SlurmError refusal(Request request, ClusterConfig config) {
     if (SlurmctldParameters.DISABLE_TRIGGERS.in(config)) {

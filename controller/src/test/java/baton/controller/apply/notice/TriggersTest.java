@@ -7,6 +7,8 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Caller;
 import baton.controller.command.ClearTriggers;
+import baton.controller.command.CreateNodes;
+import baton.controller.command.DeleteNodes;
 import baton.controller.command.SetTriggers;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
@@ -15,10 +17,12 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.EventTrigger;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Parameter;
 import baton.controller.model.TriggerId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.TriggerEvent;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -76,6 +80,31 @@ final class TriggersTest {
     update(NodeState.DOWN.value(), "n1", "n2");
     assertEquals(List.of(List.of("now", "n[1-3]")), look());
     assertTrue(cluster.state().triggers().isEmpty());
+  }
+
+  @Test
+  void aUsersProgramRunsAsThatUser() {
+    set(trigger(TriggerEvent.DOWN).userId(Fixture.ALICE.uid()).groupId(Gid.of(100)));
+    update(NodeState.DOWN.value(), "n1");
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(
+        List.of("setpriv --reuid=2001 --regid=100 --init-groups -- /site/tell now n1"),
+        cluster.state().effects().values().stream()
+            .filter(effect -> effect.kind() == EffectKind.RUN_TRIGGER)
+            .map(effect -> effect.text() + " " + String.join(" ", effect.arguments()))
+            .toList());
+  }
+
+  @Test
+  void aStateThatIsSetAgainIsToldAgain() {
+    update(NodeState.DOWN.value(), "n1");
+    update(NodeFlag.DRAIN.bit(), "n2");
+    set(trigger(TriggerEvent.DOWN));
+    set(trigger(TriggerEvent.DRAINED));
+    assertEquals(List.of(), look());
+    update(NodeState.DOWN.value(), "n1");
+    update(NodeFlag.DRAIN.bit(), "n2");
+    assertEquals(List.of(List.of("now", "n1"), List.of("now", "n2")), look());
   }
 
   @Test
@@ -176,6 +205,27 @@ final class TriggersTest {
     set(trigger(TriggerEvent.RECONFIGURED | TriggerEvent.DOWN));
     update(NodeState.DOWN.value(), "n1");
     assertEquals(List.of(List.of("now", "reconfig"), List.of("now", "n1")), look());
+  }
+
+  @Test
+  void creatingOrDeletingANodeCountsAsAReconfiguration() {
+    Parameter room = Parameter.builder().name("MaxNodeCount").value("5").build();
+    cluster.configure(config -> config.selectType("select/cons_tres").parameters(List.of(room)));
+    set(trigger(TriggerEvent.RECONFIGURED).flags(TriggerEvent.STAYS));
+    cluster.apply(
+        CreateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(Fixture.NODE_LINES.read("NodeName=a1 State=FUTURE"))
+            .build());
+    assertEquals(List.of(List.of("now", "reconfig")), look());
+    cluster.apply(
+        DeleteNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of("a1")))
+            .build());
+    assertEquals(List.of(List.of("now", "reconfig")), look());
   }
 
   @Test
