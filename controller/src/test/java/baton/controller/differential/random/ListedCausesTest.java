@@ -39,6 +39,17 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aHandbackExcusesOnlyTheExitCodeOfAJobThatTheControllerHasEnded() throws IOException {
+    String steps = "a = alice sbatch --time=1 x;event migrate;event expire 140";
+    String record = "JobID|State|ExitCode;{a}|";
+    Results timedOut = new Results("22.05", record + "TIMEOUT|0:0", record + "TIMEOUT|0:9");
+    assertTrue(timedOut.passAfter(steps));
+    assertFalse(timedOut.passAfter(steps.replace("event migrate;", "")));
+    assertFalse(
+        new Results("22.05", record + "COMPLETED|0:0", record + "COMPLETED|0:9").passAfter(steps));
+  }
+
+  @Test
   void onlySlurmctldMayGiveAJobLessThanItsTimeMin() throws IOException {
     String cut = "JOBID|TIME_LIMIT;{a}|30:00";
     String full = "JOBID|TIME_LIMIT;{a}|1:00:00";
