@@ -50,6 +50,16 @@ final class ListedCausesTest {
   }
 
   @Test
+  void victimsMaySwapReasonsOnlyIfARequeueGivesNewPriorities() throws IOException {
+    String victim = " = alice sbatch --partition=low x;";
+    String steps = "conf PreemptMode=REQUEUE;a" + victim + "b" + victim + "event expire 205";
+    String first = "JOBID|REASON|RESTART_COUNT;{a}|Resources|1;{b}|Priority|1";
+    String second = "JOBID|REASON|RESTART_COUNT;{a}|Priority|1;{b}|Resources|1";
+    assertTrue(new Results("24.11", first, second).passAfter(steps));
+    assertFalse(new Results("22.05", first, second).passAfter(steps));
+  }
+
+  @Test
   void onlySlurmctldMayGiveAJobLessThanItsTimeMin() throws IOException {
     String cut = "JOBID|TIME_LIMIT;{a}|30:00";
     String full = "JOBID|TIME_LIMIT;{a}|1:00:00";
