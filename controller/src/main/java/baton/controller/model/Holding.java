@@ -1,6 +1,7 @@
 package baton.controller.model;
 
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.Resources;
 import baton.protocol.type.BitString;
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
  * @param mcsLabel its MCS label; null for none
  * @param held what it holds there
  * @param wholeNode as in {@link Allocation}
- * @param shareMode as in {@link JobRequest}; whole nodes hide it in {@code wholeNode}
+ * @param tenancy see {@link ShareMode#tenancy}; whole nodes hide it in {@code wholeNode}
  * @param suspended true while others may have its cores: an operator has suspended it
  */
 public record Holding(
@@ -36,7 +37,7 @@ public record Holding(
     String mcsLabel,
     Resources held,
     int wholeNode,
-    int shareMode,
+    int tenancy,
     boolean suspended) {
 
   /**
@@ -76,13 +77,13 @@ public record Holding(
     BitString kept = held.cores().and(cores);
     Resources rest = kept.isEmpty() ? held : held.withCores(kept);
     return new Holding(
-        jobId, node, partition, userId, mcsLabel, rest, wholeNode, shareMode, kept.isEmpty());
+        jobId, node, partition, userId, mcsLabel, rest, wholeNode, tenancy, kept.isEmpty());
   }
 
   /** This holding, without its claim to the whole node. A claim for a user or label stays. */
   public Holding sharingNode() {
     return wholeNode == 1
-        ? new Holding(jobId, node, partition, userId, mcsLabel, held, 0, shareMode, suspended)
+        ? new Holding(jobId, node, partition, userId, mcsLabel, held, 0, tenancy, suspended)
         : this;
   }
 
@@ -112,7 +113,7 @@ public record Holding(
         job.request().mcsLabel(),
         NodeResources.heldBy(share),
         job.allocation().get(0).wholeNode(),
-        job.request().shareMode(),
+        ShareMode.tenancy(job.request().shareMode()),
         lendsCores(job));
   }
 

@@ -22,6 +22,11 @@ public final class ShareMode {
 
   private ShareMode() {}
 
+  /** The mode if it keeps nodes for one user or label; otherwise 0. */
+  public static int tenancy(int mode) {
+    return mode == FOR_USER || mode == FOR_LABEL ? mode : 0;
+  }
+
   /** How a job that has started shares its nodes: the numbers of slurmctld's {@code node_req}. */
   public static final class NodeRequirement {
     /** Other jobs may share its cores. */

@@ -64,9 +64,10 @@ public final class LinearFit {
   /** Marks an allocation as exclusive, or as shared with the jobs that its share mode allows. */
   public static Allocation withSharing(
       Allocation.Builder allocation, int shareMode, boolean shares) {
-    int restriction =
-        shareMode == ShareMode.FOR_USER || shareMode == ShareMode.FOR_LABEL ? shareMode : 0;
-    return allocation.oversubscribed(shares).wholeNode(shares ? restriction : 1).build();
+    return allocation
+        .oversubscribed(shares)
+        .wholeNode(shares ? ShareMode.tenancy(shareMode) : 1)
+        .build();
   }
 
   /** The CPUs of a node that count toward the job's minimum. */

@@ -50,8 +50,7 @@ public final class NodeExclusivity {
 
   /** Older releases forget a job's wish for one user or label once it gets whole nodes. */
   private int keptFor(Holding job) {
-    boolean asked = job.shareMode() == ShareMode.FOR_USER || job.shareMode() == ShareMode.FOR_LABEL;
-    return asked && wholeNodesKeepTenants ? job.shareMode() : job.wholeNode();
+    return job.tenancy() != 0 && wholeNodesKeepTenants ? job.tenancy() : job.wholeNode();
   }
 
   /** The same for a job that has yet to start. */

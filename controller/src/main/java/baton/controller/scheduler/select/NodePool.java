@@ -14,6 +14,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.SelectPlugin;
@@ -620,7 +621,7 @@ public final class NodePool {
         job.request().mcsLabel(),
         NodeResources.heldBy(share),
         wholeNode,
-        job.request().shareMode(),
+        ShareMode.tenancy(job.request().shareMode()),
         false);
   }
 
