@@ -20,7 +20,6 @@ import baton.controller.model.job.Sluid;
 import baton.controller.query.JobHoldings;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.PriorityPlugin;
-import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.fit.PartitionMemory;
@@ -142,12 +141,7 @@ final class JobExport {
     parts.put(
         "its node sharing mode",
         (now, was, saved, own) ->
-            saved.details(
-                SharingFacts.in(
-                    release,
-                    SelectPlugin.isLinear(state.config())
-                        ? SharingFacts.savedUnderLinear(now, saved.details())
-                        : SharingFacts.savedWithCores(now, saved.details()))));
+            saved.details(SharingFacts.exported(state.config(), release, now, saved.details())));
     parts.put(
         "some of its additional options",
         (now, was, saved, own) ->

@@ -1,8 +1,10 @@
 package baton.importer.map;
 
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.LinearFit;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.Behaviour;
@@ -34,10 +36,18 @@ final class SharingFacts {
       return ShareMode.FOR_TOPOLOGY;
     }
     return switch (wholeNode(saved.wholeNode(), saved)) {
-      case WHOLE -> ShareMode.ALONE;
+      case WHOLE -> modeOnWholeNodes(saved.wholeNode());
       case WHOLE_FOR_USER -> ShareMode.FOR_USER;
       case WHOLE_FOR_LABEL -> ShareMode.FOR_LABEL;
       default -> saved.shareResources() == 0 ? ShareMode.APART : ShareMode.UNSET;
+    };
+  }
+
+  private static int modeOnWholeNodes(int bits) {
+    return switch (bits & ~WHOLE) {
+      case WHOLE_FOR_USER -> ShareMode.FOR_USER;
+      case LABEL_BIT -> ShareMode.FOR_LABEL;
+      default -> ShareMode.ALONE;
     };
   }
 
@@ -72,10 +82,15 @@ final class SharingFacts {
         .build();
   }
 
-  /**
-   * The way back. Without this mark, slurmctld would start sharing jobs on an exclusive job's
-   * nodes.
-   */
+  /** The details as the slurmctld of this release would have left them at the job's start. */
+  static SavedJobDetails exported(
+      ClusterConfig config, Release release, Job job, SavedJobDetails saved) {
+    SavedJobDetails marked =
+        SelectPlugin.isLinear(config) ? savedUnderLinear(job, saved) : savedWithCores(job, saved);
+    return withTenant(release, job, in(release, marked));
+  }
+
+  /** Without this mark, select/linear would start sharing jobs on an exclusive job's nodes. */
   static SavedJobDetails savedUnderLinear(Job job, SavedJobDetails saved) {
     if (job.allocation().isEmpty()) {
       return saved;
@@ -90,7 +105,7 @@ final class SharingFacts {
    * The same for select/cons_tres. slurmctld decides at a job's start whether FORCE overrides its
    * wish to be alone, and afterwards reads only this mark.
    */
-  static SavedJobDetails savedWithCores(Job job, SavedJobDetails saved) {
+  private static SavedJobDetails savedWithCores(Job job, SavedJobDetails saved) {
     if (job.allocation().isEmpty()) {
       return saved;
     }
@@ -115,6 +130,22 @@ final class SharingFacts {
           case ShareMode.FOR_TOPOLOGY -> TOPOLOGY_BIT;
           default -> 0;
         });
+  }
+
+  /** From 24.05, whole nodes keep their owner or label, which slurmctld reads from the details. */
+  private static SavedJobDetails withTenant(Release release, Job job, SavedJobDetails saved) {
+    int tenant =
+        switch (job.request().shareMode()) {
+          case ShareMode.FOR_USER -> WHOLE_FOR_USER;
+          case ShareMode.FOR_LABEL -> LABEL_BIT;
+          default -> 0;
+        };
+    boolean isWhole =
+        job.allocation().stream()
+            .anyMatch(held -> held.wholeNode() == WHOLE && !held.oversubscribed());
+    return tenant != 0 && isWhole && Behaviour.WHOLE_NODES_ARE_BITS.in(release)
+        ? saved.toBuilder().shareResources(0).wholeNode(tenant | WHOLE).build()
+        : saved;
   }
 
   /** {@code --exclusive=mcs} has another number from 24.05 on. */

@@ -24,8 +24,8 @@ class SharingFactsTest {
     "254, 3, 3", // --exclusive=mcs, up to 23.11
     "254, 4, 3", // the same, later
     "254, 8, 4", // --exclusive=topo
-    "0, 3, 0", // --exclusive=user in a partition with OverSubscribe=EXCLUSIVE, from 24.05 on
-    "0, 5, 0", // --exclusive=mcs there
+    "0, 3, 2", // --exclusive=user in a partition with OverSubscribe=EXCLUSIVE, from 24.05 on
+    "0, 5, 3", // --exclusive=mcs there
     "0, 9, 4", // --exclusive=topo there
     "254, 0, 65534", // nothing was said
     "0, 0, 256", // scontrol update OverSubscribe=no

@@ -154,6 +154,26 @@ class StateExportTest {
     assertEquals(shares, back.oversubscribed());
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.11, 2, 3", "24.11, 3, 5", "26.05, 2, 3", "26.05, 3, 5"})
+  void wholeNodesKeepTheirOwnerOrLabelBothWays(String release, int mode, int bits) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job plain = started(fixture.job("later"), fixture.state().facts().now(), NodeName.of("n3"));
+    Job runs =
+        plain.toBuilder()
+            .request(plain.request().toBuilder().shareMode(mode).build())
+            .allocation(List.of(plain.allocation().get(0).toBuilder().wholeNode(1).build()))
+            .build();
+
+    SavedJob saved = savedAlone(fixture, runs);
+    assertEquals(bits, saved.details().wholeNode());
+    assertEquals(0, saved.details().shareResources());
+    assertEquals(mode, SharingFacts.mode(saved.details()));
+    ClusterState state = fixture.state();
+    Allocation back = Allocations.of(saved, state.order(), new SavedGres(state.config())).get(0);
+    assertEquals(1, back.wholeNode());
+  }
+
   /** slurmctld ends a job whose record does not agree with slurm.conf about its nodes' cores. */
   @ParameterizedTest
   @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
