@@ -86,9 +86,10 @@ final class Configuration {
     TopologyUpdates.reconfigured(change, keepsManualChanges(command));
     DerivedTimeLimits.partitionsChanged(change, partitions);
     PartitionOrder.reconfigured(change);
-    if (command.start()) {
+    if (command.start() || hasNewInactiveLimit(change, before)) {
       WaitingClients.listenAnew(change);
-    } else {
+    }
+    if (!command.start()) {
       Triggers.reconfigured(change);
     }
     if (command.start() && change.facts().keepsPartitions()) {
@@ -120,6 +121,12 @@ final class Configuration {
       BadConstraintsHold.releaseFitting(change);
     }
     return Reply.ACCEPTED;
+  }
+
+  /** Clients were pinged only as often as the old limit needed, or never. */
+  private static boolean hasNewInactiveLimit(Change change, ClusterConfig before) {
+    return change.config().inactiveLimitSeconds() != before.inactiveLimitSeconds()
+        && change.follows(JobRule.ALLOCATIONS_IN_USE_ARE_NOT_INACTIVE);
   }
 
   /** No file defines these nodes, so a reconfigure finds their NodeSets by current features. */

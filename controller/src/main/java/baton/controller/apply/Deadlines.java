@@ -171,7 +171,7 @@ public final class Deadlines {
     Partition partition = state.partitions().get(job.partition()).orElse(null);
     return ((isTimedOut(config, partition, job, now) || WarningSignal.isDue(state, job, now))
             && !LaunchLifecycle.awaitsNodes(state, job))
-        || isInactive(config, partition, job, now)
+        || isInactive(state, partition, job, now)
         || ClientNotices.isWarningDue(job, now)
         || SuspendRepeats.isDue(job, now)
         || Mail.isDue(job, now)
@@ -267,7 +267,7 @@ public final class Deadlines {
       MailOfV1.ended(change, change.job(job.id()));
     } else if (OldRecords.isForgettable(change.config(), change.arrays(), job, now)) {
       OldRecords.forget(change, job);
-    } else if (isInactive(change.config(), partition, job, now)) {
+    } else if (isInactive(change.state(), partition, job, now)) {
       Job silent = job.toBuilder().reason(JobReason.INACTIVE_LIMIT).stateDescription(null).build();
       JobEnd.end(change, silent, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
     } else {
@@ -291,8 +291,8 @@ public final class Deadlines {
   /**
    * The client of an allocation was not heard for InactiveLimit and a third, and a message's time.
    */
-  private static boolean isInactive(
-      ClusterConfig config, Partition partition, Job job, Instant now) {
+  private static boolean isInactive(ClusterState state, Partition partition, Job job, Instant now) {
+    ClusterConfig config = state.config();
     long limitSeconds = config.inactiveLimitSeconds();
     return limitSeconds != 0
         && JobLifecycle.isRunning(job)
@@ -302,6 +302,8 @@ public final class Deadlines {
         && (partition == null || !PartitionFlag.ROOT_ONLY.isIn(partition.flags()))
         && !job.clientSeen()
             .plusSeconds(limitSeconds * 4 / 3 + config.messageTimeoutSeconds() + 1)
-            .isAfter(now);
+            .isAfter(now)
+        && !(LaunchLifecycle.awaitsNodes(state, job)
+            && JobRule.ALLOCATIONS_IN_USE_ARE_NOT_INACTIVE.holdsIn(state));
   }
 }

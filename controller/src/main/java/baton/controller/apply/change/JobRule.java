@@ -124,6 +124,9 @@ public enum JobRule implements FormatRule {
   /** SchedulerParameters=requeue_delay is honoured. */
   REQUEUE_DELAY_IS_HONOURED(Format.V5),
 
+  /** InactiveLimit counts from the last step request or its own change, and awaits the nodes. */
+  ALLOCATIONS_IN_USE_ARE_NOT_INACTIVE(Format.V5),
+
   /** --requeue=expedite is honoured or refused; it counted as --requeue. */
   REQUEUES_MAY_BE_EXPEDITED(Format.V5),
 

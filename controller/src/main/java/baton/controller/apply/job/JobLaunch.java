@@ -50,8 +50,16 @@ public final class JobLaunch {
         job.toBuilder()
             .stateFlags(job.stateFlags() & ~JobFlag.POWER_UP_NODE.bit())
             .startTime(booted ? change.now() : job.startTime())
+            .clientSeen(seenAnew(change, job))
             .endTime(endFromNow(change, job)));
     launch(change, change.job(job.id()));
+  }
+
+  /** A client that no ping reaches could not show itself by a step until now. */
+  private static Instant seenAnew(Change change, Job job) {
+    return job.clientSeen() != null && change.follows(JobRule.ALLOCATIONS_IN_USE_ARE_NOT_INACTIVE)
+        ? change.now()
+        : job.clientSeen();
   }
 
   /** Its time limit counts from now on. */
@@ -203,7 +211,8 @@ public final class JobLaunch {
         && othersAreReady(change, leader)) {
       for (Job job : HetGroups.of(change.state(), leader)) {
         if (JobLifecycle.isRunning(job)) {
-          change.put(job.toBuilder().endTime(endFromNow(change, job)));
+          change.put(
+              job.toBuilder().endTime(endFromNow(change, job)).clientSeen(seenAnew(change, job)));
         }
       }
       launchHeldBack(change, leader.id());

@@ -114,7 +114,7 @@ public final class WaitingClients {
     }
   }
 
-  /** Silence is counted from the controller's start: it was the one that could not listen. */
+  /** Silence counts from now on: until now, the controller did not ask or could not listen. */
   public static void listenAnew(Change change) {
     change.each(
         SEEN,

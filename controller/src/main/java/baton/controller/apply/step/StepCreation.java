@@ -66,6 +66,7 @@ public final class StepCreation {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
+    job = Steps.noteRequest(change, job);
     StepResources room =
         new StepResources(job, inTheWay(change, job), change::node, configFor(change, job));
     OpenTaskCount counted =

@@ -4,6 +4,7 @@ import static baton.controller.model.job.SignalNumbers.SIGKILL;
 
 import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.StepRule;
 import baton.controller.command.StepCompleted;
@@ -45,6 +46,17 @@ public final class Steps {
   private static final long KILLED = 9;
 
   private Steps() {}
+
+  /** Returns the job as active now. Its salloc may be dead, or behind a firewall. */
+  static Job noteRequest(Change change, Job job) {
+    if (job.clientSeen() == null
+        || change.config().inactiveLimitSeconds() == 0
+        || !change.follows(JobRule.ALLOCATIONS_IN_USE_ARE_NOT_INACTIVE)) {
+      return job;
+    }
+    change.put(job.toBuilder().clientSeen(change.now()));
+    return change.job(job.id());
+  }
 
   public static Reply completed(Change change, StepCompleted command) {
     Job job = change.job(command.jobId());

@@ -42,6 +42,7 @@ public final class ClientWatch implements Worker {
   private final LostClients lostClients;
   private boolean leading;
   private List<JobId> seen = new ArrayList<>();
+  private int roundLimitSeconds;
   private long roundNanos;
   private long reportNanos;
 
@@ -77,6 +78,7 @@ public final class ClientWatch implements Worker {
     if (!leading) {
       leading = true;
       lostClients.begin();
+      forgiveSilence(log.state());
     }
     done += lostClients.work();
     long now = time.monotonicNanos();
@@ -87,11 +89,29 @@ public final class ClientWatch implements Worker {
     }
     ClusterState state = log.state();
     int limitSeconds = state.config().inactiveLimitSeconds();
-    if (limitSeconds != 0 && now - roundNanos >= 0) {
+    if (limitSeconds != 0 && (now - roundNanos >= 0 || limitSeconds != roundLimitSeconds)) {
+      roundLimitSeconds = limitSeconds;
       roundNanos = now + Duration.ofSeconds(Math.max(1, limitSeconds / 3)).toNanos();
       done += round(state, limitSeconds);
     }
     return done;
+  }
+
+  /** Without a leader, no client was pinged and none could show itself by making a step. */
+  private void forgiveSilence(ClusterState state) {
+    if (state.config().inactiveLimitSeconds() == 0) {
+      return;
+    }
+    Instant now = log.now();
+    quarantine.each(
+        TASK,
+        state.jobs().values(),
+        Job::id,
+        job -> {
+          if (isSilent(job, now)) {
+            seen.add(job.id());
+          }
+        });
   }
 
   private int round(ClusterState state, int limitSeconds) {

@@ -2,19 +2,23 @@ package baton.controller.dispatch.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.WakeSignal;
 import baton.controller.command.Caller;
+import baton.controller.command.Configure;
 import baton.controller.command.CreateStep;
 import baton.controller.command.StepCompleted;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.TimePassed;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
 import baton.controller.dispatch.RecordedClients;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Step;
@@ -131,6 +135,34 @@ class LostClientsTest {
     lead(Set.of(port));
     assertEquals(JobState.COMPLETE, state(unused));
     assertEquals(JobState.RUNNING, state(used));
+  }
+
+  @Test
+  void aLowerInactiveLimitDoesNotWaitForTheOldRound() {
+    allocate("salloc");
+    setInactiveLimit(3600);
+    ClientWatch watch = new ClientWatch(log, clients, time, new WakeSignal(), quarantine);
+    pass(watch, 60, Set.of(port));
+    int pings = clients.all(MessageType.SRUN_PING).size();
+    setInactiveLimit(60);
+    pass(watch, 30, Set.of(port));
+    assertTrue(clients.all(MessageType.SRUN_PING).size() > pings);
+  }
+
+  /** Its shell has outlived salloc, and could make no step while there was no leader. */
+  @Test
+  void aNewLeaderGivesAllClientsAWholeInactiveLimit() {
+    setInactiveLimit(120);
+    JobId job = allocate("salloc");
+    time.pass(Duration.ofMinutes(10));
+    lead(Set.of());
+    log.apply(TimePassed.builder().time(time.now()).build());
+    assertEquals(JobState.RUNNING, state(job));
+  }
+
+  private void setInactiveLimit(int seconds) {
+    ClusterConfig config = log.state().config().toBuilder().inactiveLimitSeconds(seconds).build();
+    log.apply(Configure.builder().time(time.now()).config(config).build());
   }
 
   private Step begin(JobId job, int srunPort) {
