@@ -21,6 +21,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
@@ -273,7 +274,7 @@ public final class ReservationTimes {
    */
   private static boolean isSpared(ClusterState state, Job job) {
     return (JobLifecycle.isSuspended(job)
-            || JobLifecycle.isConfiguring(job)
+            || LaunchLifecycle.awaitsNodes(state, job)
             || PreemptionPolicy.isInGraceTime(state, job))
         && JobRule.SUSPENDED_JOBS_LOSE_NOTHING.holdsIn(state);
   }

@@ -45,7 +45,7 @@ public final class MinutesWatch {
     Instant first = Instant.MAX;
     Map<JobId, Known> found = new HashMap<>();
     for (Job job : state.index().subsets().timed().values()) {
-      if (SpentLimits.applyTo(job)) {
+      if (SpentLimits.applyTo(state, job)) {
         Known known = before.get(job.id());
         if (known == null || known.job() != job) {
           known = new Known(job, limits.ownEnd(job));

@@ -3,6 +3,7 @@ package baton.controller.rules.limit;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
@@ -11,6 +12,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.OtherTres;
@@ -108,7 +110,7 @@ public final class SpentLimits {
 
   /** True if a job runs and has used up what it had. */
   public boolean areSpent(Job job, Instant now) {
-    return applyTo(job) && (areSpentByAll(job) || !ownEnd(job).isAfter(now));
+    return applyTo(books.state(), job) && (areSpentByAll(job) || !ownEnd(job).isAfter(now));
   }
 
   /** For the output of a job whose limits {@link #areSpent}: which limit it has used up. */
@@ -130,9 +132,14 @@ public final class SpentLimits {
     throw new IllegalArgumentException("job " + job.id() + " has used up no limit");
   }
 
-  /** A timeout would cost a preempted job its grace time and its requeue. */
-  static boolean applyTo(Job job) {
-    return JobLifecycle.isRunning(job) && job.preemptTime() == null;
+  /**
+   * A timeout would cost a preempted job its grace time and its requeue. A job whose nodes boot has
+   * used nothing yet.
+   */
+  static boolean applyTo(ClusterState state, Job job) {
+    return JobLifecycle.isRunning(job)
+        && job.preemptTime() == null
+        && !(state.facts().format().atLeast(Format.V5) && LaunchLifecycle.awaitsNodes(state, job));
   }
 
   /** True if what it had together with others is used up. */

@@ -7,10 +7,12 @@ import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
+import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.EnforceFlag;
+import baton.controller.model.flag.JobFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +96,16 @@ class SpentLimitsTest {
     assertEquals(JobState.RUNNING, state(id));
     pass(1);
     assertEquals(JobState.TIMEOUT, state(id));
+  }
+
+  @Test
+  void aJobThatWaitsForItsNodesIsSpared() {
+    JobId id = running(2);
+    limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
+    Job booting = cluster.job(id).toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).build();
+    cluster.show(state -> state.with(booting));
+    pass(200);
+    assertEquals(JobState.RUNNING, state(id));
   }
 
   private void suspend(JobId id, boolean stop) {
