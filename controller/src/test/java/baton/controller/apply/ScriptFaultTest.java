@@ -1,5 +1,7 @@
 package baton.controller.apply;
 
+import baton.controller.model.flag.KillFlag;
+import baton.controller.command.SignalJob;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -102,6 +104,38 @@ final class ScriptFaultTest {
     end(id, SlurmError.ESLURMD_UID_NOT_FOUND);
     assertEquals(0, node().flags() & NodeFlag.DRAIN.bit());
     assertEquals(JobState.FAILED, cluster.job(id).state());
+  }
+
+  @Test
+  void aSpankPluginMayBlameTheJobInsteadOfTheNode() {
+    JobId id = started();
+    end(id, SlurmError.ESPANK_JOB_FAILURE);
+    assertEquals(0, node().flags() & NodeFlag.DRAIN.bit());
+    assertEquals(JobState.FAILED, cluster.job(id).state());
+  }
+
+  @Test
+  void aJobThatASpankPluginRefusesAtItsLaunchFails() {
+    JobId id = started();
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .signal(9)
+            .flags(KillFlag.ARRAY_TASK.bit() | KillFlag.FAIL_JOB.bit())
+            .build());
+    assertEquals(JobState.FAILED, cluster.job(id).state());
+  }
+
+  @Test
+  void aJobIsNotHeldForTheFaultsOfCloudNodes() {
+    cluster.configure(config -> config.maxBatchRequeue(1));
+    JobId id = started();
+    cluster.show(state -> state.with(node().toBuilder().flags(NodeFlag.CLOUD.bit()).build()));
+    end(id, SlurmError.ESLURMD_FORK_FAILED);
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertTrue(cluster.job(id).priority() != 0);
   }
 
   @Test

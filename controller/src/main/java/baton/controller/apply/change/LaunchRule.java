@@ -19,6 +19,12 @@ public enum LaunchRule implements FormatRule {
   /** No job waits for good for a message about its prolog from a slurmd that has ended. */
   PROLOGS_END_WITH_THEIR_SLURMD(Format.V5),
 
+  /** A job that a SPANK plugin blames fails, and its node stays in service. */
+  SPANK_PLUGINS_MAY_FAIL_JOBS(Format.V5),
+
+  /** A run that fails on a cloud node does not count against MaxBatchRequeue. */
+  CLOUD_FAULTS_HOLD_NO_JOBS(Format.V5),
+
   /** The node that misses a job's script is recorded as its failed node. */
   LOST_SCRIPTS_NAME_THEIR_NODE(Format.V5);
 

@@ -1,5 +1,7 @@
 package baton.controller.apply.health;
 
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.LaunchRule;
 import baton.protocol.error.SlurmError;
 import java.util.Set;
 
@@ -24,8 +26,11 @@ public final class NodeFault {
   private NodeFault() {}
 
   /** True if the node is to be drained for the error number {@code returnCode}. */
-  public static boolean drains(long returnCode) {
-    if (returnCode == 0) {
+  public static boolean drains(Change change, long returnCode) {
+    boolean blamesJob =
+        returnCode == SlurmError.ESPANK_JOB_FAILURE.number()
+            && change.follows(LaunchRule.SPANK_PLUGINS_MAY_FAIL_JOBS);
+    if (returnCode == 0 || blamesJob) {
       return false;
     }
     return RACES.stream().noneMatch(error -> error.number() == returnCode)

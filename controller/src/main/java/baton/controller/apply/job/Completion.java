@@ -62,7 +62,7 @@ public final class Completion {
       job = change.job(job.id());
     }
     boolean requeue = false;
-    if (NodeFault.drains(command.slurmReturnCode())) {
+    if (NodeFault.drains(change, command.slurmReturnCode())) {
       Draining.drain(change, command.node(), "batch job complete failure");
       if (change.follows(JobRule.SCRIPTS_COMPLETE_HOWEVER_THEY_END)) {
         change.count(JobState.FAILED);

@@ -13,7 +13,9 @@ import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.Node;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
@@ -21,6 +23,7 @@ import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.util.function.Consumer;
@@ -134,11 +137,11 @@ public final class Requeueing {
 
   /** The same for a script that was lost or could not end; held when that happens too often. */
   static void afterScriptFault(Change change, Job job) {
-    afterNodeFault(change, withFailure(change, job).build());
+    afterNodeFault(change, withLostRun(change, job).build());
     failComponents(
         change,
         job,
-        one -> afterNodeFault(change, withFailure(change, one).exitCode(job.exitCode()).build()));
+        one -> afterNodeFault(change, withLostRun(change, one).exitCode(job.exitCode()).build()));
   }
 
   /** A leader whose node has not failed would take its components along as in a plain requeue. */
@@ -152,6 +155,16 @@ public final class Requeueing {
           Job::id,
           fail);
     }
+  }
+
+  /** As {@link #withFailure}, but cloud nodes may vanish any number of times under a sound job. */
+  static Job.Builder withLostRun(Change change, Job job) {
+    Node first = change.node(job.allocation().get(0).nodes().get(0).node());
+    boolean isInCloud =
+        first != null
+            && NodeLifecycle.has(first, NodeFlag.CLOUD)
+            && change.follows(LaunchRule.CLOUD_FAULTS_HOLD_NO_JOBS);
+    return isInCloud ? job.toBuilder() : withFailure(change, job);
   }
 
   /** Counts a run against MaxBatchRequeue, and holds the job at that limit. */

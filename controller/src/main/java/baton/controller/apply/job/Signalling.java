@@ -96,7 +96,12 @@ public final class Signalling {
   private static Reply cancel(Change change, SignalJob command, Job job) {
     Job.Builder next = job.toBuilder().requesterUid(command.caller().uid());
     if (!JobLifecycle.isPending(job)) {
-      JobEnd.end(change, next.build(), JobState.CANCELLED, EffectKind.TERMINATE_JOB);
+      // slurmd sets the flag if a SPANK plugin refuses the job at its launch
+      boolean fails =
+          KillFlag.FAIL_JOB.isIn(command.flags())
+              && change.follows(LaunchRule.SPANK_PLUGINS_MAY_FAIL_JOBS);
+      JobState state = fails ? JobState.FAILED : JobState.CANCELLED;
+      JobEnd.end(change, next.build(), state, EffectKind.TERMINATE_JOB);
       return Reply.ACCEPTED;
     }
     change.put(Transitions.bring(change, next, JobState.CANCELLED));
