@@ -38,6 +38,7 @@ import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.BackedUpRuns;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -61,6 +62,7 @@ class HetJobTest {
   private long memoryMiB = 100;
   private String dependency;
   private boolean hasScript = true;
+  private boolean noKill;
 
   @Test
   void componentsAreNumberedFromTheirLeader() {
@@ -684,6 +686,60 @@ class HetJobTest {
     }
   }
 
+  /** Starts two components with --no-kill, and sets the first node of one of them down. */
+  private List<Job> afterALostNode(int component, int... nodes) {
+    noKill = true;
+    JobId leader = submitted(nodes);
+    cluster.schedule();
+    Job hit = HetGroups.of(cluster.state(), cluster.job(leader)).get(component);
+    cluster.setNode(hit.allocation().get(0).nodes().get(0).node(), NodeState.DOWN.value());
+    return HetGroups.of(cluster.state(), cluster.job(leader));
+  }
+
+  private static List<JobState> states(List<Job> jobs) {
+    return jobs.stream().map(Job::state).toList();
+  }
+
+  @Test
+  void aComponentWithNoKillCanSpareItsFirstNode() {
+    List<Job> jobs = afterALostNode(1, 1, 2);
+    assertEquals(List.of(JobState.RUNNING, JobState.RUNNING), states(jobs));
+    assertEquals(1, jobs.get(1).allocation().get(0).nodes().size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLeaderWithNoKillGoesOnWithoutAComponent(boolean isBatch) {
+    hasScript = isBatch;
+    assertEquals(List.of(JobState.RUNNING, JobState.NODE_FAIL), states(afterALostNode(1, 2, 1)));
+  }
+
+  @Test
+  void anAllocatedComponentWithNoKillGoesOnWithoutItsLeader() {
+    hasScript = false;
+    assertEquals(List.of(JobState.NODE_FAIL, JobState.RUNNING), states(afterALostNode(0, 1, 2)));
+  }
+
+  @Test
+  void noKillSavesNoComponentWhoseScriptIsLost() {
+    assertEquals(List.of(JobState.PENDING, JobState.PENDING), states(afterALostNode(0, 1, 2)));
+  }
+
+  @Test
+  void aComponentInUseOutlivesAnInactiveLeader() {
+    hasScript = false;
+    cluster.configure(config -> config.inactiveLimitSeconds(60));
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    JobRequest listening = cluster.job(leader).request().toBuilder().otherPort(5000).build();
+    cluster.show(state -> state.with(cluster.job(leader).toBuilder().request(listening).build()));
+    cluster.pass(100);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(
+        List.of(JobState.TIMEOUT, JobState.RUNNING),
+        states(HetGroups.of(cluster.state(), cluster.job(leader))));
+  }
+
   /** Returns the second component, which has an hour. The leader has a minute. */
   private JobId afterTheLeadersTimeout() {
     JobId leader = submitted(1, 1);
@@ -789,6 +845,9 @@ class HetJobTest {
     for (int count : nodes) {
       JobRequest.Builder request =
           Fixture.batch().minNodes(count).maxNodes(count).minCpus(count).dependency(dependency);
+      if (noKill) {
+        request.killOnNodeFail(false).minCpus(4L * count).cpusPerTask(4);
+      }
       if (!components.isEmpty() || !hasScript) {
         request.batch(false).script(null).memoryMiB(memoryMiB);
       }

@@ -39,6 +39,9 @@ public enum HetJobRule implements FormatRule {
   /** Components of salloc or srun run on after their leader's time limit; they ended with it. */
   ALLOCATED_COMPONENTS_HAVE_THEIR_OWN_TIME(Format.V5),
 
+  /** A component with --no-kill may lose its first node, and outlives another's node failure. */
+  NO_KILL_SPARES_COMPONENTS(Format.V5),
+
   /** SchedulerParameters=whole_hetjob is honoured. */
   WHOLE_HETJOB_IS_HONOURED(Format.V5);
 

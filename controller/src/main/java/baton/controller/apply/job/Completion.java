@@ -113,9 +113,7 @@ public final class Completion {
 
   /** True for a leader whose time is up, but whose other components run on. */
   public static boolean leavesComponentsRunning(Change change, Job leader) {
-    return mayBeOutlived(change.state(), leader)
-        && leader.state() == JobState.TIMEOUT
-        && leader.reason() == JobReason.TIME_LIMIT;
+    return mayBeOutlived(change.state(), leader) && leader.state() == JobState.TIMEOUT;
   }
 
   /**

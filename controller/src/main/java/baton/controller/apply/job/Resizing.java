@@ -3,6 +3,7 @@ package baton.controller.apply.job;
 import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.StepRule;
 import baton.controller.apply.step.Steps;
@@ -13,6 +14,8 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.rules.job.Expansion;
 import baton.controller.rules.job.ExternalStep;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.error.SlurmError;
@@ -91,10 +94,25 @@ public final class Resizing {
   }
 
   /** True if the job can go on when a node of it is gone. */
-  public static boolean survives(Job job, NodeName node) {
-    return !job.request().killOnNodeFail()
-        && job.allocation().get(0).nodes().size() > 1
-        && !(job.request().batch() && node.equals(job.batchHost()));
+  public static boolean survives(Change change, Job job, NodeName node) {
+    boolean hasScript =
+        change.follows(HetJobRule.NO_KILL_SPARES_COMPONENTS)
+            ? HetGroups.hasScript(job)
+            : job.request().batch();
+    return canSpareANode(job) && !(hasScript && node.equals(job.batchHost()));
+  }
+
+  /** True if this component goes on when a node failure ends another one. */
+  public static boolean survivesOtherComponents(Change change, Job component) {
+    return change.follows(HetJobRule.NO_KILL_SPARES_COMPONENTS)
+        && JobLifecycle.isActive(component)
+        && canSpareANode(component)
+        && HetGroups.withOthers(change.state(), component).stream()
+            .noneMatch(JobLifecycle::isConfiguring);
+  }
+
+  private static boolean canSpareANode(Job job) {
+    return !job.request().killOnNodeFail() && job.allocation().get(0).nodes().size() > 1;
   }
 
   private static void giveBack(

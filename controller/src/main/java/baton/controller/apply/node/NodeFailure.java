@@ -98,6 +98,15 @@ public final class NodeFailure {
     }
     fail(change, leader, name, again.test(leader));
     HetJobs.again(change, leader);
+    if (Resizing.survivesOtherComponents(change, change.job(job.id()))) {
+      fail(change, change.job(job.id()), name, false); // the node is its own
+    }
+  }
+
+  /** True for a component whose leader goes on without it. It could never start again alone. */
+  static boolean failsAlone(Change change, Job job) {
+    Job leader = HetGroups.isFollower(job) ? change.job(job.hetJobId()) : null;
+    return leader != null && Resizing.survivesOtherComponents(change, leader);
   }
 
   /**
@@ -195,8 +204,8 @@ public final class NodeFailure {
     if (JobLifecycle.isConfiguring(job) || !JobLifecycle.isActive(job)) {
       return lost;
     }
-    lost.sort(Comparator.comparing(name -> Resizing.survives(job, name)));
-    if (!Resizing.survives(job, lost.get(0))) {
+    lost.sort(Comparator.comparing(name -> Resizing.survives(change, job, name)));
+    if (!Resizing.survives(change, job, lost.get(0))) {
       return lost;
     }
     int spare = Math.min(lost.size(), job.allocation().get(0).nodes().size() - 1);
@@ -234,8 +243,10 @@ public final class NodeFailure {
     if (JobLifecycle.isCompleting(job)) {
       JobEnd.fence(change, job, List.of(name));
       JobEnd.cleanedUp(change, job, name);
-    } else if (Resizing.survives(job, name) && !JobLifecycle.isConfiguring(job)) {
+    } else if (Resizing.survives(change, job, name) && !JobLifecycle.isConfiguring(job)) {
       Resizing.lost(change, job, List.of(name));
+    } else if (failsAlone(change, job)) {
+      fail(change, job, name, false);
     } else {
       boolean must = mustRequeue(change, job, name);
       failWhole(change, job, name, must ? HetGroups::hasScript : NodeFailure::mayRequeue);

@@ -56,7 +56,8 @@ final class UnannouncedReboot {
     boolean lostContainer = lostProlog && PrologFlag.CONTAIN.isIn(change.config().prologFlags());
     boolean lostScript = HetGroups.hasScript(job) && said.node().equals(job.batchHost());
     if ((lostTasks || lostContainer)
-        && !Resizing.survives(job, said.node())
+        && !Resizing.survives(change, job, said.node())
+        && !NodeFailure.failsAlone(change, job)
         && HetGroups.withOthers(change.state(), job).stream().anyMatch(NodeFailure::mayRequeue)) {
       NodeFailure.take(change, job.id(), said.node());
       return;

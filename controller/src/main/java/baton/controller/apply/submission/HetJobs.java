@@ -10,6 +10,7 @@ import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.NextRun;
 import baton.controller.apply.job.Requeueing;
+import baton.controller.apply.job.Resizing;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterConfig;
@@ -147,9 +148,13 @@ public final class HetJobs {
     if (Completion.leavesComponentsRunning(change, leader)) {
       return;
     }
+    boolean sparesSome =
+        leader.state() == JobState.NODE_FAIL && Completion.mayBeOutlived(change.state(), leader);
     change.eachUntilDone(
         "ending heterogeneous job component",
-        HetGroups.components(change.state(), leader),
+        HetGroups.components(change.state(), leader).stream()
+            .filter(one -> !(sparesSome && Resizing.survivesOtherComponents(change, one)))
+            .toList(),
         Job::id,
         component -> follow(change, leader, withHold(change, leader, component)));
   }
