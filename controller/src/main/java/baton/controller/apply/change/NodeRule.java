@@ -166,6 +166,9 @@ public enum NodeRule implements FormatRule {
   /** A node remembers the address that it registered from. */
   SOURCE_ADDRESSES_ARE_KEPT(Format.V5),
 
+  /** A node whose slurmd says that it rejects credentials is not set down. */
+  REJECTING_NODES_KEEP_THEIR_JOBS(Format.V5),
+
   /** SlurmdParameters=config_override counts like config_overrides. */
   CONFIG_OVERRIDE_MAY_BE_SINGULAR(Format.V5),
 

@@ -14,6 +14,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
@@ -101,8 +102,23 @@ public final class NodeHealth {
       if (change.follows(NodeRule.SILENCE_BEGINS_WITH_A_QUESTION) && wasHeard) {
         next.silentSince(silence.askedTime());
       }
+      if (silence.rejected()
+          && change.follows(NodeRule.REJECTING_NODES_KEEP_THEIR_JOBS)
+          && !NodeLifecycle.isBootExpected(node) // a later answer would hide the boot
+          && !hasOnlyStuckLaunches(change, node.name())) {
+        // its jobs need neither munged nor the right time
+        next.lastResponse(change.now());
+      }
       change.put(next.build());
     }
+  }
+
+  /** Such jobs can start elsewhere only once the node is down, and that then harms no other. */
+  private static boolean hasOnlyStuckLaunches(Change change, NodeName name) {
+    return !change.holdingsOn(name).isEmpty()
+        && change.holdingsOn(name).stream()
+            .map(holding -> change.job(holding.jobId()))
+            .allMatch(job -> name.equals(job.batchHost()) && LaunchLifecycle.isUnanswered(job));
   }
 
   /** It was asked before it was powered down. */

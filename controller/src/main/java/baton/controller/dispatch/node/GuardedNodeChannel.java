@@ -19,6 +19,11 @@ import java.util.function.BiConsumer;
  * whether the message arrived.
  */
 public final class GuardedNodeChannel implements NodeChannel {
+  static final SendFailure CREDENTIAL_REJECTED =
+      new SendFailure(
+          SendFailure.Reason.CLOSED,
+          "slurmd rejected the credential: check its munged, munge key and clock");
+
   private final NodeChannel channel;
   private final Quarantine quarantine;
 
@@ -62,9 +67,7 @@ public final class GuardedNodeChannel implements NodeChannel {
     return outcome instanceof Replied reply
             && reply.returnCode().orElse(0)
                 == SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR.wireNumber()
-        ? new SendFailure(
-            SendFailure.Reason.CLOSED,
-            "slurmd rejected the credential: check its munged, munge key and clock")
+        ? CREDENTIAL_REJECTED
         : outcome;
   }
 

@@ -484,7 +484,7 @@ public final class NodeWatch implements Worker {
     if (!(outcome instanceof Replied reply)) {
       LOG.debug("{}: {}", name, outcome);
       if (!hasRegisteredInAnotherRelease(name, target.release())) {
-        failed(name, sight, asked);
+        failed(name, sight, asked, GuardedNodeChannel.CREDENTIAL_REJECTED.equals(outcome));
       }
       return;
     }
@@ -511,9 +511,15 @@ public final class NodeWatch implements Worker {
     return time.monotonicNanos() + Math.min(wait, LONGEST_BACK_OFF_NANOS);
   }
 
-  private void failed(NodeName name, Sight sight, Instant asked) {
+  private void failed(NodeName name, Sight sight, Instant asked, boolean rejected) {
     sight.askNanos = afterBackOff(sight.failures++);
-    silent.add(NodeSilence.builder().node(name).askedTime(asked).build());
+    silent.add(NodeSilence.builder().node(name).askedTime(asked).rejected(rejected).build());
+  }
+
+  /** Each rejection counts, because it keeps the node from going down. */
+  private static boolean isNews(NodeSilence silence, Node node) {
+    return !NodeLifecycle.has(node, NodeFlag.NO_RESPOND)
+        || (silence.rejected() && !NodeLifecycle.isDown(node));
   }
 
   /** Tells the log what was seen since the last time; what is not committed is seen again. */
@@ -531,11 +537,7 @@ public final class NodeWatch implements Worker {
     ClusterState state = log.state();
     silent.removeIf(
         silence ->
-            state
-                .nodes()
-                .get(silence.node())
-                .filter(node -> !NodeLifecycle.has(node, NodeFlag.NO_RESPOND))
-                .isEmpty());
+            state.nodes().get(silence.node()).filter(node -> isNews(silence, node)).isEmpty());
     if (!silent.isEmpty()) {
       submitter.submitAll(
           List.copyOf(silent),

@@ -1,12 +1,15 @@
 package baton.controller.dispatch.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.clock.WakeSignal;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.RestoreCluster;
+import baton.controller.command.TimePassed;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
@@ -30,7 +33,9 @@ import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.JobId;
@@ -38,8 +43,10 @@ import baton.protocol.type.Release;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +59,7 @@ final class NodeWatchTest {
   private final HandTime time = new HandTime();
   private final LocalLog log = new LocalLog(time);
   private final RecordedChannel channel = new RecordedChannel();
+  private final Set<RecordedChannel.Sent> answered = new HashSet<>();
   private boolean dnsIsDown;
   private final NodeWatch watch =
       new NodeWatch(
@@ -98,6 +106,27 @@ final class NodeWatchTest {
     assertEquals(
         NodeFlag.NO_RESPOND.bit(),
         log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND.bit());
+  }
+
+  @Test
+  void aNodeThatRejectsCredentialsGetsNoJobsButGoesDownOnlyOnceItIsSilent() {
+    passAndAnswer(
+        600, sent -> sent.answer(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR.wireNumber()));
+    assertTrue(NodeLifecycle.has(log.state().nodes().require(N1), NodeFlag.NO_RESPOND));
+    assertFalse(NodeLifecycle.isDown(log.state().nodes().require(N1)));
+    passAndAnswer(310, sent -> sent.fail(SendFailure.Reason.TIMEOUT));
+    assertTrue(NodeLifecycle.isDown(log.state().nodes().require(N1)));
+  }
+
+  private void passAndAnswer(int seconds, Consumer<RecordedChannel.Sent> answer) {
+    for (int i = 0; i < seconds; i++) {
+      for (MessageType type :
+          List.of(MessageType.REQUEST_NODE_REGISTRATION_STATUS, MessageType.REQUEST_PING)) {
+        channel.all(type).stream().filter(answered::add).forEach(answer);
+      }
+      pass(1);
+      log.apply(TimePassed.builder().time(time.now()).build());
+    }
   }
 
   @Test
