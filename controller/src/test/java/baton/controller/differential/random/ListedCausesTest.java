@@ -71,6 +71,14 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aJobsOwnLimitRulesOutACutToItsTimeMinButOverTimeLimitDoesNot() throws IOException {
+    Results cut = new Results("22.05", "JOBID|TIME_LIMIT;{a}|10:00", "JOBID|TIME_LIMIT;{a}|20:00");
+    String job = "a = bob sbatch --time=20 --time-min=10 x";
+    assertTrue(cut.passAfter("conf OverTimeLimit=10;" + job));
+    assertFalse(cut.passAfter(job + ";bob scontrol update JobId={a} TimeLimit=10"));
+  }
+
+  @Test
   void fewerCpusExcuseAHoldOnlyIfTheTasksExceedTheCluster() throws IOException {
     Results held =
         new Results("26.05", STATES + "PENDING||Resources", STATES + "PENDING||BadConstraints");
