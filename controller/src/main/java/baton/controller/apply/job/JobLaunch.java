@@ -109,7 +109,18 @@ public final class JobLaunch {
    */
   public static void repeatProlog(Change change, Job job, NodeName node) {
     change.put(job.toBuilder().launchTime(launchTime(change)));
+    orderProlog(change, job, node);
+  }
+
+  /** Keeps the credential's time. A newer one would lift the revocation after a failed prolog. */
+  public static void orderProlog(Change change, Job job, NodeName node) {
     change.owe(owed(job, EffectKind.LAUNCH_PROLOG, List.of(node)));
+  }
+
+  /** Whether a node has yet to answer an order for the job's prolog. */
+  public static boolean owesProlog(Change change, Job job, NodeName node) {
+    return change.effectsOf(job.id()).stream()
+        .anyMatch(one -> one.kind() == EffectKind.LAUNCH_PROLOG && one.nodes().contains(node));
   }
 
   /**

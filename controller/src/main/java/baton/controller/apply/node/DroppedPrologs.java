@@ -7,16 +7,21 @@ import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.model.Effect;
-import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
+import baton.controller.rules.job.UnseenScript;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.StepId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
 
 /**
  * Requeues a job whose script waits for a prolog that nobody will report (PrologFlags=DeferBatch).
@@ -29,13 +34,22 @@ final class DroppedPrologs {
   /** A new slurmd may take an order just before it dates its start. */
   private static final long STARTING_SECONDS = 2;
 
+  private static final long MOST_ASKED_PER_PING = 50;
+
+  /** slurmctld's interval with SlurmdTimeout=0. */
+  private static final long PING_SECONDS = 100;
+
   private DroppedPrologs() {}
 
   /** Nodes have answered an order for a prolog. */
-  static void ordered(Change change, Effect order) {
+  static void ordered(Change change, Effect order, Set<NodeName> takers) {
     Job job = change.job(order.jobId());
     // a later time would hide the restart that was noted
     if (job == null || !waits(change, job) || job.prologDropped()) {
+      return;
+    }
+    // nor may an order that is repeated for a node that has reported hide another's restart
+    if (job.prologNodes().stream().noneMatch(takers::contains)) {
       return;
     }
     // an imported script must first be shown to be unsent
@@ -103,15 +117,49 @@ final class DroppedPrologs {
 
   /** A noted restart does not suffice, because its node may have reported or left the job. */
   private static boolean isDropped(Change change, Job job, NodeRegistration said) {
-    return isAfter(
-            SlurmdStarts.earliest(change, said),
-            job.prologOrderTime().plusSeconds(STARTING_SECONDS))
+    return (startedAfterOrders(change, job, said) || isOverdueAfterRestart(change, job, said))
         && job.prologNodes().contains(said.node())
-        && !isOrderOwed(change, job, said.node());
+        && !JobLaunch.owesProlog(change, job, said.node());
   }
 
-  private static boolean isOrderOwed(Change change, Job job, NodeName node) {
-    return change.effectsOf(job.id()).stream()
-        .anyMatch(one -> one.kind() == EffectKind.LAUNCH_PROLOG && one.nodes().contains(node));
+  private static boolean startedAfterOrders(Change change, Job job, NodeRegistration said) {
+    return isAfter(
+        SlurmdStarts.earliest(change, said), job.prologOrderTime().plusSeconds(STARTING_SECONDS));
+  }
+
+  /**
+   * If slurmd restarted around the order, nothing shows which of the two took it, and the prolog
+   * may only be slow. The job therefore waits until slurmctld would have given it up too.
+   */
+  private static boolean isOverdueAfterRestart(Change change, Job job, NodeRegistration said) {
+    Instant start = SlurmdStarts.likely(change, said);
+    Instant due =
+        job.prologOrderTime()
+            .plus(UnseenScript.preparation(change.config()))
+            .plus(registrationRound(change));
+    return isAfter(start, job.startTime().minusSeconds(STARTING_SECONDS))
+        && change.now().isAfter(due)
+        && !mayShowOnBatchHost(change, job, said);
+  }
+
+  /** slurmctld keeps a job while its batch host lists any step of it, even the external one. */
+  private static boolean mayShowOnBatchHost(Change change, Job job, NodeRegistration said) {
+    return said.node().equals(job.batchHost())
+        ? said.runningSteps().stream().anyMatch(step -> step.jobId().equals(job.id()))
+        : PrologFlag.CONTAIN.isIn(change.config().prologFlags());
+  }
+
+  /**
+   * How long slurmctld needs at most to ask every node for its jobs. Source: 22.05-26.05
+   * src/slurmctld/ping_nodes.c, ping_nodes.
+   */
+  private static Duration registrationRound(Change change) {
+    long width = Settings.TREE_WIDTH.in(change.config());
+    long nodesPerPing = Math.max(1, Math.min(MOST_ASKED_PER_PING, width));
+    long pings =
+        Math.max(
+            ReportedWork.PINGS_TO_REGISTRATION, change.state().nodes().size() / nodesPerPing + 1);
+    int timeout = change.config().slurmdTimeoutSeconds();
+    return Duration.ofSeconds(pings * (timeout == 0 ? PING_SECONDS : Math.max(1, timeout / 3)));
   }
 }

@@ -43,7 +43,7 @@ public final class EffectResponses {
       Signalling.passed(change, effect);
     }
     if (effect.kind() == EffectKind.LAUNCH_PROLOG) {
-      DroppedPrologs.ordered(change, effect);
+      DroppedPrologs.ordered(change, effect, nodes);
     }
     if (LostReboots.isSentOnce(change.state(), effect) && command.returnCode() != 0) {
       nodes.forEach(node -> LostReboots.doubt(change, effect, node));

@@ -37,7 +37,7 @@ final class ReportedWork {
   /** The batch script's step number. */
   private static final long BATCH_STEP = 0xfffffffbL;
 
-  private static final int PINGS_TO_REGISTRATION = 20;
+  static final int PINGS_TO_REGISTRATION = 20;
 
   /** How long a node that has just gone on needs until it shows a script that it had taken. */
   private static final int SECONDS_TO_COME = 10;
@@ -105,6 +105,7 @@ final class ReportedWork {
         });
     compareSteps(change, node, said, alive);
     DroppedPrologs.check(change, said);
+    ForgottenPrologs.repeat(change, node, said, alive);
     return !missed.isEmpty();
   }
 

@@ -4,7 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Resizing;
 import baton.controller.apply.step.Steps;
-import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
@@ -76,10 +75,6 @@ final class UnannouncedReboot {
         && !JobLifecycle.isConfiguring(job)
         && !job.restored()
         && ReportedWork.isAfter(said.bootTime(), job.startTime())
-        && change.effectsOf(job.id()).stream()
-            .noneMatch(
-                effect ->
-                    effect.kind() == EffectKind.LAUNCH_PROLOG
-                        && effect.nodes().contains(said.node()));
+        && !JobLaunch.owesProlog(change, job, said.node());
   }
 }

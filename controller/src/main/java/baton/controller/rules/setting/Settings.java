@@ -111,6 +111,8 @@ public final class Settings {
       Setting.optionFlag("SlurmdParameters", "config_overrides");
   public static final Setting<Duration> ACCT_GATHER_NODE_FREQ =
       Setting.number("AcctGatherNodeFreq", 0, 65_535).map(Duration::ofSeconds);
+  // The default is 50 before 23.11. The smaller one errs towards longer waits.
+  public static final Setting<Long> TREE_WIDTH = Setting.number("TreeWidth", 16, 65_535);
   public static final Setting<Boolean> KEEP_PART_INFO =
       Setting.optionFlag("ReconfigFlags", "KeepPartInfo");
   public static final Setting<Boolean> KEEP_POWER_SAVE_SETTINGS =

@@ -11,13 +11,17 @@ import baton.controller.command.PrologCompleted;
 import baton.controller.command.SuspendJob;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.protocol.type.JobId;
+import baton.protocol.type.StepId;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** slurmd restarts while a script waits for the prologs of two nodes (PrologFlags=DeferBatch). */
@@ -26,7 +30,7 @@ final class DroppedPrologsTest {
   private static final NodeName N2 = NodeName.of("n2");
   private static final int DEFERRED = PrologFlag.ALLOC.bit() | PrologFlag.DEFER_BATCH.bit();
 
-  private final Fixture cluster = Fixture.withNodes(2);
+  private Fixture cluster = Fixture.withNodes(2);
 
   private JobId started(int prologFlags) {
     cluster.configure(config -> config.hasProlog(true).prologFlags(prologFlags));
@@ -92,6 +96,78 @@ final class DroppedPrologsTest {
     cluster.pass(1);
     register(N2, cluster.now());
     assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  /** The slurmd that starts now may or may not be the one that takes the order. */
+  private Instant orderAroundRestart(JobId id) {
+    cluster.takePrologOrder(id, N1, N2);
+    return cluster.now();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1, 300, 2070", "n2, 300, 2070", "n1, 30, 270", "n1, 0, 2070"})
+  void aRestartAroundTheOrderCountsOnlyWhenSlurmctldWouldGiveUp(
+      String node, int slurmdTimeout, int seconds) {
+    cluster.configure(config -> config.slurmdTimeoutSeconds(slurmdTimeout));
+    JobId id = started(DEFERRED);
+    assertWaits(id, NodeName.of(node), seconds);
+  }
+
+  @Test
+  void slurmctldGivesUpLaterIfItHasManyNodesToAsk() {
+    cluster = Fixture.withNodes(30);
+    Parameter width = Parameter.builder().name("TreeWidth").value("1").build();
+    cluster.configure(config -> config.parameters(List.of(width)));
+    assertWaits(started(DEFERRED), N1, 3170);
+  }
+
+  private void assertWaits(JobId id, NodeName node, int seconds) {
+    Instant restarted = orderAroundRestart(id);
+    cluster.pass(seconds);
+    register(node, restarted);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    cluster.pass(1);
+    register(node, restarted);
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+  }
+
+  @Test
+  void aPrologMayTakeAnyTimeWithoutARestart() {
+    Instant before = cluster.now();
+    cluster.pass(10);
+    JobId id = started(DEFERRED);
+    cluster.takePrologOrder(id, N1, N2);
+    cluster.pass(3000);
+    register(N1, before);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void anExternalStepOnTheBatchHostKeepsAnOverdueJob() {
+    JobId id = started(DEFERRED | PrologFlag.CONTAIN.bit());
+    Instant restarted = orderAroundRestart(id);
+    cluster.pass(3000);
+    register(N2, restarted);
+    RunningStep extern = RunningStep.builder().jobId(id).stepId(StepId.EXTERN.value()).build();
+    cluster.register(
+        N1,
+        said ->
+            said.slurmdStartTime(restarted).madeAt(cluster.now()).runningSteps(List.of(extern)));
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    register(N1, restarted);
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+  }
+
+  @Test
+  void anOrderThatIsRepeatedForOneNodeHidesNoRestartOfAnother() {
+    register(N1, cluster.now());
+    JobId id = started(DEFERRED);
+    cluster.takePrologOrder(id, N1, N2);
+    cluster.apply(PrologCompleted.builder().time(cluster.now()).jobId(id).node(N1).build());
+    restart(N1);
+    cluster.takePrologOrder(id, N1);
+    register(N2, cluster.now());
+    assertEquals(JobState.PENDING, cluster.job(id).state());
   }
 
   @Test
