@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
@@ -79,7 +80,10 @@ public final class Cron {
           && !isSet(schedule.minutes(), at.getMinute())) {
         at = at.plusMinutes(1);
       } else {
-        return Optional.of(at.atZone(zone).toInstant());
+        // in the repeat of an hour, its first occurrence lies in the past
+        ZonedDateTime first = at.atZone(zone);
+        boolean isPast = !first.toInstant().isAfter(now);
+        return Optional.of((isPast ? first.withLaterOffsetAtOverlap() : first).toInstant());
       }
     }
     return Optional.empty();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.CronSchedule;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Optional;
@@ -68,6 +69,18 @@ class CronTest {
     assertEquals(
         Optional.of(expected.atZone(ZONE).toInstant()),
         Cron.next(schedule(text), now.atZone(ZONE).toInstant(), ZONE));
+  }
+
+  /** 01:00 UTC is the second time that the clock shows two. */
+  @ParameterizedTest
+  @CsvSource({
+    "'* * * * *', 2027-10-31T00:10:20Z, 2027-10-31T00:11:00Z",
+    "'* * * * *', 2027-10-31T01:10:20Z, 2027-10-31T01:11:00Z",
+    "'30 2 * * *', 2027-10-31T00:30:20Z, 2027-11-01T01:30:00Z",
+    "'30 2 * * *', 2027-10-31T01:10:00Z, 2027-10-31T01:30:00Z",
+  })
+  void aRepeatedHourGivesNoTimeInThePast(String text, Instant now, Instant expected) {
+    assertEquals(Optional.of(expected), Cron.next(schedule(text), now, ZONE));
   }
 
   @Test
