@@ -545,6 +545,49 @@ class PreemptionTest {
     assertEquals(JobState.RUNNING, stateOf(high));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "REQUEUE, false, 5, memory",
+    "CANCEL, false, 100, memory",
+    "REQUEUE, true, 5, memory",
+    "REQUEUE, false, 5, whole victim",
+    "REQUEUE, false, 100, whole preemptor",
+    "REQUEUE, false, 5, components",
+    "CANCEL, true, 100, components"
+  })
+  void aSuspendedVictimStarvesNoPreemptor(PreemptMode mode, boolean gang, int grace, String need) {
+    configure(mode.bit() | (gang ? PreemptFlag.GANG.bit() : 0), grace);
+    boolean fillsMemory = need.equals("memory") || need.equals("components");
+    long memoryMiB = fillsMemory ? cluster.state().config().nodes().get(0).realMemoryMiB() : 1;
+    if (need.equals("components")) {
+      SubmitJob one =
+          SubmitJob.builder()
+              .time(cluster.now())
+              .caller(Fixture.ALICE)
+              .request(job("low", 4).memoryMiB(memoryMiB).build())
+              .build();
+      cluster.apply(
+          SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+      cluster.schedule();
+    } else {
+      JobRequest.Builder low = job("low", 8).memoryMiB(memoryMiB);
+      planned(need.equals("whole victim") ? low.shareMode(0) : low);
+    }
+    JobRequest.Builder request = job("high", 8).memoryMiB(memoryMiB);
+    JobId high = planned(need.equals("whole preemptor") ? request.shareMode(0) : request);
+    List<JobId> victims = preempted();
+    assertEquals(JobState.PENDING, stateOf(high));
+    victims.forEach(victim -> suspend(victim, false));
+    for (int round = 0; round < 12; round++) {
+      pass(10);
+      cluster.schedule();
+      boolean isHeld = victims.stream().anyMatch(id -> stateOf(id) == JobState.SUSPENDED);
+      assertTrue(!fillsMemory || !isHeld || stateOf(high) == JobState.PENDING);
+      victims.forEach(this::cleanUp);
+    }
+    assertEquals(JobState.RUNNING, stateOf(high));
+  }
+
   @Test
   void aGraceTimeOutlastsTheTimeLimitOfAStep() {
     configure(PreemptMode.CANCEL.bit(), 100);

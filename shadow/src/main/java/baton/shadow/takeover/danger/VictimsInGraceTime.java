@@ -22,6 +22,6 @@ public final class VictimsInGraceTime {
                 jobs,
                 "if slurmctld requeues a preempted job at the end of its grace time, it repeats"
                     + " the next run too",
-                "wait until the job's EndTime, or run scontrol requeue"));
+                "resume the job if it is suspended and wait until its EndTime, or run scontrol requeue"));
   }
 }
