@@ -28,6 +28,7 @@ import baton.controller.leader.GroupWatch;
 import baton.controller.leader.SchedulerWorker;
 import baton.controller.leader.TimerWorker;
 import baton.controller.lua.LuaHost;
+import baton.controller.process.OwnSession;
 import baton.controller.scheduler.Scheduler;
 import baton.controller.startup.LoadedConfiguration;
 import java.io.File;
@@ -78,7 +79,10 @@ final class LeaderWorkers implements AutoCloseable {
             watchBell,
             quarantine);
     ScriptRunner programs =
-        new ProcessScripts(scripts, configuration.conf().file(), PrivateFiles::start);
+        new ProcessScripts(
+            scripts,
+            configuration.conf().file(),
+            program -> PrivateFiles.start(OwnSession.of(program)));
     WakeSignal dispatchBell = new WakeSignal();
     dispatcher = new Dispatcher(context, nodes, clients, programs, dispatchBell, watch::ask);
     WakeSignal scheduleBell = new WakeSignal();
