@@ -77,6 +77,9 @@ public enum NodeRule implements FormatRule {
   /** A trigger's program runs as the user who set it; it ran as SlurmUser, who may be root. */
   TRIGGERS_RUN_AS_THEIR_USER(Format.V5),
 
+  /** A trigger's program gets a PATH; it had none. */
+  TRIGGERS_HAVE_A_PATH(Format.V5),
+
   /** A trigger can be set again while it waits for its offset; that was a duplicate. */
   FIRED_TRIGGERS_ARE_NO_DUPLICATES(Format.V5),
 

@@ -14,6 +14,10 @@ import java.util.Objects;
 
 /** The command line of a trigger that is due. */
 final class TriggerPrograms {
+  private static final String CONF = "SLURM_CONF=";
+  private static final String PATH =
+      "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
   private TriggerPrograms() {}
 
   static void owe(Change change, EventTrigger trigger) {
@@ -30,7 +34,10 @@ final class TriggerPrograms {
             .jobId(JobId.of(0))
             .text(words.get(0))
             .arguments(arguments)
-            .environment(List.of("SLURM_CONF=")));
+            .environment(
+                change.follows(NodeRule.TRIGGERS_HAVE_A_PATH)
+                    ? List.of(PATH, CONF)
+                    : List.of(CONF)));
   }
 
   /** Nodes take precedence over a reconfiguration in the same period. */
@@ -45,6 +52,10 @@ final class TriggerPrograms {
   /**
    * The words before the program of another user than SlurmUser. They fail, and run nothing, unless
    * the controller is root.
+   *
+   * <p>Without a plus sign, setpriv prefers a user or group whose name is that number. It also
+   * keeps root's capabilities until its own exec, and so would start a file that the user may not
+   * execute. setsid has none left, and takes the program off the controller's terminal.
    */
   private static List<String> changeOfUser(Change change, EventTrigger trigger) {
     if (trigger.userId().equals(change.config().slurmUserUid())
@@ -53,9 +64,11 @@ final class TriggerPrograms {
     }
     return List.of(
         "setpriv",
-        "--reuid=" + trigger.userId().value(),
-        "--regid=" + trigger.groupId().value(),
+        "--reuid=+" + trigger.userId().value(),
+        "--regid=+" + trigger.groupId().value(),
         "--init-groups",
+        "--",
+        "setsid",
         "--");
   }
 }

@@ -44,6 +44,10 @@ public final class ScriptEffects {
   private final EffectGuard guard;
   private final Quarantine quarantine;
   private final Set<EffectId> waiting = new LinkedHashSet<>();
+
+  /** They have places of their own: users may set them, and each may take minutes. */
+  private final Set<EffectId> waitingTriggers = new LinkedHashSet<>();
+
   private final Map<EffectId, ScriptRunner.Script> running = new HashMap<>();
   private final Map<EffectId, Boolean> ended = new HashMap<>();
   private final PowerPrograms power;
@@ -83,20 +87,21 @@ public final class ScriptEffects {
     if (state.facts().ownership() == Ownership.HANDED_BACK) {
       state.effects().values().stream().filter(PowerPrograms::pays).forEach(this::see);
       power.startAllAndLeave(state);
-      leaveReservationScripts(state);
+      leaveUnrepeated(state);
     } else {
       power.killAll();
     }
     running.values().forEach(ScriptRunner.Script::kill);
     running.clear();
     waiting.clear();
+    waitingTriggers.clear();
     ended.clear();
   }
 
-  /** The exported state tells slurmctld that they have run. */
-  private void leaveReservationScripts(ClusterState state) {
+  /** The exported state tells slurmctld that the programs of reservations and triggers have run. */
+  private void leaveUnrepeated(ClusterState state) {
     for (Effect effect : state.effects().values()) {
-      if (effect.kind() == EffectKind.RUN_RESERVATION_SCRIPT) {
+      if (effect.kind() == EffectKind.RUN_RESERVATION_SCRIPT || isTrigger(effect)) {
         if (!running.containsKey(effect.id()) && !ended.containsKey(effect.id())) {
           run(state.config(), effect, programs(state.config(), effect));
         }
@@ -123,13 +128,14 @@ public final class ScriptEffects {
     if (PowerPrograms.pays(effect)) {
       power.see(id);
     } else {
-      waiting.add(id);
+      (isTrigger(effect) ? waitingTriggers : waiting).add(id);
     }
   }
 
   /** It is settled; a prolog that still runs is for a job that was cancelled. */
   public void forget(EffectId id) {
     waiting.remove(id);
+    waitingTriggers.remove(id);
     power.forget(id);
     ended.remove(id);
     ScriptRunner.Script script = running.remove(id);
@@ -140,6 +146,7 @@ public final class ScriptEffects {
 
   public Set<EffectId> known() {
     List<EffectId> all = new ArrayList<>(waiting);
+    all.addAll(waitingTriggers);
     all.addAll(running.keySet());
     all.addAll(power.known());
     all.addAll(ended.keySet());
@@ -147,13 +154,40 @@ public final class ScriptEffects {
   }
 
   public int owed() {
-    return waiting.size() + running.size() + power.owed() + ended.size();
+    return waiting.size() + waitingTriggers.size() + running.size() + power.owed() + ended.size();
   }
 
   public int work(ClusterState state, long now) {
     int done = power.work(state, now);
-    while (!waiting.isEmpty() && running.size() < MOST_AT_ONCE) {
-      Iterator<EffectId> oldestFirst = waiting.iterator();
+    if (!waiting.isEmpty() || !waitingTriggers.isEmpty()) {
+      int triggers = runningTriggers(state);
+      done += start(state, waiting, MOST_AT_ONCE - (running.size() - triggers));
+      done += start(state, waitingTriggers, MOST_AT_ONCE - triggers);
+    }
+    if (!ended.isEmpty() && tellNanos - now <= 0) {
+      tellNanos = now + AGAIN_NANOS;
+      ended.forEach(this::tell);
+    }
+    return done;
+  }
+
+  private int runningTriggers(ClusterState state) {
+    return (int)
+        running.keySet().stream()
+            .filter(id -> state.effects().get(id).filter(ScriptEffects::isTrigger).isPresent())
+            .count();
+  }
+
+  private static boolean isTrigger(Effect effect) {
+    return effect.kind() == EffectKind.RUN_TRIGGER;
+  }
+
+  /** Starts the oldest of a queue, until so many more run. */
+  private int start(ClusterState state, Set<EffectId> queue, int places) {
+    int done = 0;
+    int full = running.size() + places;
+    while (!queue.isEmpty() && running.size() < full) {
+      Iterator<EffectId> oldestFirst = queue.iterator();
       EffectId id = oldestFirst.next();
       oldestFirst.remove();
       Effect effect = state.effects().get(id).orElse(null);
@@ -161,10 +195,6 @@ public final class ScriptEffects {
         guard.run(id, () -> run(state.config(), effect, programs(state.config(), effect)));
         done++;
       }
-    }
-    if (!ended.isEmpty() && tellNanos - now <= 0) {
-      tellNanos = now + AGAIN_NANOS;
-      ended.forEach(this::tell);
     }
     return done;
   }

@@ -11,6 +11,7 @@ import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.TriggerEvent;
 import baton.controller.rules.setting.SlurmctldParameters;
+import baton.protocol.auth.Caller;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.Trigger;
@@ -20,9 +21,11 @@ import baton.protocol.net.server.Request;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -58,7 +61,7 @@ public final class TriggerHandlers {
       if (!KNOWN.contains(asked.resourceType())) {
         return Replies.refusedNow(SlurmError.ESLURM_NOT_SUPPORTED);
       }
-      if (!isProgram(asked.program())) {
+      if (!mayRun(request.caller(), asked.program())) {
         return Replies.refusedNow(SlurmError.ESLURM_ACCESS_DENIED);
       }
       triggers.add(
@@ -92,12 +95,22 @@ public final class TriggerHandlers {
     return anybody || caller.equals(config.slurmUserUid()) ? null : SlurmError.ESLURM_ACCESS_DENIED;
   }
 
-  /** On this host, as in slurmctld. */
-  private static boolean isProgram(String program) {
+  /** As in slurmctld, the file's mode on this host decides. Further groups do not count. */
+  private static boolean mayRun(Caller caller, String program) {
     try {
       Path file = Path.of(program == null ? "" : program.trim().split("\\s", 2)[0]);
-      return file.isAbsolute() && Files.isRegularFile(file) && Files.isExecutable(file);
-    } catch (InvalidPathException none) {
+      if (!file.isAbsolute() || !Files.isRegularFile(file)) {
+        return false;
+      }
+      Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
+      if (Files.getAttribute(file, "unix:uid").equals((int) caller.uid().value())) {
+        return mode.contains(PosixFilePermission.OWNER_EXECUTE);
+      }
+      return mode.contains(
+          Files.getAttribute(file, "unix:gid").equals((int) caller.gid().value())
+              ? PosixFilePermission.GROUP_EXECUTE
+              : PosixFilePermission.OTHERS_EXECUTE);
+    } catch (InvalidPathException | IOException none) {
       return false;
     }
   }

@@ -88,11 +88,22 @@ final class TriggersTest {
     update(NodeState.DOWN.value(), "n1");
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(
-        List.of("setpriv --reuid=2001 --regid=100 --init-groups -- /site/tell now n1"),
+        List.of("setpriv --reuid=+2001 --regid=+100 --init-groups -- setsid -- /site/tell now n1"),
         cluster.state().effects().values().stream()
             .filter(effect -> effect.kind() == EffectKind.RUN_TRIGGER)
             .map(effect -> effect.text() + " " + String.join(" ", effect.arguments()))
             .toList());
+  }
+
+  @Test
+  void aProgramHasAPath() {
+    set(trigger(TriggerEvent.DOWN));
+    update(NodeState.DOWN.value(), "n1");
+    look();
+    assertTrue(
+        cluster.state().effects().values().stream()
+            .flatMap(effect -> effect.environment().stream())
+            .anyMatch(variable -> variable.startsWith("PATH=/usr/local/sbin:")));
   }
 
   @Test

@@ -21,6 +21,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +143,43 @@ final class ScriptEffectsTest {
     effects.work(cluster.state().with(script), new HandTime().monotonicNanos());
     assertEquals("/it", begun.get(2));
     assertEquals(limit, limits.get("/it"));
+  }
+
+  @Test
+  void triggersThatHangDelayNoProlog() {
+    ScriptEffects effects = owed();
+    long now = new HandTime().monotonicNanos();
+    ClusterState state = cluster.state();
+    state.effects().keys().forEach(effects::forget);
+    for (int id = 100; id < 200; id++) {
+      Effect trigger = trigger(id);
+      state = state.with(trigger);
+      effects.see(trigger);
+    }
+    effects.work(state, now);
+    cluster.state().effects().values().forEach(effects::see);
+    effects.work(state, now);
+    assertEquals(64, Collections.frequency(begun, "/tell"));
+    assertEquals(1, Collections.frequency(begun, "/prolog"));
+  }
+
+  private static Effect trigger(int id) {
+    return Effect.builder()
+        .id(EffectId.of(id))
+        .kind(EffectKind.RUN_TRIGGER)
+        .jobId(JobId.of(0))
+        .text("/tell")
+        .build();
+  }
+
+  @Test
+  void theProgramsOfTriggersOutliveAHandback() {
+    ScriptEffects effects = owed();
+    effects.see(trigger(98));
+    effects.work(cluster.state().with(trigger(98)), new HandTime().monotonicNanos());
+    effects.clear(handedBack().with(trigger(98)).with(trigger(99)));
+    assertEquals(2, Collections.frequency(begun, "/tell"));
+    assertEquals(List.of("/prolog"), killed);
   }
 
   @Test
