@@ -3,14 +3,19 @@ package baton.controller.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodesResponded;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
+import baton.controller.model.EffectId;
+import baton.controller.model.Format;
+import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -106,6 +111,33 @@ final class NodeReturnTest {
     assertEquals(expected, node().baseState());
     assertEquals(0, node().flags());
     assertEquals(reason, node().reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "V5, -30, true, RUNNING",
+    "V5, -30, false, PENDING",
+    "V5, 30, true, PENDING",
+    "V4, -30, true, PENDING"
+  })
+  void aBootEndsNoJobThatTheNodeTookAfterIt(
+      Format format, int bootAfterStartSeconds, boolean isTaken, JobState expected) {
+    Fixture site = Fixture.withNodes(1, format);
+    site.configure(config -> config.returnToService(1));
+    site.pass(60);
+    JobId id = site.accepted(Fixture.batch().requeue(true));
+    site.schedule();
+    site.sendLaunch(id);
+    if (isTaken) {
+      EffectId launch = site.state().effectsOf(id).get(0).id();
+      site.apply(BatchLaunchAnswered.builder().time(site.now()).effectId(launch).build());
+    }
+    Instant boot = site.now().plusSeconds(bootAfterStartSeconds);
+    site.pass(Math.max(0, bootAfterStartSeconds) + 1);
+    site.register(N1, told -> told.bootTime(boot));
+    assertEquals(expected, site.job(id).state());
+    boolean isDown = site.state().nodes().require(N1).baseState() == NodeState.DOWN;
+    assertEquals(expected == JobState.PENDING, isDown);
   }
 
   @ParameterizedTest

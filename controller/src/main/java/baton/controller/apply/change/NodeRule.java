@@ -169,6 +169,9 @@ public enum NodeRule implements FormatRule {
   /** A node remembers the address that it registered from. */
   SOURCE_ADDRESSES_ARE_KEPT(Format.V5),
 
+  /** A node that has taken a job since its boot does not go down for that boot. */
+  LATE_NEWS_OF_A_BOOT_ENDS_NO_JOB(Format.V5),
+
   /** A node whose slurmd says that it rejects credentials is not set down. */
   REJECTING_NODES_KEEP_THEIR_JOBS(Format.V5),
 

@@ -97,7 +97,8 @@ public final class Registration {
     boolean rebooted =
         wasUp
             && rebootedUnexpectedly(change.config(), node, said.bootTime())
-            && !mayBeRebooted(change, node);
+            && !mayBeRebooted(change, node)
+            && !ReportedWork.tookJobSinceBoot(change, said);
     if (NodeLifecycle.isOff(node)
         || (node.lastBusy() == null && change.follows(NodeRule.UNUSED_NODES_ARE_IDLE))) {
       next.lastBusy(change.now());

@@ -241,6 +241,22 @@ final class ReportedWork {
     return isAfter(lenient ? boot.minus(NodeLifecycle.BOOT_DRIFT) : boot, job.launchAnswerTime());
   }
 
+  /**
+   * Whether a job has begun on the node since its boot. A failover may delay the registration that
+   * tells of the boot. slurmctld then counts the launch as an answer, and sees no reboot.
+   */
+  static boolean tookJobSinceBoot(Change change, NodeRegistration said) {
+    return change.follows(NodeRule.LATE_NEWS_OF_A_BOOT_ENDS_NO_JOB)
+        && change.holdingsOn(said.node()).stream()
+            .map(holding -> change.job(holding.jobId()))
+            .filter(job -> JobLifecycle.isActive(job) && isAfter(job.startTime(), said.bootTime()))
+            .anyMatch(job -> isLaunchedOn(job, said.node()) || shows(said, job));
+  }
+
+  private static boolean shows(NodeRegistration said, Job job) {
+    return said.runningSteps().stream().anyMatch(step -> step.jobId().equals(job.id()));
+  }
+
   /** Checks each job that holds a node. A bug in one job's check spares the others. */
   static void checkJobsOn(Change change, NodeName node, Consumer<Job> check) {
     change.each(
