@@ -17,6 +17,7 @@ final class PendingJob {
   private final Job job;
   private JobReason reason;
   private String text;
+  private boolean hadOtherReason;
   private JobReason limit;
   private JobQueue.Entry tried;
   private BackfillSchedule.PlannedStart later;
@@ -39,6 +40,17 @@ final class PendingJob {
 
   String text() {
     return text;
+  }
+
+  /**
+   * Its text if it takes the reason of {@code first}, a record of its array. slurmctld copies no
+   * text, and erases the record's own whenever a turn gives it another reason.
+   */
+  String textBehind(PendingJob first) {
+    if (first.reason == reason) {
+      return text;
+    }
+    return first.reason == job.reason() && !first.hadOtherReason ? job.stateDescription() : null;
   }
 
   /** Of several partitions the one that was tried last; null if the job has only one. */
@@ -71,6 +83,7 @@ final class PendingJob {
     }
     tried = entry;
     if (why != JobReason.PRIORITY || reason == null || reason == JobReason.RESOURCES) {
+      hadOtherReason |= reason != null && reason != why;
       reason = why;
       text = detail;
     }

@@ -41,6 +41,7 @@ final class PendingJobs {
   /** Excluded jobs whose reason depends on the room that the slots of others leave them. */
   private final Queue<Excluded> excludedBehindOthers = new ArrayDeque<>();
 
+  private PendingJob firstOfArray;
   private int openTurns;
   private boolean tellsReasons = true;
 
@@ -224,8 +225,8 @@ final class PendingJobs {
     if (starts.has(job) || behind.reason() == null) {
       return;
     }
-    JobReason reason = behind.reason();
-    reason = JobArrays.isPart(job) ? arrays.refused(job, reason) : reason;
+    PendingJob source = JobArrays.isPart(job) ? firstOfArray(behind) : behind;
+    JobReason reason = source.reason();
     BackfillSchedule.PlannedStart later = behind.later();
     if (later == null && arrays.isFull(job) && !preemptions.hasClaim(job)) {
       pendingReport.put(job, JobReason.ARRAY_TASK_LIMIT, null);
@@ -234,9 +235,16 @@ final class PendingJobs {
     } else {
       Instant start = later == null ? null : later.start();
       String nodes = later == null ? null : PendingReport.nodes(later.allocation());
-      // a text would hide the reason that the job takes from its array
-      String text = reason == behind.reason() ? behind.text() : null;
-      pendingReport.put(job, reason, text, start, nodes, behind.tried());
+      pendingReport.put(job, reason, behind.textBehind(source), start, nodes, behind.tried());
     }
+  }
+
+  /** Records of an array take the reason of the first, unless another array stands between them. */
+  private PendingJob firstOfArray(PendingJob record) {
+    if (firstOfArray == null
+        || !firstOfArray.job().arrayJobId().equals(record.job().arrayJobId())) {
+      firstOfArray = record;
+    }
+    return firstOfArray;
   }
 }

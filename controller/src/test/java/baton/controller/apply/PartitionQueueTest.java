@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -120,6 +121,38 @@ final class PartitionQueueTest {
     JobId waits = cluster.accepted(asking(20, "lazy", "urgent"));
     cluster.schedule();
     assertWaits(JobReason.RESOURCES, NODES_NOT_LEFT, waits);
+  }
+
+  @Test
+  void anArrayKeepsItsTextBehindATaskWithTheSameReason() {
+    fill();
+    cluster.accepted(asking(20, "main"));
+    assertWaits(JobReason.RESOURCES, NODES_NOT_LEFT, arrayBehindItsTask("lazy"));
+  }
+
+  @Test
+  void anArrayLosesItsTextIfItsTaskIsBehindOthersInOnePartition() {
+    fill();
+    cluster.accepted(asking(20, "urgent"));
+    cluster.accepted(asking(20, "main"));
+    assertWaits(JobReason.RESOURCES, null, arrayBehindItsTask("urgent", "lazy"));
+  }
+
+  /** An array that has lacked nodes, after an update has given one task a record of its own. */
+  private JobId arrayBehindItsTask(String... partitions) {
+    JobId array = cluster.accepted(asking(20, partitions).arrayIndexes("1-4"));
+    cluster.schedule();
+    assertWaits(JobReason.RESOURCES, NODES_NOT_LEFT, array);
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(array)
+            .arrayTasks("3")
+            .changes(JobChanges.builder().comment("apart").build())
+            .build());
+    cluster.schedule();
+    return array;
   }
 
   @ParameterizedTest

@@ -2,7 +2,6 @@ package baton.controller.scheduler.queue;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.JobReason;
 import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -18,8 +17,6 @@ public final class ArrayRun {
   private final ClusterState snapshot;
   private final Map<JobId, BitSet> pending = new HashMap<>();
   private final Map<JobId, Integer> started = new HashMap<>();
-  private JobId lastRefused;
-  private JobReason lastReason;
 
   public ArrayRun(ClusterState snapshot) {
     this.snapshot = snapshot;
@@ -32,15 +29,6 @@ public final class ArrayRun {
     }
     int more = started.getOrDefault(job.arrayJobId(), 0);
     return snapshot.arrays().running(job.arrayJobId()) + more >= job.arrayThrottle();
-  }
-
-  /** Records of an array take the reason of the first, unless another array stands between them. */
-  public JobReason refused(Job job, JobReason reason) {
-    if (!job.arrayJobId().equals(lastRefused)) {
-      lastRefused = job.arrayJobId();
-      lastReason = reason;
-    }
-    return lastReason;
   }
 
   /** True if the record stands for another task to start. */
