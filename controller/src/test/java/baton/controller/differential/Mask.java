@@ -66,8 +66,8 @@ public final class Mask {
           rule("(?<=AllocNode:Sid=)(\\S+):\\d+", "$1:PID"),
           // Told by a plugin of slurmctld that loads only where libpmix is installed.
           rule("MPI Plugins Configuration:\\n(.+\\n)*\\n?", ""),
-          // Behind jobs without a time limit, slurmctld predicts a start centuries away.
-          rule("(?<= to start at )\\d{4}-\\S+", "TIME"),
+          // Behind jobs without a time limit, slurmctld predicts a start millennia away.
+          rule("(?<= to start at )\\d{4,}-\\S+", "TIME"),
           // slurmdbd closes the connection after a refusal. sacctmgr may send DBD_FINI before it
           // notices that.
           rule("(?<=Access/permission denied\\n)sacctmgr: error: Getting .*: DBD_FINI\\n", ""),

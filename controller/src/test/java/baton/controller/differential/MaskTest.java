@@ -36,6 +36,11 @@ class MaskTest {
   }
 
   @Test
+  void masksAPredictedStartInAnyYear() {
+    assertEquals("Job to start at TIME", mask.apply("Job to start at 22443-04-29T15:01:08"));
+  }
+
+  @Test
   void keepsOnlyTheYearOfAnEndThatIsMillenniaAway() {
     assertEquals("EndTime=10193-TIME", mask.apply("EndTime=10193-02-16T13:07:59"));
   }

@@ -1776,6 +1776,23 @@ final class ListedCausesTest {
     assertFalse(denied.passAfter(steps.formatted("bob sbatch")));
   }
 
+  @Test
+  void anImpossibleSlotExcusesOnlyTheNodeOfAJobThatOversubscribes() throws IOException {
+    String job = "JOBID|STATE|NODELIST|REASON;{c}|";
+    Results moved = new Results("26.05", job + "RUNNING|n2|None", job + "RUNNING|n1|None");
+    Results waits = new Results("26.05", job + "RUNNING|n2|None", job + "PENDING||Priority");
+    String steps =
+        "conf PartitionName=short OverSubscribe=FORCE:2;a = bob sbatch --partition=short x;"
+            + "b = bob sbatch x;c = bob sbatch --partition=short x";
+    String queue = STATES + "RUNNING|n1|None;{b}|PENDING||Resources";
+    assertTrue(moved.passAfter(steps, queue));
+    assertFalse(waits.passAfter(steps, queue));
+    assertFalse(moved.passAfter(steps, STATES + "RUNNING|n1|None"));
+    assertFalse(moved.passAfter(steps.replace("FORCE:2", "NO"), queue));
+    String other = steps.replace("c = ", "c = bob sbatch x;d = ");
+    assertFalse(moved.passAfter(other, queue));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
