@@ -50,6 +50,52 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlySlurmctldMayRecordACancelledArrayAsAPlainJob() throws IOException {
+    String plain = "JobID|State;{a}|CANCELLED by 2001";
+    String tasks = "JobID|State;{a}_[4-5]|CANCELLED by 2001";
+    String steps = "a = alice sbatch --array=4-5 x;alice scancel %s;root sacct -P";
+    String filtered = steps.formatted("--user=alice");
+    assertTrue(new Results("22.05", plain, tasks).passAfter(filtered));
+    assertTrue(new Results("22.05", plain, tasks).passAfter(steps.formatted("{a}_[4-5]")));
+    assertFalse(new Results("22.05", plain, tasks).passAfter(steps.formatted("{a}")));
+    assertFalse(new Results("24.11", plain, tasks).passAfter(filtered));
+    assertFalse(new Results("22.05", tasks, plain).passAfter(filtered));
+    assertFalse(new Results("22.05", plain, "JobID|State").passAfter(filtered));
+    assertFalse(new Results("22.05", plain, "JobID|State;{a}_[4-5]|PENDING").passAfter(filtered));
+  }
+
+  @Test
+  void onlyWholeNodesWithoutTheirGpusExcuseARefusedStep() throws IOException {
+    Results refused =
+        new Results(
+            "22.05",
+            "stderr: srun: error: Unable to create step for job {a}: "
+                + "Invalid generic resource (gres) specification;exit code 1",
+            "exit code 0");
+    String steps =
+        "conf SelectType=select/linear;conf GresTypes=gpu;a = bob sbatch --gres=gpu:1 x;"
+            + "bob srun --jobid={a} x";
+    assertTrue(refused.passAfter(steps));
+    assertFalse(refused.passAfter(steps.replace("linear", "cons_tres")));
+    assertFalse(refused.passAfter(steps.replace("--gres=gpu:1 ", "")));
+    assertFalse(refused.passAfter("conf PartitionName=main OverSubscribe=FORCE:2;" + steps));
+  }
+
+  @Test
+  void aBlockedPartitionExcusesOnlyTheNodeOfAShortJob() throws IOException {
+    String blocked = STATES + "PENDING||Resources;{b}|";
+    String lighter = blocked + "RUNNING|n2|None";
+    Results heavier = new Results("22.05", lighter, blocked + "RUNNING|n1|None");
+    String steps =
+        "conf NodeName=n1 Weight=5;conf PartitionName=long Nodes=n[2-3];"
+            + "a = bob sbatch --partition=long x;b = bob sbatch --time=60 x";
+    assertTrue(heavier.passAfter(steps));
+    assertFalse(heavier.passAfter(steps.replace("--time=60 ", "")));
+    assertFalse(heavier.passAfter(steps.replace("--partition=long ", "")));
+    assertFalse(new Results("22.05", lighter, blocked + "PENDING||Priority").passAfter(steps));
+  }
+
+  @Test
   void victimsMaySwapReasonsOnlyIfARequeueGivesNewPriorities() throws IOException {
     String victim = " = alice sbatch --partition=low x;";
     String steps = "conf PreemptMode=REQUEUE;a" + victim + "b" + victim + "event expire 205";
