@@ -213,6 +213,7 @@ public final class Deadlines {
    */
   private static boolean isSilent(ClusterConfig config, Node node, Instant now) {
     return NodeLifecycle.has(node, NodeFlag.NO_RESPOND)
+        && !node.rejecting()
         && !NodeLifecycle.isDown(node)
         && config.slurmdTimeoutSeconds() > 0
         && node.lastResponse() != null

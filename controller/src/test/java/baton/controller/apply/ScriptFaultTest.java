@@ -5,11 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
-import baton.controller.command.NodeSilence;
-import baton.controller.command.NodesSilent;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
-import baton.controller.command.TimePassed;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -24,7 +21,6 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -140,35 +136,6 @@ final class ScriptFaultTest {
     end(id, SlurmError.ESLURMD_FORK_FAILED);
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertTrue(cluster.job(id).priority() != 0);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"true, RUNNING", "false, PENDING"})
-  void aNodeThatRejectsCredentialsKeepsOnlyAScriptThatItHas(boolean runs, JobState expected) {
-    cluster.configure(config -> config.slurmdTimeoutSeconds(300));
-    JobId id = started();
-    if (runs) {
-      cluster.register(N1, RunningStep.builder().jobId(id).stepId(BATCH_STEP).build());
-    }
-    for (int i = 0; i < 20; i++) {
-      cluster.pass(30);
-      NodeSilence rejection =
-          NodeSilence.builder().node(N1).askedTime(cluster.now()).rejected(true).build();
-      cluster.apply(NodesSilent.builder().time(cluster.now()).nodes(List.of(rejection)).build());
-      cluster.apply(TimePassed.builder().time(cluster.now()).build());
-    }
-    assertEquals(expected, cluster.job(id).state());
-  }
-
-  @Test
-  void aRejectionDoesNotHideABootThatWasOrdered() {
-    Node rebooting = node().toBuilder().flags(NodeFlag.REBOOT_ISSUED.bit()).build();
-    cluster.show(state -> state.with(rebooting));
-    cluster.pass(60);
-    NodeSilence rejection =
-        NodeSilence.builder().node(N1).askedTime(cluster.now()).rejected(true).build();
-    cluster.apply(NodesSilent.builder().time(cluster.now()).nodes(List.of(rejection)).build());
-    assertEquals(rebooting.lastResponse(), node().lastResponse());
   }
 
   @Test

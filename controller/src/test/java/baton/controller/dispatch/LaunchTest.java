@@ -181,13 +181,14 @@ final class LaunchTest extends DispatcherScene {
   }
 
   @Test
-  void aNodeWithAnotherMungeKeyFailsNoJob() {
+  void aLaunchWhoseCredentialIsRejectedIsFencedAndNotRepeated() {
     JobId id = startJob();
     work();
     launches().get(0).answer(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR.wireNumber());
     pass(5);
-    assertEquals(JobState.RUNNING, job(id).state());
-    assertEquals(LaunchState.SENDING, job(id).launchState());
+    assertEquals(JobState.PENDING, job(id).state());
+    assertEquals(1, job(id).completingNodes().size());
+    assertEquals(1, launches().size());
   }
 
   @Test

@@ -58,6 +58,28 @@ final class DroppedPrologs {
     }
   }
 
+  /**
+   * A node rejects credentials, so it takes no order and does not go down. A script that waits for
+   * it is given as long as for a silent node.
+   */
+  static void rejected(Change change, NodeName node) {
+    int timeout = change.config().slurmdTimeoutSeconds();
+    ReportedWork.checkJobsOn(
+        change,
+        node,
+        job -> {
+          if (timeout > 0
+              && waits(change, job)
+              && JobLifecycle.isRunningOrGangSuspended(job)
+              && !LaunchLifecycle.isOwedSinceImport(job)
+              && job.prologNodes().contains(node)
+              && JobLaunch.owesProlog(change, job, node)
+              && isAfter(change.now().minusSeconds(timeout), job.launchTime())) {
+            Requeueing.afterFailedProlog(change, job);
+          }
+        });
+  }
+
   static void check(Change change, NodeRegistration said) {
     if (!DeferredLaunch.isOn(change.config())) {
       return;

@@ -40,6 +40,8 @@ final class ForgottenPrologs {
           if (!alive.contains(job.id())
               && awaitsScript(job, said.node())
               && needsOrder(change, job, said.node())) {
+            // the earlier report says nothing of the prolog that this order may start
+            change.put(job.toBuilder().prologRepeated(true));
             JobLaunch.orderProlog(change, job, said.node());
           }
         });

@@ -14,6 +14,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.NoVal;
@@ -59,7 +60,7 @@ public final class NodeHealth {
     }
     boolean wasSilent = NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
     boolean unknown = node.baseState() == NodeState.UNKNOWN;
-    next.flags(node.flags() & ~NodeFlag.NO_RESPOND.bit()).silentSince(null);
+    next.flags(node.flags() & ~NodeFlag.NO_RESPOND.bit()).silentSince(null).rejecting(false);
     if (wasSilent && unknown) {
       // Its state is told by a registration, not by a ping.
       next.registrationOwed(true);
@@ -96,29 +97,40 @@ public final class NodeHealth {
 
   private static void silent(Change change, NodeSilence silence) {
     Node node = change.node(silence.node());
-    if (node != null && !heardSince(node, silence.askedTime()) && !isOff(change, node)) {
-      Node.Builder next = node.toBuilder().flags(node.flags() | NodeFlag.NO_RESPOND.bit());
-      boolean wasHeard = !NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
-      if (change.follows(NodeRule.SILENCE_BEGINS_WITH_A_QUESTION) && wasHeard) {
-        next.silentSince(silence.askedTime());
-      }
-      if (silence.rejected()
-          && change.follows(NodeRule.REJECTING_NODES_KEEP_THEIR_JOBS)
-          && !NodeLifecycle.isBootExpected(node) // a later answer would hide the boot
-          && !hasOnlyStuckLaunches(change, node.name())) {
-        // its jobs need neither munged nor the right time
-        next.lastResponse(change.now());
-      }
-      change.put(next.build());
+    if (node == null || heardSince(node, silence.askedTime()) || isOff(change, node)) {
+      return;
+    }
+    boolean rejects =
+        silence.rejected() && change.follows(NodeRule.REJECTING_NODES_KEEP_THEIR_JOBS);
+    boolean stays =
+        rejects
+            && !NodeLifecycle.isBootExpected(node) // a later answer would hide the boot
+            && !hasOnlyAbandonedLaunches(change, node.name());
+    Node.Builder next =
+        node.toBuilder().flags(node.flags() | NodeFlag.NO_RESPOND.bit()).rejecting(stays);
+    boolean begins = !NodeLifecycle.has(node, NodeFlag.NO_RESPOND) || (node.rejecting() && !stays);
+    if (change.follows(NodeRule.SILENCE_BEGINS_WITH_A_QUESTION) && begins) {
+      next.silentSince(silence.askedTime());
+    }
+    if (stays) {
+      // its jobs need neither munged nor the right time
+      next.lastResponse(change.now());
+    }
+    change.put(next.build());
+    if (rejects) {
+      DroppedPrologs.rejected(change, node.name());
     }
   }
 
-  /** Such jobs can start elsewhere only once the node is down, and that then harms no other. */
-  private static boolean hasOnlyStuckLaunches(Change change, NodeName name) {
+  /**
+   * Such jobs can start elsewhere only once the node is down, and that then harms no other. A
+   * launch that is still in doubt does not count, because its script may run.
+   */
+  private static boolean hasOnlyAbandonedLaunches(Change change, NodeName name) {
     return !change.holdingsOn(name).isEmpty()
         && change.holdingsOn(name).stream()
             .map(holding -> change.job(holding.jobId()))
-            .allMatch(job -> name.equals(job.batchHost()) && LaunchLifecycle.isUnanswered(job));
+            .allMatch(job -> JobLifecycle.isCompleting(job) && LaunchLifecycle.isUnanswered(job));
   }
 
   /** It was asked before it was powered down. */

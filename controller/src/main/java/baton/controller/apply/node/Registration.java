@@ -103,7 +103,7 @@ public final class Registration {
         || (node.lastBusy() == null && change.follows(NodeRule.UNUSED_NODES_ARE_IDLE))) {
       next.lastBusy(change.now());
     }
-    change.put(next.lastResponse(change.now()).powerTime(null).build());
+    change.put(next.lastResponse(change.now()).rejecting(false).powerTime(null).build());
     if (fault != null) {
       if (losesWaitingJobsIfInvalid(change, node)) {
         NodeFailure.endJobsOn(change, node.name());

@@ -24,6 +24,8 @@ final class Launch {
     UNDER_WAY,
     /** Nobody knows whether it arrived. */
     UNCERTAIN,
+    /** Its node has rejected the credential: it is to be given up. */
+    REJECTED,
     /** Answered: that is to be told to the log. */
     ANSWERED,
     /** What became of it is on its way into the log. */
@@ -65,6 +67,7 @@ final class Launch {
   boolean isOpen() {
     return stage == Stage.READY
         || stage == Stage.UNDER_WAY
+        || stage == Stage.REJECTED
         || stage == Stage.ANSWERED
         || stage == Stage.TOLD;
   }

@@ -231,6 +231,8 @@ public final class Launches {
       tell(launch);
     } else if (launch.stage == Launch.Stage.UNCERTAIN) {
       inquire(state, launch, now);
+    } else if (launch.stage == Launch.Stage.REJECTED) {
+      giveUp(launch, "slurmd rejected the credential of its launch");
     }
   }
 
@@ -291,6 +293,14 @@ public final class Launches {
       LOG.atLevel(launch.answer == 0 ? Level.DEBUG : Level.INFO)
           .log("job {}: {} answered its launch with {}", launch.jobId, launch.node, launch.answer);
       tell(launch);
+      return;
+    }
+    if (GuardedNodeChannel.CREDENTIAL_REJECTED.equals(outcome)) {
+      // In doubt the job would time out, because the node neither registers nor goes down. The
+      // rejection itself has no credential, so it justifies a fence but no second copy.
+      askNode.accept(launch.node);
+      launch.stage = Launch.Stage.REJECTED;
+      act(log.state(), launch, now);
       return;
     }
     // on a busy host the proof of the lead can run out while a message is made

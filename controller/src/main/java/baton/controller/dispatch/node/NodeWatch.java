@@ -83,6 +83,7 @@ public final class NodeWatch implements Worker {
     private long askNanos;
     private long pingNanos;
     private int failures;
+    private int wrongGuesses;
     private int failedLookUps;
     private int pings;
     private int postponed;
@@ -427,10 +428,10 @@ public final class NodeWatch implements Worker {
 
   private void add(ClusterState state, Node node, Sight sight, List<NodeTarget> to) {
     Release release = NodeTargets.release(state, node.name());
-    if (node.registration().isEmpty() && sight.failures > 0) {
+    if (node.registration().isEmpty() && sight.wrongGuesses > 0) {
       // it may speak an older or a newer release than this controller stands in for
       List<Release> all = List.of(Release.values());
-      release = all.get((all.indexOf(release) + sight.failures) % all.size());
+      release = all.get((all.indexOf(release) + sight.wrongGuesses) % all.size());
     }
     NodeTarget target = targets.target(state, node.name(), release).orElse(null);
     if (target == null) {
@@ -490,6 +491,7 @@ public final class NodeWatch implements Worker {
     }
     long now = time.monotonicNanos();
     sight.failures = 0;
+    sight.wrongGuesses = 0;
     // the registration that was asked for comes on a connection of its own
     sight.askNanos = now + Duration.ofSeconds(5).toNanos();
     NodeResponse.Builder response = NodeResponse.builder().node(name);
@@ -513,13 +515,32 @@ public final class NodeWatch implements Worker {
 
   private void failed(NodeName name, Sight sight, Instant asked, boolean rejected) {
     sight.askNanos = afterBackOff(sight.failures++);
+    if (!rejected) {
+      // a slurmd that rejects knows the release, and would seem silent in one that it does not
+      sight.wrongGuesses++;
+    }
     silent.add(NodeSilence.builder().node(name).askedTime(asked).rejected(rejected).build());
   }
 
-  /** Each rejection counts, because it keeps the node from going down. */
-  private static boolean isNews(NodeSilence silence, Node node) {
-    return !NodeLifecycle.has(node, NodeFlag.NO_RESPOND)
-        || (silence.rejected() && !NodeLifecycle.isDown(node));
+  /**
+   * A rejection renews the node's last answer. All nodes may reject at once, and each may be asked
+   * every two seconds, so the log gets about as many rejections as it would get answers to pings.
+   */
+  private static boolean isNews(ClusterConfig config, NodeSilence silence, Node node) {
+    if (!NodeLifecycle.has(node, NodeFlag.NO_RESPOND)) {
+      return true;
+    }
+    if (NodeLifecycle.isDown(node)) {
+      return false;
+    }
+    if (silence.rejected() != node.rejecting()) {
+      return true;
+    }
+    int timeout = config.slurmdTimeoutSeconds();
+    return silence.rejected()
+        && timeout > 0
+        && (node.lastResponse() == null
+            || node.lastResponse().plusSeconds(timeout / 4).isBefore(silence.askedTime()));
   }
 
   /** Tells the log what was seen since the last time; what is not committed is seen again. */
@@ -537,7 +558,11 @@ public final class NodeWatch implements Worker {
     ClusterState state = log.state();
     silent.removeIf(
         silence ->
-            state.nodes().get(silence.node()).filter(node -> isNews(silence, node)).isEmpty());
+            state
+                .nodes()
+                .get(silence.node())
+                .filter(node -> isNews(state.config(), silence, node))
+                .isEmpty());
     if (!silent.isEmpty()) {
       submitter.submitAll(
           List.copyOf(silent),

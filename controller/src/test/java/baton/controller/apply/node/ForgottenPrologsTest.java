@@ -63,7 +63,7 @@ final class ForgottenPrologsTest {
   }
 
   @Test
-  void eachNewSlurmdOfTheBatchHostGetsOneOrder() {
+  void aNewSlurmdOfTheBatchHostGetsOneOrder() {
     JobId id = ordered(DEFERRED);
     report(id, N1);
     restart(N1);
@@ -84,7 +84,17 @@ final class ForgottenPrologsTest {
     restart(N1);
     restart(N2);
     assertEquals(List.of(N1), owedOrders(id));
-    assertEquals(before, cluster.job(id));
+    assertEquals(before.launchTime(), cluster.job(id).launchTime());
+  }
+
+  @Test
+  void noPrologRunsBesideTheRepeatedOne() {
+    JobId id = ordered(DEFERRED);
+    report(id, N1);
+    restart(N1);
+    cluster.takePrologOrder(id);
+    restart(N1);
+    assertEquals(List.of(), owedOrders(id));
   }
 
   @Test

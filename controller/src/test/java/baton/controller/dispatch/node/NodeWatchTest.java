@@ -8,6 +8,7 @@ import baton.controller.clock.WakeSignal;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
+import baton.controller.command.NodesSilent;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.TimePassed;
 import baton.controller.conf.value.HealthCheck;
@@ -116,6 +117,27 @@ final class NodeWatchTest {
     assertFalse(NodeLifecycle.isDown(log.state().nodes().require(N1)));
     passAndAnswer(310, sent -> sent.fail(SendFailure.Reason.TIMEOUT));
     assertTrue(NodeLifecycle.isDown(log.state().nodes().require(N1)));
+  }
+
+  @Test
+  void rejectionsAreLoggedAboutAsOftenAsPings() {
+    for (int i = 0; i < 300; i++) {
+      watch.ask(N1);
+      passAndAnswer(
+          2, sent -> sent.answer(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR.wireNumber()));
+    }
+    long logged = log.commands().stream().filter(NodesSilent.class::isInstance).count();
+    assertTrue(logged >= 6 && logged <= 9, logged + " in ten minutes");
+  }
+
+  /** After a takeover it has not registered, and it cannot while it rejects. */
+  @Test
+  void aRejectionConfirmsTheGuessAtTheRelease() {
+    passAndAnswer(
+        100, sent -> sent.answer(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR.wireNumber()));
+    assertEquals(
+        List.of(Release.V22_05),
+        answered.stream().map(sent -> sent.node().release()).distinct().toList());
   }
 
   private void passAndAnswer(int seconds, Consumer<RecordedChannel.Sent> answer) {
