@@ -96,6 +96,16 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyARestartOfSlurmctldExcusesTheExitCodeOfAVictim() throws IOException {
+    String steps = "a = alice sbatch x;event reconfigure;event expire 200";
+    String victim = "JobID|State|ExitCode;{a}|PREEMPTED|";
+    assertTrue(new Results("26.05", victim + "7:0", victim + "0:0").passAfter(steps));
+    Results earlier = new Results("22.05", victim + "7:0", victim + "0:0");
+    assertFalse(earlier.passAfter(steps));
+    assertTrue(earlier.passAfter(steps.replace("reconfigure", "restart controller")));
+  }
+
+  @Test
   void victimsMaySwapReasonsOnlyIfARequeueGivesNewPriorities() throws IOException {
     String victim = " = alice sbatch --partition=low x;";
     String steps = "conf PreemptMode=REQUEUE;a" + victim + "b" + victim + "event expire 205";
