@@ -97,6 +97,39 @@ final class EarlierRunTest {
   }
 
   @Test
+  void aSpankPluginFailsARestartedJob() {
+    restartOnN1();
+    sendLaunch();
+    refuseByPlugin(OF_N1);
+    assertEquals(JobState.FAILED, job().state());
+  }
+
+  @Test
+  void aSpankPluginFailsAJobWhoseFormerNodeIsStillDown() {
+    restartOnN2();
+    sendLaunch();
+    refuseByPlugin(OF_N2);
+    assertEquals(JobState.FAILED, job().state());
+  }
+
+  @Test
+  void aSpankPluginOnTheFormerNodeEndsNoNewRun() {
+    restartOnN2();
+    sendLaunch();
+    refuseByPlugin(OF_N1);
+    assertEquals(JobState.RUNNING, job().state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, RUNNING", "1, FAILED"})
+  void aSpankPluginMeetsAnUnsentRunOnlyInItsProlog(int prologFlags, JobState expected) {
+    configure(config -> config.prologFlags(prologFlags));
+    restartOnN1();
+    refuseByPlugin(OF_N1);
+    assertEquals(expected, job().state());
+  }
+
+  @Test
   void aMarkedKillEndsNoRestartedJobHoweverLateItIs() {
     start(batch());
     requeue();
@@ -427,6 +460,11 @@ final class EarlierRunTest {
 
   private Answer kill(Release release, int flags) {
     return ask(OF_N1, release, MessageType.REQUEST_KILL_JOB, signal(SIGKILL, flags));
+  }
+
+  private void refuseByPlugin(String from) {
+    JobStepKill kill = signal(SIGKILL, MARKED | KillFlag.FAIL_JOB.bit());
+    ask(from, Release.V26_05, MessageType.REQUEST_KILL_JOB, kill);
   }
 
   private void killStep(String from, long number, int flags) {

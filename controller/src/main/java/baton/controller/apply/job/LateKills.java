@@ -43,10 +43,24 @@ public final class LateKills {
     if (JobLifecycle.isFinished(job)) {
       return !command.alone() && endangersArray(change, job);
     }
+    if (isPluginsVerdictOnThisRun(change, command, job)) {
+      return false;
+    }
     // No person sends this flag, and a failure of the current run shows in a registration.
     boolean isMarked = command.flags() == KillFlag.ARRAY_TASK.bit();
     return job.restartCount() > 0
         && (isMarked || NextRun.isFencedBlindly(change, job) || mayBeOfEarlierStart(change, job));
+  }
+
+  /**
+   * A SPANK plugin refuses a job when its slurmstepd starts, and slurmd starts none for a run that
+   * it was told to end. Unlike other kills of slurmd, this one is thus no effect of the requeue.
+   */
+  private static boolean isPluginsVerdictOnThisRun(Change change, SignalJob command, Job job) {
+    return change.follows(LaunchRule.SPANK_PLUGINS_MAY_FAIL_JOBS)
+        && KillFlag.FAIL_JOB.isIn(command.flags())
+        && JobLifecycle.isActive(job)
+        && (!FailedLaunch.isUnsent(change, job) || JobLaunch.hasPrologAtAllocation(change));
   }
 
   /** The last task has the id of its array, so an unmarked kill of it reaches all tasks. */

@@ -123,8 +123,10 @@ public final class JobHandlers {
     if (target.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    if (request.type() == MessageType.REQUEST_CANCEL_JOB_STEP
-        && EarlierRuns.isAboutOne(request, state, asked.stepId())) {
+    if ((request.type() == MessageType.REQUEST_CANCEL_JOB_STEP
+            && EarlierRuns.isAboutOne(request, state, asked.stepId()))
+        || (KillFlag.FAIL_JOB.isIn(asked.flags())
+            && EarlierRuns.isAboutOne(request, state, target.get().jobId(), 0))) {
       return Replies.refusedNow(SlurmError.ESLURM_ALREADY_DONE);
     }
     Job named = state.jobs().get(target.get().jobId()).orElse(null);
