@@ -22,6 +22,7 @@ import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateNodes;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
@@ -718,6 +719,27 @@ class HetJobTest {
   void anAllocatedComponentWithNoKillGoesOnWithoutItsLeader() {
     hasScript = false;
     assertEquals(List.of(JobState.NODE_FAIL, JobState.RUNNING), states(afterALostNode(0, 1, 2)));
+  }
+
+  @Test
+  void aComponentWithNoKillMayLoseANodeTogetherWithItsLeader() {
+    hasScript = false;
+    noKill = true;
+    JobId leader = submitted(1, 2);
+    cluster.schedule();
+    List<NodeName> firstOfEach =
+        HetGroups.of(cluster.state(), cluster.job(leader)).stream().map(Job::batchHost).toList();
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(firstOfEach)
+            .state(NodeState.DOWN.value())
+            .reason("by hand")
+            .build());
+    assertEquals(
+        List.of(JobState.NODE_FAIL, JobState.RUNNING),
+        states(HetGroups.of(cluster.state(), cluster.job(leader))));
   }
 
   @Test

@@ -102,11 +102,15 @@ public final class Resizing {
     return canSpareANode(job) && !(hasScript && node.equals(job.batchHost()));
   }
 
-  /** True if this component goes on when a node failure ends another one. */
+  /**
+   * True if this component goes on when a node failure ends another one. Its size before the
+   * command counts, because it may have lost a node in the same failure.
+   */
   public static boolean survivesOtherComponents(Change change, Job component) {
+    Job before = change.jobBefore(component.id());
     return change.follows(HetJobRule.NO_KILL_SPARES_COMPONENTS)
         && JobLifecycle.isActive(component)
-        && canSpareANode(component)
+        && canSpareANode(before != null && JobLifecycle.isActive(before) ? before : component)
         && HetGroups.withOthers(change.state(), component).stream()
             .noneMatch(JobLifecycle::isConfiguring);
   }
