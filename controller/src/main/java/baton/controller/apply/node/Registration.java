@@ -97,13 +97,25 @@ public final class Registration {
     boolean rebooted =
         wasUp
             && rebootedUnexpectedly(change.config(), node, said.bootTime())
-            && !mayBeRebooted(change, node)
-            && !ReportedWork.tookJobSinceBoot(change, said);
+            && !mayBeRebooted(change, node);
+    boolean isLateNews = rebooted && ReportedWork.tookJobSinceBoot(change, said);
     if (NodeLifecycle.isOff(node)
         || (node.lastBusy() == null && change.follows(NodeRule.UNUSED_NODES_ARE_IDLE))) {
       next.lastBusy(change.now());
     }
     change.put(next.lastResponse(change.now()).rejecting(false).powerTime(null).build());
+    if (isLateNews) {
+      UnannouncedReboot.recoverJobs(change, said);
+    }
+    judge(change, node, said, fault, rebooted && !isLateNews);
+    spare(change, node, said);
+    NodePower.cameUp(change, node.name());
+    return Reply.ACCEPTED;
+  }
+
+  /** Refuses, drains or accepts the node. {@code node} is as it was before the registration. */
+  private static void judge(
+      Change change, Node node, NodeRegistration said, String fault, boolean rebooted) {
     if (fault != null) {
       if (losesWaitingJobsIfInvalid(change, node)) {
         NodeFailure.endJobsOn(change, node.name());
@@ -116,9 +128,6 @@ public final class Registration {
     } else {
       accept(change, node, rebooted);
     }
-    spare(change, node, said);
-    NodePower.cameUp(change, node.name());
-    return Reply.ACCEPTED;
   }
 
   private static boolean losesWaitingJobsIfInvalid(Change change, Node node) {

@@ -19,6 +19,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
 import baton.controller.model.job.LaunchState;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
@@ -103,7 +104,7 @@ final class ReportedWork {
             missed.add(job.id());
           }
         });
-    compareSteps(change, node, said, alive);
+    compareSteps(change, node, said);
     DroppedPrologs.check(change, said);
     ForgottenPrologs.repeat(change, node, said, alive);
     return !missed.isEmpty();
@@ -122,13 +123,12 @@ final class ReportedWork {
     }
   }
 
-  private static void compareSteps(
-      Change change, Node node, NodeRegistration said, Set<JobId> alive) {
+  private static void compareSteps(Change change, Node node, NodeRegistration said) {
     Instant known = seen(change, said).minusSeconds(graceSeconds(change.config()));
     boolean rebooted =
         change.follows(NodeRule.REBOOTS_END_STEPS) && UnannouncedReboot.isShownBy(node, said);
-    if (rebooted) {
-      UnannouncedReboot.recoverJobs(change, said, alive);
+    if (rebooted && change.state().machines().settings().source() == ConfSource.GROUP) {
+      UnannouncedReboot.recoverJobs(change, said);
     }
     Optional<Instant> boot = rebooted ? Optional.of(said.bootTime()) : Optional.empty();
     Steps.notSeen(change, node.name(), said.runningSteps(), known, boot);
@@ -249,11 +249,23 @@ final class ReportedWork {
     return change.follows(NodeRule.LATE_NEWS_OF_A_BOOT_ENDS_NO_JOB)
         && change.holdingsOn(said.node()).stream()
             .map(holding -> change.job(holding.jobId()))
-            .filter(job -> JobLifecycle.isActive(job) && isAfter(job.startTime(), said.bootTime()))
-            .anyMatch(job -> isLaunchedOn(job, said.node()) || shows(said, job));
+            .anyMatch(job -> isLaunchedSinceBoot(change, said, job) || isNewAndShown(said, job));
   }
 
-  private static boolean shows(NodeRegistration said, Job job) {
+  /** The job itself may be older: its launch has then waited for the node. */
+  static boolean isLaunchedSinceBoot(Change change, NodeRegistration said, Job job) {
+    return change.follows(NodeRule.LATE_NEWS_OF_A_BOOT_ENDS_NO_JOB)
+        && isLaunchedOn(job, said.node())
+        && isAfter(job.launchAnswerTime(), said.bootTime());
+  }
+
+  private static boolean isNewAndShown(NodeRegistration said, Job job) {
+    return JobLifecycle.isActive(job)
+        && isAfter(job.startTime(), said.bootTime())
+        && shows(said, job);
+  }
+
+  static boolean shows(NodeRegistration said, Job job) {
     return said.runningSteps().stream().anyMatch(step -> step.jobId().equals(job.id()));
   }
 

@@ -9,15 +9,12 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.job.LaunchState;
-import baton.controller.model.machine.ConfSource;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
-import baton.protocol.type.JobId;
-import java.util.Set;
 
 /**
- * A node has rebooted under its jobs. Agents set ReturnToService=2, under which that is no node
- * failure, so a job whose script runs on another node would fail or hang.
+ * A node has rebooted under its jobs, and stays up: agents set ReturnToService=2, or the node has
+ * taken a job since. Without a node failure, a job whose script runs elsewhere would fail or hang.
  */
 final class UnannouncedReboot {
   private UnannouncedReboot() {}
@@ -31,16 +28,15 @@ final class UnannouncedReboot {
                     && ReportedWork.isAfter(said.slurmdStartTime(), last.slurmdStartTime()));
   }
 
-  /** Where agents write slurm.conf, requeues or repairs the jobs that the reboot has harmed. */
-  static void recoverJobs(Change change, NodeRegistration said, Set<JobId> alive) {
-    if (change.state().machines().settings().source() != ConfSource.GROUP) {
-      return;
-    }
+  /** Requeues or repairs the jobs that the reboot has harmed. */
+  static void recoverJobs(Change change, NodeRegistration said) {
     ReportedWork.checkJobsOn(
         change,
         said.node(),
         job -> {
-          if (JobLifecycle.isActive(job) && !alive.contains(job.id())) {
+          if (JobLifecycle.isActive(job)
+              && !ReportedWork.shows(said, job)
+              && !ReportedWork.isLaunchedSinceBoot(change, said, job)) {
             recover(change, job, said);
           }
         });
