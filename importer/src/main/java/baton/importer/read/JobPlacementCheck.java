@@ -46,7 +46,10 @@ final class JobPlacementCheck {
     }
     inside(job, held, resources, "holds resources of");
     inside(job, held, hosts(job, job.nodesCompleting()), "completes on");
-    if (job.batchHost() != null && !job.batchHost().isEmpty()) {
+    // slurmctld goes on naming a first node that an allocation or later component has lost
+    boolean isFollower = job.hetJobId().value() != 0 && !job.hetJobId().equals(job.jobId());
+    boolean hasScript = job.batchFlag() != 0 && !isFollower;
+    if (hasScript && job.batchHost() != null && !job.batchHost().isEmpty()) {
       inside(job, held, List.of(job.batchHost()), "has its script on");
     }
     steps(job, held);

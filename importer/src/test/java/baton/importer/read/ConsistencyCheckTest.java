@@ -1,6 +1,7 @@
 package baton.importer.read;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.importer.Fixture;
@@ -120,6 +121,15 @@ class ConsistencyCheckTest {
     assertTrue(
         with(17, job -> job.arrayJobId(JobId.of(30)))
             .contains("job_state: job 30 is an array that has tasks, and no record of its own"));
+  }
+
+  @Test
+  void onlyAJobWithAScriptMustHoldItsBatchHost() {
+    String lost = "job_state: job 5 has its script on node n3, which it does not hold";
+    assertTrue(with(5, job -> job.batchHost("n3").batchFlag(1)).contains(lost));
+    assertFalse(with(5, job -> job.batchHost("n3").batchFlag(0)).contains(lost));
+    assertFalse(
+        with(5, job -> job.batchHost("n3").batchFlag(1).hetJobId(JobId.of(4))).contains(lost));
   }
 
   @Test
