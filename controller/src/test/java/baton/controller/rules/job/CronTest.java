@@ -8,6 +8,7 @@ import baton.controller.model.CronSchedule;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,22 @@ class CronTest {
   })
   void aRepeatedHourGivesNoTimeInThePast(String text, Instant now, Instant expected) {
     assertEquals(Optional.of(expected), Cron.next(schedule(text), now, ZONE));
+  }
+
+  /** These zones shift at midnight, by half an hour, or by two hours. */
+  @ParameterizedTest
+  @CsvSource({"America/Havana", "America/Santiago", "Australia/Lord_Howe", "Antarctica/Troll"})
+  void noChangeOfTheClockGivesATimeInThePast(ZoneId zone) {
+    Instant shift = Instant.parse("2027-01-01T00:00:00Z");
+    for (int count = 0; count < 2; count++) {
+      shift = zone.getRules().nextTransition(shift).getInstant();
+      for (int minutes = -150; minutes <= 150; minutes++) {
+        Instant now = shift.plusSeconds(60L * minutes);
+        for (String text : List.of("* * * * *", "15 * * * *", "0 0 * * *", "15 2 * * *")) {
+          assertTrue(Cron.next(schedule(text), now, zone).orElseThrow().isAfter(now), text);
+        }
+      }
+    }
   }
 
   @Test
