@@ -3,7 +3,6 @@ package baton.controller.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.SuspendJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
@@ -196,7 +195,7 @@ final class CountedNodesTest {
         cluster.accepted(
             Fixture.batch().requiredNodes("n1").memoryMiB(memoryMiB).timeLimitMinutes(10L));
     cluster.schedule();
-    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.suspend(id);
     assertEquals(JobState.SUSPENDED, cluster.job(id).state());
     submit(wish().start(cluster.now().plusSeconds(25 * 60)).nodeCount(1), true);
     assertEquals(expected, nodes());

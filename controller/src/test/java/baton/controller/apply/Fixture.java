@@ -16,6 +16,7 @@ import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdateReservation;
@@ -270,6 +271,16 @@ public final class Fixture {
   /** An administrator changes a reservation. */
   public Reply updateReservation(ReservationChanges changes) {
     return applyAsRoot(UpdateReservation.builder().changes(changes));
+  }
+
+  /** An administrator suspends a job. */
+  public Outcome suspend(JobId id) {
+    return setSuspended(id, true);
+  }
+
+  /** An administrator suspends or resumes a job. */
+  public Outcome setSuspended(JobId id, boolean suspended) {
+    return apply(SuspendJob.builder().time(now).caller(ROOT).jobId(id).resume(!suspended).build());
   }
 
   private Reply applyAsRoot(UpdateReservation.Builder command) {

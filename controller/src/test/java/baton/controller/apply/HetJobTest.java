@@ -20,7 +20,6 @@ import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.Effect;
@@ -317,8 +316,7 @@ class HetJobTest {
     JobId leader = submitted(1, 1);
     cluster.schedule();
     cluster.apply(kill(JobId.of(leader.value() + 1)));
-    cluster.apply(
-        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(leader).build());
+    cluster.suspend(leader);
     assertEquals(JobState.SUSPENDED, cluster.job(leader).state());
   }
 

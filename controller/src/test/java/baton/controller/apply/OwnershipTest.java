@@ -8,7 +8,6 @@ import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
 import baton.controller.command.HoldMove;
 import baton.controller.command.ImportState;
-import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.JobState;
 import baton.controller.model.Ownership;
@@ -72,8 +71,7 @@ class OwnershipTest {
     cluster.configure(config -> config.prologFlags(0x21));
     JobId held = cluster.accepted(Fixture.batch());
     cluster.schedule();
-    cluster.apply(
-        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(held).build());
+    cluster.suspend(held);
     assertEquals(JobState.SUSPENDED, cluster.job(held).state());
     become(Ownership.HANDED_BACK);
     assertEquals(JobState.PENDING, cluster.job(held).state());

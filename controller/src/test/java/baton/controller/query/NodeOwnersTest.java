@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.SuspendJob;
 import baton.controller.fault.Failures;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -56,8 +55,7 @@ final class NodeOwnersTest {
   @CsvSource({"22.05, RUNNING", "24.11, PENDING"})
   void aSuspendedOwnerKeepsOtherUsersAwayInLaterReleases(String release, JobState expected) {
     JobId owner = startedOnWholeNode(release, Fixture.batch().shareMode(ShareMode.FOR_USER));
-    cluster.apply(
-        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(owner).build());
+    cluster.suspend(owner);
     SubmitJob submit =
         SubmitJob.builder()
             .time(cluster.now())

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
-import baton.controller.command.SuspendJob;
 import baton.controller.model.GresLine;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -130,8 +129,7 @@ final class GresBackfillTest {
     equip("gpu:4", GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build());
     JobId first = cluster.accepted(on(1).tresPerNode(held));
     cluster.schedule();
-    cluster.apply(
-        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(first).build());
+    cluster.suspend(first);
     assertEquals(JobState.SUSPENDED, cluster.job(first).state());
 
     JobId whole = cluster.accepted(on(1).shareMode(0));
@@ -145,8 +143,7 @@ final class GresBackfillTest {
     equip(configured, GresLine.builder().name("tape").count(8).build());
     JobId first = cluster.accepted(on(1).tresPerNode("gres/tape:1"));
     cluster.schedule();
-    cluster.apply(
-        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(first).build());
+    cluster.suspend(first);
 
     JobId whole = cluster.accepted(on(1).shareMode(0));
     cluster.schedule();

@@ -17,7 +17,6 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
@@ -503,13 +502,7 @@ class PreemptionTest {
   }
 
   private void suspend(JobId id, boolean resume) {
-    cluster.apply(
-        SuspendJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .jobId(id)
-            .resume(resume)
-            .build());
+    cluster.setSuspended(id, !resume);
     cluster.schedule();
   }
 

@@ -22,7 +22,6 @@ import baton.controller.command.RepeatReservations;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SuspendJob;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
@@ -443,7 +442,7 @@ class DbdRecordsTest {
   @Test
   void aJobThatStopsGoesOnForItsEnd() {
     JobId id = running();
-    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.suspend(id);
     told();
     cluster.pass(30);
     cluster.apply(SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).build());
@@ -460,7 +459,7 @@ class DbdRecordsTest {
   void aPauseEndsBeforeTheStepsOfItsJob() {
     JobId id = running();
     cluster.sendLaunch(id);
-    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.suspend(id);
     told();
     cluster.setNode(NodeName.of("n1"), DOWN);
     List<MessageType> types = types();
@@ -473,7 +472,7 @@ class DbdRecordsTest {
     JobId id = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).killOnNodeFail(false));
     cluster.schedule();
     cluster.sendLaunch(id);
-    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.suspend(id);
     told();
     cluster.pass(5);
     cluster.setNode(NodeName.of("n2"), DOWN);

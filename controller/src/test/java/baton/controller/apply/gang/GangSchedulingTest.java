@@ -16,7 +16,6 @@ import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
@@ -120,13 +119,7 @@ class GangSchedulingTest {
   }
 
   private void byHand(JobId id, boolean resume) {
-    cluster.apply(
-        SuspendJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .jobId(id)
-            .resume(resume)
-            .build());
+    cluster.setSuspended(id, !resume);
   }
 
   private void cancel(JobId id) {

@@ -12,7 +12,6 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SuspendJob;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -231,7 +230,7 @@ class FailedLaunchTest {
   void aSuspensionHidesNoFailureOfALaterRun() {
     JobId id = restarted();
     launch(id);
-    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.suspend(id);
     giveUp(id, 0);
     register(SlurmError.ESLURMD_PROLOG_FAILED);
     assertHeld(id, "launch failed requeued held");

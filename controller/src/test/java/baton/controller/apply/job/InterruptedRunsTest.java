@@ -10,7 +10,6 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ScriptEnded;
-import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.Effect;
@@ -59,13 +58,7 @@ final class InterruptedRunsTest {
   }
 
   private void suspend(JobId id, boolean resume) {
-    cluster.apply(
-        SuspendJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .jobId(id)
-            .resume(resume)
-            .build());
+    cluster.setSuspended(id, !resume);
   }
 
   private void startAgain(JobId id) {

@@ -6,7 +6,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
-import baton.controller.command.SuspendJob;
 import baton.controller.model.Allocation;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
@@ -192,8 +191,7 @@ final class OversubscriptionGuardTest {
   @Test
   void aSuspendedJobKeepsItsMemoryAlone() {
     assertEquals(JobState.RUNNING, start(0, 3, 600, OversubscriptionGuardTest::wholeNode));
-    cluster.apply(
-        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(JobId.of(1)).build());
+    cluster.suspend(JobId.of(1));
     assertEquals(JobState.PENDING, start(0, 3, 500, OversubscriptionGuardTest::cores));
     assertEquals(JobState.RUNNING, start(0, 3, 400, OversubscriptionGuardTest::wholeNode));
   }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchLaunchAnswered;
-import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -33,13 +32,7 @@ class SuspendRepeatsTest {
   }
 
   private void order(boolean resume) {
-    cluster.apply(
-        SuspendJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .jobId(id)
-            .resume(resume)
-            .build());
+    cluster.setSuspended(id, !resume);
   }
 
   private Effect effect(EffectKind kind) {

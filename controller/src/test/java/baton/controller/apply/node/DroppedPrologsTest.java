@@ -8,7 +8,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.PrologCompleted;
-import baton.controller.command.SuspendJob;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
@@ -44,13 +43,7 @@ final class DroppedPrologsTest {
   }
 
   private void suspend(JobId id, boolean suspend) {
-    cluster.apply(
-        SuspendJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .jobId(id)
-            .resume(!suspend)
-            .build());
+    cluster.setSuspended(id, suspend);
     assertEquals(suspend ? JobState.SUSPENDED : JobState.RUNNING, cluster.job(id).state());
   }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SuspendJob;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.JobRequest;
@@ -125,7 +124,7 @@ final class MissingScriptTest {
   @Test
   void soIsOneThatIsSuspended() {
     JobId id = launched();
-    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.suspend(id);
     assertEquals(JobState.SUSPENDED, state(id));
     cluster.pass(GRACE_SECONDS + 1);
     cluster.register(N1);

@@ -3,7 +3,6 @@ package baton.controller.rules.limit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
-import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -109,13 +108,7 @@ class SpentLimitsTest {
   }
 
   private void suspend(JobId id, boolean stop) {
-    cluster.apply(
-        SuspendJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .jobId(id)
-            .resume(!stop)
-            .build());
+    cluster.setSuspended(id, stop);
   }
 
   @Test
