@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 /** The rows of differences.md accept a result only with its cause. Semicolons separate lines. */
 final class ListedCausesTest {
   private static final String STATES = "JOBID|STATE|NODELIST|REASON;{a}|";
+  private static final String BEHIND_COMPONENTS =
+      "JOBID|STATE|NODELIST|REASON;{a}+0|PENDING||Resources;{a}+1|PENDING||Resources;{b}|";
   private static final String GRANTED = "salloc: Granted job allocation {a};exit code 0";
   private static final String BEYOND_LIMIT =
       "salloc: error: Job submit/allocate failed: Job violates accounting/QOS policy;exit code 1";
@@ -36,6 +38,54 @@ final class ListedCausesTest {
     String steps = "a = alice sbatch --time=1 : --time=10 x;event expire 205";
     assertTrue(new Results("22.05", states + "FAILED", states + "TIMEOUT").passAfter(steps));
     assertFalse(new Results("22.05", states + "RUNNING", states + "TIMEOUT").passAfter(steps));
+  }
+
+  @Test
+  void aReservationThatKeepsItsNodesExcusesAStartBehindComponents() throws IOException {
+    Results start =
+        new Results(
+            "26.05",
+            BEHIND_COMPONENTS + "PENDING||Nodes required for job are DOWN",
+            BEHIND_COMPONENTS + "RUNNING|n2|None");
+    String steps =
+        "root scontrol create ReservationName=one StartTime=now Duration=UNLIMITED Nodes=n3,n1"
+            + " Users=bob;root scontrol update ReservationName=one %s;"
+            + "a = bob sbatch --ntasks=1 : --ntasks=2 x;b = bob sbatch --partition=short x";
+    assertTrue(start.passAfter(steps.formatted("NodeCnt=2")));
+    assertFalse(start.passAfter(steps.formatted("NodeCnt=1")));
+    assertFalse(start.passAfter(steps.formatted("Nodes=n1")));
+    assertFalse(start.passAfter(steps.formatted("Duration=15")));
+  }
+
+  @Test
+  void memoryExcusesAStartOnlyBehindComponentsThatNeedTheSameNode() throws IOException {
+    Results start =
+        new Results(
+            "26.05",
+            BEHIND_COMPONENTS + "PENDING||Priority",
+            BEHIND_COMPONENTS + "RUNNING|n1|None");
+    String steps =
+        "conf MaxMemPerCPU=500;conf DefMemPerCPU=;conf SelectTypeParameters=CR_Core_Memory;"
+            + "conf NodeName=n1 Sockets=2 ThreadsPerCore=1 RealMemory=4000 Weight=1;"
+            + "conf NodeName=n2 Sockets=1 ThreadsPerCore=1 RealMemory=4000 Weight=1;"
+            + "conf NodeName=n3 Sockets=1 ThreadsPerCore=1 RealMemory=4000 Weight=1;"
+            + "a = bob sbatch --ntasks=1 : --ntasks=2 x;b = bob sbatch x";
+    assertTrue(start.passAfter(steps));
+    assertFalse(start.passAfter(steps.replace("n2 Sockets=1", "n2 Sockets=2")));
+    assertFalse(start.passAfter(steps.replace("DefMemPerCPU=", "DefMemPerCPU=100")));
+    assertFalse(start.passAfter(steps.replace("--ntasks=2", "--mem=100")));
+  }
+
+  @Test
+  void onlyAComponentThatSlurmctldCannotPlaceExcusesAKeptNode() throws IOException {
+    String started = BEHIND_COMPONENTS + "RUNNING|n3|None";
+    String waits = BEHIND_COMPONENTS + "PENDING||Priority";
+    String steps = "a = bob sbatch --ntasks-per-node=2 --ntasks=1 : --ntasks=1 x;b = bob sbatch x";
+    Results kept = new Results("26.05", started, waits);
+    assertTrue(kept.passAfter(steps));
+    assertFalse(kept.passAfter(steps.replace("per-node=2", "per-node=1")));
+    assertFalse(kept.passAfter(steps.replace("--ntasks=1 :", "--ntasks=2 :")));
+    assertFalse(new Results("24.11", started, waits).passAfter(steps));
   }
 
   @Test
