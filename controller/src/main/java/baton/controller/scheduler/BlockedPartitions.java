@@ -36,6 +36,7 @@ final class BlockedPartitions {
   private final Set<String> reservations = new HashSet<>();
   private final Set<String> futureReservations = new HashSet<>();
   private final Set<NodeList> triedLists = new HashSet<>();
+  private final Set<NodeList> blockedLists = new HashSet<>();
   private final BitSet named = new BitSet();
   private boolean everything;
   private boolean hasUnguardedSlots;
@@ -135,6 +136,14 @@ final class BlockedPartitions {
     if (request.requiredNodes() != null
         && triedLists.add(new NodeList(request.requiredNodes(), request.minNodes()))
         && RequiredNodes.needed(snapshot, request).stream().allMatch(this::isLeft)) {
+      blockNamed(request);
+    }
+  }
+
+  /** The same, whatever the state of the nodes. */
+  void blockNamedEvenIfMissing(JobRequest request) {
+    if (request.requiredNodes() != null
+        && blockedLists.add(new NodeList(request.requiredNodes(), request.minNodes()))) {
       blockNamed(request);
     }
   }

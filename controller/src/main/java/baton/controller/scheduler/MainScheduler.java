@@ -504,8 +504,9 @@ final class MainScheduler {
     if (partitionFilter.exclusion(entry.job(), entry.partition()) != null) {
       Stage stage = enter(entry);
       waiting.showExcluded(known, entry, stage);
-      if (stage == Stage.SELECTION) {
-        keepNamedNodes(entry);
+      if (stage == Stage.SELECTION && backfill) {
+        // the lists stop it before slurmctld notices that a named node is missing
+        blocked.blockNamedEvenIfMissing(entry.job().request());
       }
     }
   }

@@ -148,6 +148,28 @@ final class ExcludedJobsTest {
     assertEquals(JobState.PENDING, cluster.job(id).state());
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.11", "26.05"})
+  void anExcludedJobKeepsItsListFromOthersEvenIfOneNodeIsDrained(String release) {
+    Fixture three = Fixture.withNodes(3);
+    Partition staff =
+        three.state().config().partitions().get(0).toBuilder().allowGroups("staff").build();
+    three.configure(config -> config.release(release).partitions(List.of(staff)));
+    three.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    three.accepted(everything().requiredNodes("n[1-2]"));
+    JobId behind = three.accepted(everything());
+    three.schedule();
+    assertEquals(JobReason.RESOURCES, three.job(behind).reason());
+    assertTrue(three.job(behind).stateDescription().startsWith("Nodes required"));
+
+    JobRequest admitted = Fixture.batch().userId(Fixture.ROOT.uid()).requiredNodes("n1").build();
+    SubmitJob submit =
+        SubmitJob.builder().time(three.now()).caller(Fixture.ROOT).request(admitted).build();
+    JobId id = ((Reply.JobAccepted) three.apply(submit).reply()).jobId();
+    three.schedule();
+    assertEquals(JobState.RUNNING, three.job(id).state());
+  }
+
   @Test
   void aDeniedQosReplacesTheReasonOfAMissingNamedNode() {
     cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
