@@ -6,12 +6,14 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Counts;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.ConfiguredTres;
+import baton.protocol.type.HostList;
 import java.time.Instant;
 
 /**
@@ -38,12 +40,28 @@ public final class TrialCpus {
       return job.trialCpus();
     }
     JobRequest request = PartitionMemory.in(state, partition, job.request());
-    return Counts.kept(estimate(state, request, partition));
+    return Counts.kept(estimate(state, request, partition, plannedNodes(job)));
+  }
+
+  /** A job with a range takes as many nodes as are free at its start, which only a plan knows. */
+  private static long plannedNodes(Job job) {
+    JobRequest request = job.request();
+    boolean hasRange =
+        request.maxNodes() > request.minNodes()
+            && !RequestFlag.IMPLICIT_MAX_NODES.isIn(request.bitFlags());
+    return hasRange && job.expectedNodes() != null
+        ? Math.min(request.maxNodes(), HostList.extent(job.expectedNodes()).hosts())
+        : 1;
   }
 
   /** The CPUs that a trial would count in a partition that has nodes. */
   public static long estimate(ClusterState state, JobRequest request, Partition partition) {
-    long nodes = Math.max(1, request.minNodes());
+    return estimate(state, request, partition, 1);
+  }
+
+  private static long estimate(
+      ClusterState state, JobRequest request, Partition partition, long planned) {
+    long nodes = Math.max(1, Math.max(planned, request.minNodes()));
     if (NodeCapacity.areWholeNodes(state.config(), request, partition)) {
       Tres all = ConfiguredTres.ofPartition(state, partition.name());
       long allNodes = Math.max(1, all.nodes());
