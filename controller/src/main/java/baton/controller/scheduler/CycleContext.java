@@ -80,7 +80,7 @@ final class CycleContext {
     this.places = new BackfillLimits(snapshot, now, schedule);
     this.partitionFilter = new PartitionFilter(snapshot, now, idle);
     this.unplaceable = new UnplaceableJobs(snapshot, now, pool, idle, partitionFilter);
-    this.limits = new LimitsAndLicenses(snapshot, idle, now);
+    this.limits = new LimitsAndLicenses(snapshot, pool, idle, now);
     this.arrays = new ArrayRun(snapshot);
     this.starts = new PlannedStarts(snapshot, arrays, pool);
     this.preemptions = new PlannedPreemptions(snapshot, now, pool, schedule, limits, arrays);

@@ -54,7 +54,7 @@ final class ImmediateSelection implements FirstAttempt.Selection {
   ImmediateSelection(ClusterState snapshot, Instant now) {
     this.snapshot = snapshot;
     this.now = now;
-    this.limits = new StartLimits(snapshot, now, this::onIdleNodes);
+    this.limits = new StartLimits(snapshot, now, this::onIdleNodes, this::onFreeNodes);
   }
 
   private NodePool pool() {
@@ -67,6 +67,12 @@ final class ImmediateSelection implements FirstAttempt.Selection {
   private Optional<Allocation> onIdleNodes(Job job, Partition partition) {
     Partition allowed = NodeRanges.capped(snapshot, job, partition);
     return Optional.ofNullable(NodeSelector.find(pool().idle(), job, allowed));
+  }
+
+  private Optional<Allocation> onFreeNodes(Job job, Partition partition) {
+    Partition allowed = NodeRanges.capped(snapshot, job, partition);
+    NodePool open = pool().during(now, now.plus(RequestShape.time(job, partition)));
+    return Optional.ofNullable(NodeSelector.find(open, job, allowed));
   }
 
   /** What the job gets; null for nothing. */

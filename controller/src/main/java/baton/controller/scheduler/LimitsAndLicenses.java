@@ -19,10 +19,13 @@ import baton.controller.rules.priority.TrialCpus;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -46,17 +49,29 @@ final class LimitsAndLicenses {
   private final Instant now;
   private final StartLimits limits;
   private final FreeLicenses licenses;
+  private final NodePool pool;
   private final IdleClusterFit idle;
   private final PoweredNodes powered;
+  private final Map<RequestShape, Optional<Allocation>> knownOnFreeNodes = new HashMap<>();
 
-  LimitsAndLicenses(ClusterState snapshot, IdleClusterFit idle, Instant now) {
+  LimitsAndLicenses(ClusterState snapshot, NodePool pool, IdleClusterFit idle, Instant now) {
     this.snapshot = snapshot;
     this.config = snapshot.config();
     this.now = now;
     this.powered = new PoweredNodes(snapshot);
+    this.pool = pool;
     this.idle = idle;
-    this.limits = new StartLimits(snapshot, now, idle);
+    this.limits = new StartLimits(snapshot, now, idle, this::onFreeNodes);
     this.licenses = FreeLicenses.of(snapshot, now);
+  }
+
+  /** A start may outdate the answer. That is safe, because limits also judge what a job gets. */
+  private Optional<Allocation> onFreeNodes(Job job, Partition partition) {
+    return knownOnFreeNodes.computeIfAbsent(
+        RequestShape.of(job, partition),
+        shape ->
+            Optional.ofNullable(
+                NodeSelector.find(pool.during(now, now.plus(shape.time())), job, partition)));
   }
 
   /** Why a job may not start in a partition; null if it may. */

@@ -63,8 +63,9 @@ public final class ExceededLimits {
     LimitedJob shortest = shortest(job, partition);
 
     List<ExceededLimit> found = selected(present, started, partition, given, free != null);
+    boolean passesNow = free != null && found.isEmpty();
     for (ExceededLimit one : unselected(present, whole, asked, partition, likely)) {
-      if (!one.isAmong(found)) {
+      if (!one.isAmong(found) && !(passesNow && TresLimits.dependsOnNodes(one.reason()))) {
         found.add(one);
       }
     }

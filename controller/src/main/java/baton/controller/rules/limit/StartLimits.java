@@ -64,13 +64,16 @@ public final class StartLimits {
     }
   }
 
-  /** What a job would get of a partition where nothing else runs. */
+  /** What a job would get of a partition. Unless stated otherwise, nothing else runs there. */
   @FunctionalInterface
   public interface Prospect {
     Optional<Allocation> of(Job job, Partition partition);
   }
 
+  private static final Prospect UNKNOWN = (job, partition) -> Optional.empty();
+
   private final Prospect prospect;
+  private final Prospect present;
   private final ClusterState state;
   private final Accounting accounting;
   private final LimitLedger books;
@@ -84,16 +87,26 @@ public final class StartLimits {
   private final Map<PartitionName, List<Node>> kindsOfNodes = new HashMap<>();
 
   public StartLimits(ClusterState state, Instant now, Prospect prospect) {
-    this(state, LimitLedger.of(state, now), prospect);
+    this(state, now, prospect, UNKNOWN);
+  }
+
+  /**
+   * The limits for code that starts jobs.
+   *
+   * @param present what a job would get of the nodes that are free now
+   */
+  public StartLimits(ClusterState state, Instant now, Prospect prospect, Prospect present) {
+    this(state, LimitLedger.of(state, now), prospect, present);
   }
 
   /** The limits as if nothing had ever run. */
   public static StartLimits unused(ClusterState state, Instant now, Prospect prospect) {
-    return new StartLimits(state, LimitLedger.unused(state, now), prospect);
+    return new StartLimits(state, LimitLedger.unused(state, now), prospect, UNKNOWN);
   }
 
-  private StartLimits(ClusterState state, LimitLedger books, Prospect prospect) {
+  private StartLimits(ClusterState state, LimitLedger books, Prospect prospect, Prospect present) {
     this.prospect = prospect;
+    this.present = present;
     this.state = state;
     this.accounting = state.accounting();
     this.books = books;
@@ -195,7 +208,15 @@ public final class StartLimits {
     JobTres given = JobTres.judged(state, job, partition, likely.get());
     JobReason judged =
         met(mayShrink(job, partition) ? asStarted(job, partition.name(), given) : limited, given);
+    if (judged != null && TresLimits.dependsOnNodes(reason) && passesNow(job, partition)) {
+      return null;
+    }
     return judged != null || mayPass ? judged : reason;
+  }
+
+  /** Other jobs may leave it other nodes than an idle cluster does, or spread it over more. */
+  private boolean passesNow(Job job, Partition partition) {
+    return present.of(job, partition).filter(free -> of(job, partition, free) == null).isPresent();
   }
 
   /** True for a limit that counts a request's memory, on a cluster that allocates none. */

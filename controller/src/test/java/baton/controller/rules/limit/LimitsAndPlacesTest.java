@@ -150,6 +150,33 @@ final class LimitsAndPlacesTest {
     assertEquals(JobState.RUNNING, sbatch(job().taskCount(8).minCpus(8)).state());
   }
 
+  /** Four tasks get one node of an idle cluster, and two once each node is half full. */
+  @ParameterizedTest
+  @CsvSource({"1=2, , true", "1=2, , false", ", 4=2, true", ", 4=2, false"})
+  void aJobStartsIfBusyNodesSpreadItWithinALimit(String perNode, String least, boolean batch) {
+    sbatch(job().minCpus(2).requiredNodes("n1"));
+    sbatch(job().minCpus(2).requiredNodes("n2"));
+    limited.qos(
+        qos ->
+            least == null
+                ? qos.maxTresPerNode(TresAmounts.of(perNode))
+                : qos.minTresPerJob(TresAmounts.of(least)));
+    JobRequest.Builder request = job().taskCount(4).minCpus(4);
+    if (batch) {
+      assertEquals(JobState.RUNNING, sbatch(request).state());
+    } else {
+      assertInstanceOf(Reply.JobStarted.class, salloc(request));
+    }
+  }
+
+  @Test
+  void aJobIsHeldIfTheFreeNodesExceedALimitToo() {
+    sbatch(job().requiredNodes("n1"));
+    limited.qos(qos -> qos.maxTresPerNode(TresAmounts.of("1=1")));
+    assertEquals(JobReason.QOS_MAX_CPU_PER_NODE, sbatch(job().taskCount(4).minCpus(4)).reason());
+    assertEquals(JobState.RUNNING, sbatch(job()).state());
+  }
+
   /** Alice holds one CPU of n2, and may have no other node. n1 comes first otherwise. */
   private void atTheLimitOnNodes() {
     limited.qos(qos -> qos.maxTresPerUser(TresAmounts.of("4=1")));
