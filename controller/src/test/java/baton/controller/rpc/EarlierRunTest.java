@@ -120,6 +120,25 @@ final class EarlierRunTest {
     assertEquals(JobState.RUNNING, job().state());
   }
 
+  /** The plugin has hung until after the requeue. A loopback address rules no node out. */
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.2, 192.0.2.1, RUNNING",
+    "192.0.2.2, 192.0.2.2, FAILED",
+    "192.0.2.2, 127.0.0.1, FAILED",
+    "127.0.0.1, 192.0.2.2, FAILED"
+  })
+  void aSpankPluginFailsOnlyARunOnItsOwnNode(String ofN2, String sender, JobState expected) {
+    register(N2, ofN2);
+    start(batch());
+    requeue();
+    cleanUp();
+    restartWithoutN1();
+    sendLaunch();
+    refuseByPlugin(sender);
+    assertEquals(expected, job().state());
+  }
+
   @ParameterizedTest
   @CsvSource({"0, RUNNING", "1, FAILED"})
   void aSpankPluginMeetsAnUnsentRunOnlyInItsProlog(int prologFlags, JobState expected) {
@@ -359,6 +378,10 @@ final class EarlierRunTest {
 
   private void restartOnN2() {
     start(batch());
+    restartWithoutN1();
+  }
+
+  private void restartWithoutN1() {
     asked.apply(
         UpdateNodes.builder()
             .time(now)

@@ -9,6 +9,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.job.Sluid;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.Loopback;
 import baton.protocol.message.StepId;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
@@ -39,6 +40,23 @@ public final class EarlierRuns {
         Behaviour.MESSAGES_NAME_THEIR_RUN.in(request.release())
             && components.stream().allMatch(one -> Sluid.of(sluid).isOlderThan(one.sluid()));
     return isOlder || isFromFencedNode(request, state, components);
+  }
+
+  /**
+   * True if the sender is none of a restarted job's nodes. This suffices only for a message that
+   * nobody but those nodes sends. A loopback address may belong to any node on a controller's host.
+   */
+  public static boolean isFromOutsideThisRun(Request request, ClusterState state, JobId id) {
+    Job job = state.jobs().get(id).orElse(null);
+    String sender = request.peer().getAddress().getHostAddress();
+    return job != null
+        && job.restartCount() > 0
+        && JobLifecycle.isActive(job)
+        && !Loopback.is(sender)
+        && HetGroups.withOthers(state, job).stream()
+            .flatMap(one -> Holding.heldBy(one).stream())
+            .map(held -> address(state, held.node()))
+            .noneMatch(known -> known == null || known.equals(sender) || Loopback.is(known));
   }
 
   /** A script goes on where slurmd has died or is cut off, until the node gets its fence. */

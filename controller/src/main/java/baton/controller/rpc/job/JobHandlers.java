@@ -125,8 +125,7 @@ public final class JobHandlers {
     }
     if ((request.type() == MessageType.REQUEST_CANCEL_JOB_STEP
             && EarlierRuns.isAboutOne(request, state, asked.stepId()))
-        || (KillFlag.FAIL_JOB.isIn(asked.flags())
-            && EarlierRuns.isAboutOne(request, state, target.get().jobId(), 0))) {
+        || NodeKills.isOfEarlierRunsPlugin(request, asked, target.get().jobId(), state)) {
       return Replies.refusedNow(SlurmError.ESLURM_ALREADY_DONE);
     }
     Job named = state.jobs().get(target.get().jobId()).orElse(null);

@@ -7,6 +7,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.KillFlag;
+import baton.controller.rpc.handler.EarlierRuns;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobArrays;
@@ -16,6 +17,7 @@ import baton.protocol.message.JobRequeue;
 import baton.protocol.message.JobStepKill;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.net.InetAddress;
 import java.util.regex.Pattern;
@@ -35,6 +37,14 @@ final class NodeKills {
   /** No scancel sets this flag. */
   static boolean isMarked(JobStepKill asked) {
     return (asked.flags() & ~KillFlag.FAIL_JOB.bit()) == KillFlag.ARRAY_TASK.bit();
+  }
+
+  /** A SPANK plugin may hang, and fail the job only after its node has confirmed the run's end. */
+  static boolean isOfEarlierRunsPlugin(
+      Request request, JobStepKill asked, JobId id, ClusterState state) {
+    return KillFlag.FAIL_JOB.isIn(asked.flags())
+        && (EarlierRuns.isAboutOne(request, state, id, 0)
+            || (isMarked(asked) && EarlierRuns.isFromOutsideThisRun(request, state, id)));
   }
 
   /**
