@@ -33,6 +33,32 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aMissingOwnerExcusesAStartOnlyIfNothingElseDelaysTheJob() throws IOException {
+    Results start = earlyStart("22.05", "BeginTime");
+    String steps = "a = alice sbatch --hold %s;%s;root scontrol release {a}";
+    String missing = "event user alice missing";
+    assertTrue(start.passAfter(steps.formatted("x", missing)));
+    assertFalse(start.passAfter(steps.formatted("x", "event wait 2")));
+    assertFalse(start.passAfter(steps.formatted("--begin=now+600 x", missing)));
+    assertFalse(start.passAfter(steps.formatted("x;root scontrol requeuehold {a}", missing)));
+    assertFalse(
+        start.passAfter(
+            steps.formatted("x;root scontrol update JobId={a} StartTime=now+600", missing)));
+  }
+
+  @Test
+  void aReconfigurationExcusesOnlyTheAuthorOfARebootsNote() throws IOException {
+    String node = "NodeName=n2;   Reason=one : reboot %s [%s@TIME]";
+    String theirs = node.formatted("issued", "root");
+    String reboot = "root scontrol reboot Reason=one n2;";
+    String steps = reboot + "event reconfigure;root scontrol show node";
+    Results author = new Results("22.05", theirs, node.formatted("issued", "slurm"));
+    assertTrue(author.passAfter(steps));
+    assertFalse(author.passAfter(reboot + "root scontrol show node"));
+    assertFalse(new Results("22.05", theirs, node.formatted("complete", "slurm")).passAfter(steps));
+  }
+
+  @Test
   void aComponentMayTimeOutOnlyIfSlurmctldEndsItWithItsLeader() throws IOException {
     String states = "JOBID|STATE;{a}+0|TIMEOUT;{a}+1|";
     String steps = "a = alice sbatch --time=1 : --time=10 x;event expire 205";
