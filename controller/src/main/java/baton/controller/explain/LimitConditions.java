@@ -6,6 +6,7 @@ import baton.controller.model.Allocation;
 import baton.controller.model.Association;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.Node;
 import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.flag.PrivateDataFlag;
@@ -25,6 +26,7 @@ import baton.protocol.type.BasicTres;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The limits of associations and QOS that hold a job, each with its use and its users. */
 final class LimitConditions {
@@ -52,13 +54,19 @@ final class LimitConditions {
       found.add(condition(JobReason.INVALID_QOS));
     }
     List<ExceededLimit> exceeded = limits.of(job, partition, free);
+    Supplier<List<Node>> suitable = () -> inquiry.suitable(job, inquiry.members(partition));
     List<ExceededLimit> onAnyNodes =
         exceeded.stream().anyMatch(one -> one.relief() == Relief.OTHER_NODES)
-            ? limits.onAnyNodes(job, partition, inquiry.suitable(job, inquiry.members(partition)))
+            ? limits.onAnyNodes(job, partition, suitable.get())
             : List.of();
     for (ExceededLimit limit : exceeded) {
-      boolean isHopeless = limit.relief() == Relief.OTHER_NODES && limit.isAmong(onAnyNodes);
-      found.add(explain(job, partition, isHopeless ? limit.with(Relief.NONE) : limit));
+      Relief relief = limit.relief();
+      if (relief == Relief.OTHER_NODES && limit.isAmong(onAnyNodes)) {
+        relief = Relief.NONE;
+      } else if (relief == Relief.NONE && limits.passesElsewhere(job, partition, limit, suitable)) {
+        relief = Relief.OTHER_NODES;
+      }
+      found.add(explain(job, partition, limit.with(relief)));
     }
     return found;
   }
@@ -137,7 +145,8 @@ final class LimitConditions {
     List<String> lines = new ArrayList<>(holders.lines());
     if (limit.relief() == Relief.OTHER_NODES) {
       lines.add(
-          "That is what the job would get of an idle partition. Other nodes may give it less.");
+          "That is what the job would get of an idle partition. Other nodes may give it %s."
+              .formatted(rule.measure() == Measure.LEAST_AMOUNT ? "more" : "less"));
     }
     if (countsBookings(rule) && limit.relief() == Relief.JOBS_END) {
       lines.add(

@@ -64,6 +64,8 @@ import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Partitions, misfits, reservations, decay, privacy and components, on two nodes of four CPUs. */
 class ExplainedCasesTest {
@@ -116,7 +118,7 @@ class ExplainedCasesTest {
 
   @Test
   void allMemoryIsNotHopelessIfASmallerNodeIsWithinTheLimit() {
-    assertStartsOnlyIfTheLargeNodeIsTaken(wantsAllMemory(job()), "QOSMaxMemoryPerUser");
+    assertStartsOnlyWithoutN1(wantsAllMemory(job()), "QOSMaxMemoryPerUser");
   }
 
   @Test
@@ -132,10 +134,50 @@ class ExplainedCasesTest {
     JobId id = cluster.accepted(job().maxNodes(1).shareMode(0));
     redefine(N2, node -> node.cpus(2).weight(100));
     limited.qos(one -> one.maxTresPerUser(TresAmounts.of("1=3")));
-    assertStartsOnlyIfTheLargeNodeIsTaken(id, "QOSMaxCpuPerUserLimit");
+    assertStartsOnlyWithoutN1(id, "QOSMaxCpuPerUserLimit");
   }
 
-  private void assertStartsOnlyIfTheLargeNodeIsTaken(JobId id, String limit) {
+  @Test
+  void aWholeNodeIsNotHopelessIfALargerOneHasTheLeastCpus() {
+    JobId id = cluster.accepted(job().maxNodes(1).shareMode(0));
+    redefine(N2, node -> node.cpus(8).threadsPerCore(2).weight(100));
+    limited.qos(one -> one.minTresPerJob(TresAmounts.of("1=8")));
+    assertShows("Other nodes may give it more.", text(explain(id)));
+    assertStartsOnlyWithoutN1(id, "QOSMinCpuNotSatisfied");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1=2, 4=1", "1=4, 4=2"})
+  void tasksAreNotHopelessIfBusyNodesWouldSpreadThemWithinALimit(String perNode, String least) {
+    JobId id = cluster.accepted(fourTasks());
+    limitPlaces(perNode, least);
+    assertEquals(Outlook.YES, Explainer.outlook(cluster.state(), cluster.job(id), cluster.now()));
+
+    cluster.accepted(job().minNodes(2).maxNodes(2).taskCount(2).cpusPerTask(2).minCpus(4));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertTrue(explain(id).conditions().stream().allMatch(one -> one.limit() == null));
+    assertStarts(id);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1=1, 4=1, 0", "1=2, 4=1, 1", "1=4, 4=3, 0", "1=4, 1=5, 0", "1=4, 1003=1, 0"})
+  void tasksNeverStartIfNoSpreadMeetsALimit(String perNode, String least, long maxNodes) {
+    JobId id = cluster.accepted(fourTasks().maxNodes(maxNodes));
+    limitPlaces(perNode, least);
+    assertEquals(Outlook.NEVER, explain(id).waitingHelps());
+  }
+
+  private static JobRequest.Builder fourTasks() {
+    return job().taskCount(4).minCpus(4).maxNodes(0);
+  }
+
+  private void limitPlaces(String perNode, String least) {
+    limited.qos(
+        one -> one.maxTresPerNode(TresAmounts.of(perNode)).minTresPerJob(TresAmounts.of(least)));
+  }
+
+  private void assertStartsOnlyWithoutN1(JobId id, String limit) {
     cluster.schedule();
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertEquals(Outlook.YES, Explainer.outlook(cluster.state(), cluster.job(id), cluster.now()));

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -107,6 +108,20 @@ public final class ExceededLimits {
         .filter(one -> one.rule().measure() != Measure.LEAST_AMOUNT)
         .filter(one -> one.rule().measure() != Measure.AMOUNT_PER_NODE)
         .toList();
+  }
+
+  /**
+   * True for a minimum or a limit per node that the job passes on some other nodes.
+   *
+   * @param suitable all nodes that could be among the job's
+   */
+  public boolean passesElsewhere(
+      Job job, Partition partition, ExceededLimit limit, Supplier<List<Node>> suitable) {
+    return TresLimits.dependsOnNodes(limit.reason())
+        && new OtherPlaces(state, job, partition, suitable.get())
+            .by(prospect)
+            .map(nodes -> selected(unused, shortest(job, partition), partition, nodes, true))
+            .anyMatch(exceeded -> !limit.isAmong(exceeded));
   }
 
   private LimitedJob shortest(Job job, Partition partition) {
