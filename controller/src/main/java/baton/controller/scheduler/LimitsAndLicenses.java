@@ -74,6 +74,14 @@ final class LimitsAndLicenses {
                 NodeSelector.find(pool.during(now, now.plus(shape.time())), job, partition)));
   }
 
+  /**
+   * False if only the free nodes keep the job within a limit. The next plan may hold it, and then
+   * other jobs take the room for which its victims have ended.
+   */
+  boolean mayClaim(Job job, Partition partition) {
+    return !limits.needsFreeNodes(job, partition.name());
+  }
+
   /** Why a job may not start in a partition; null if it may. */
   JobReason refusal(JobQueue.Entry entry) {
     return refusal(entry.job(), entry.name(), entry.partition());

@@ -130,7 +130,9 @@ final class PlannedPreemptions {
 
   /** True if the job can preempt at all, and this plan may still search for victims. */
   boolean considers(JobQueue.Entry entry) {
-    return searchesLeft > 0 && policy.isPreemptor(entry.job(), entry.partition());
+    return searchesLeft > 0
+        && policy.isPreemptor(entry.job(), entry.partition())
+        && limits.mayClaim(entry.job(), entry.partition());
   }
 
   /** The same for a heterogeneous job. */
@@ -214,7 +216,8 @@ final class PlannedPreemptions {
     if (places.isEmpty()) {
       places = placeTogether(placement, components, rooms, true);
     }
-    if (places.isEmpty()) {
+    if (places.isEmpty()
+        || !places.stream().allMatch(place -> limits.mayClaim(place.job(), place.partition()))) {
       return false;
     }
     JobReason refusal =

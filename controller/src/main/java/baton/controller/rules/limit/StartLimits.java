@@ -117,6 +117,15 @@ public final class StartLimits {
 
   /** The limit that keeps a job from starting in a partition; null for none. */
   public JobReason of(Job job, PartitionName partition) {
+    return of(job, partition, present);
+  }
+
+  /** True if a limit will hold the job again once others have taken the nodes that are free now. */
+  public boolean needsFreeNodes(Job job, PartitionName partition) {
+    return on && of(job, partition, UNKNOWN) != null && of(job, partition) == null;
+  }
+
+  private JobReason of(Job job, PartitionName partition, Prospect free) {
     if (lacksAccount(job)) {
       return JobReason.INVALID_ACCOUNT;
     }
@@ -156,7 +165,7 @@ public final class StartLimits {
     }
     Partition there = state.partitions().get(partition).orElse(null);
     JobReason amount =
-        ofAmounts(mayShrink(job, there) ? asStarted(job, partition) : limited, there);
+        ofAmounts(mayShrink(job, there) ? asStarted(job, partition) : limited, there, free);
     // slurmctld checks the number of nodes before it selects them
     return amount == null ? null : NodeLimit.exceeded(books, limited).orElse(amount);
   }
@@ -189,7 +198,7 @@ public final class StartLimits {
    * as one node, {@code --exclusive} as one CPU, and {@code --mem=0} as the memory of the first
    * node. It may also name memory that is not allocated.
    */
-  private JobReason ofAmounts(LimitedJob limited, Partition partition) {
+  private JobReason ofAmounts(LimitedJob limited, Partition partition, Prospect free) {
     Job job = limited.job();
     JobRequest request =
         partition == null ? job.request() : PartitionMemory.in(state, partition, job.request());
@@ -208,15 +217,15 @@ public final class StartLimits {
     JobTres given = JobTres.judged(state, job, partition, likely.get());
     JobReason judged =
         met(mayShrink(job, partition) ? asStarted(job, partition.name(), given) : limited, given);
-    if (judged != null && TresLimits.dependsOnNodes(reason) && passesNow(job, partition)) {
+    if (judged != null && TresLimits.dependsOnNodes(reason) && passesOn(free, job, partition)) {
       return null;
     }
     return judged != null || mayPass ? judged : reason;
   }
 
   /** Other jobs may leave it other nodes than an idle cluster does, or spread it over more. */
-  private boolean passesNow(Job job, Partition partition) {
-    return present.of(job, partition).filter(free -> of(job, partition, free) == null).isPresent();
+  private boolean passesOn(Prospect free, Job job, Partition partition) {
+    return free.of(job, partition).filter(nodes -> of(job, partition, nodes) == null).isPresent();
   }
 
   /** True for a limit that counts a request's memory, on a cluster that allocates none. */

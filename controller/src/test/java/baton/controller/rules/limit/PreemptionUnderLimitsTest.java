@@ -50,6 +50,12 @@ class PreemptionUnderLimitsTest {
   }
 
   private void assertReplaced(int jobs) {
+    settle();
+    assertEquals(jobs, count(LOW, JobState.PREEMPTED));
+    assertEquals(jobs, count(HIGH, JobState.RUNNING));
+  }
+
+  private void settle() {
     for (int round = 0; round < 4; round++) {
       cluster.schedule();
       cluster.pass(60);
@@ -62,8 +68,6 @@ class PreemptionUnderLimitsTest {
         }
       }
     }
-    assertEquals(jobs, count(LOW, JobState.PREEMPTED));
-    assertEquals(jobs, count(HIGH, JobState.RUNNING));
   }
 
   private long count(QosId qos, JobState state) {
@@ -94,6 +98,28 @@ class PreemptionUnderLimitsTest {
     update(freed, JobChanges.builder().minCpus(1).maxCpus(4));
     cluster.schedule();
     assertEquals(4, count(LOW, JobState.PREEMPTED));
+  }
+
+  /** Once its twin has the free cores, the limit holds it, and it could not keep a cleared room. */
+  @Test
+  void aJobThatOnlyFreeNodesKeepWithinALimitPreemptsNobody() {
+    List.copyOf(cluster.state().pendingJobs())
+        .forEach(job -> update(job.id(), JobChanges.builder().priority(0)));
+    for (NodeName node : cluster.state().nodes().keys()) {
+      List.copyOf(cluster.state().holdingsOn(node)).stream()
+          .limit(2)
+          .forEach(held -> cluster.end(held.jobId(), 0));
+    }
+    site.qos(qos -> qos.maxTresPerNode(TresAmounts.of("1=2")));
+    for (int i = 0; i < 2; i++) {
+      cluster.accepted(Fixture.batch().qos("normal").taskCount(4).minCpus(4));
+    }
+    for (int i = 0; i < 4; i++) {
+      cluster.accepted(Fixture.batch().qos("ofmain"));
+    }
+    settle();
+    assertEquals(1, count(HIGH, JobState.RUNNING));
+    assertEquals(0, count(LOW, JobState.PREEMPTED));
   }
 
   private void update(JobId id, JobChanges.Builder changes) {
