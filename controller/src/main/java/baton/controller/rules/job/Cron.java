@@ -80,10 +80,15 @@ public final class Cron {
           && !isSet(schedule.minutes(), at.getMinute())) {
         at = at.plusMinutes(1);
       } else {
-        // in the repeat of an hour, its first occurrence lies in the past
         ZonedDateTime first = at.atZone(zone);
-        boolean isPast = !first.toInstant().isAfter(now);
-        return Optional.of((isPast ? first.withLaterOffsetAtOverlap() : first).toInstant());
+        if (first.toInstant().isAfter(now)) {
+          return Optional.of(first.toInstant());
+        }
+        // The hour is being repeated. A line that names it has had its turn today.
+        if (isStar(schedule, CronFlag.HOUR_STAR)) {
+          return Optional.of(first.withLaterOffsetAtOverlap().toInstant());
+        }
+        at = at.plusMinutes(1);
       }
     }
     return Optional.empty();

@@ -78,9 +78,11 @@ class CronTest {
     "'* * * * *', 2027-10-31T00:10:20Z, 2027-10-31T00:11:00Z",
     "'* * * * *', 2027-10-31T01:10:20Z, 2027-10-31T01:11:00Z",
     "'30 2 * * *', 2027-10-31T00:30:20Z, 2027-11-01T01:30:00Z",
-    "'30 2 * * *', 2027-10-31T01:10:00Z, 2027-10-31T01:30:00Z",
+    "'30 2 * * *', 2027-10-31T01:10:00Z, 2027-11-01T01:30:00Z",
+    "'30 2,3 * * *', 2027-10-31T01:10:00Z, 2027-10-31T02:30:00Z",
+    "'30 * * * *', 2027-10-31T01:10:00Z, 2027-10-31T01:30:00Z",
   })
-  void aRepeatedHourGivesNoTimeInThePast(String text, Instant now, Instant expected) {
+  void onlyALineForEveryHourRunsInTheRepeatOfOne(String text, Instant now, Instant expected) {
     assertEquals(Optional.of(expected), Cron.next(schedule(text), now, ZONE));
   }
 
