@@ -429,15 +429,15 @@ final class JobExport {
     if (now.state() != JobState.NODE_FAIL || !isNew) {
       return;
     }
-    if (now.request().batch()) {
-      inDetails(saved, details -> details.requeue(0));
-    }
     boolean isAlone =
         HetGroups.isComponent(now)
             && state.jobs().get(now.hetJobId()).stream()
                 .anyMatch(leader -> leader.state() != JobState.NODE_FAIL);
     if (isAlone) {
+      // it stays requeueable: its leader could not start again without it
       saved.jobState((saved.jobState() & ~JobFlag.BASE_STATE) | JobState.FAILED.value());
+    } else if (now.request().batch()) {
+      inDetails(saved, details -> details.requeue(0));
     }
   }
 

@@ -506,6 +506,7 @@ class StateExportTest {
     Job leader = fixture.job("script");
     Job component = failed.toBuilder().hetJobId(leader.id()).hetOffset(1).build();
     assertEquals(JobState.FAILED.value(), savedAlone(fixture, component).jobState());
+    assertEquals(1, savedAlone(fixture, component).details().requeue(), "it follows its leader");
     Job allocation =
         failed.toBuilder().request(failed.request().toBuilder().batch(false).build()).build();
     assertEquals(1, savedAlone(fixture, allocation).details().requeue(), "it is never requeued");
