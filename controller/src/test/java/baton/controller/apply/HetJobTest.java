@@ -14,6 +14,8 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobAllocationCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.LaunchLost;
+import baton.controller.command.NodeSilence;
+import baton.controller.command.NodesSilent;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.ScriptEnded;
@@ -84,6 +86,26 @@ class HetJobTest {
     for (Job job : cluster.state().jobs().values()) {
       assertEquals(JobState.CANCELLED, job.state());
       assertEquals(15, job.exitCode());
+    }
+  }
+
+  @Test
+  void anAbandonedLaunchFreesAllComponentsFromNodesThatRejectCredentials() {
+    cluster.configure(config -> config.slurmdTimeoutSeconds(300));
+    JobId leader = submitted(1, 2);
+    cluster.schedule();
+    cluster.sendLaunch(leader);
+    EffectId launch = cluster.state().effectsOf(leader).get(0).id();
+    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    cluster.pass(300);
+    List<NodeSilence> rejections =
+        cluster.state().nodes().values().stream()
+            .map(node -> NodeSilence.builder().node(node.name()).rejected(true).build())
+            .toList();
+    cluster.apply(NodesSilent.builder().time(cluster.now()).nodes(rejections).build());
+    for (Job job : cluster.state().jobs().values()) {
+      assertEquals(JobState.PENDING, job.state());
+      assertEquals(List.of(), job.completingNodes());
     }
   }
 

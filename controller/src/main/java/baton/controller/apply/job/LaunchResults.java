@@ -4,6 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.LaunchRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
 import baton.controller.command.BatchLaunchAnswered;
@@ -20,6 +21,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
@@ -100,9 +102,19 @@ public final class LaunchResults {
     if (job == null || UnsavedWork.holdIfUnsent(change, job)) {
       return Reply.ACCEPTED;
     }
-    Job again = NextRun.counted(change, job).build();
+    Job again = NextRun.counted(change, abandon(change, job)).build();
     JobEnd.end(change, again, JobState.PENDING, EffectKind.TERMINATE_JOB);
     return Reply.ACCEPTED;
+  }
+
+  /** Notes, in all components, that a run is given up because its script has not started. */
+  public static Job abandon(Change change, Job job) {
+    if (!change.follows(NodeRule.REJECTING_NODES_KEEP_THEIR_JOBS)) {
+      return job;
+    }
+    HetGroups.withOthers(change.state(), job)
+        .forEach(one -> change.put(one.toBuilder().abandonTime(change.now())));
+    return change.job(job.id());
   }
 
   /** A restarted job's launch is marked only once its node has said that the last run is gone. */

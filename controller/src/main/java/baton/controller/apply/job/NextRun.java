@@ -119,6 +119,7 @@ public final class NextRun {
         .prologDropped(false)
         .prologFailureTime(null)
         .prologRepeated(false)
+        .abandonTime(null)
         .restored(false)
         .timeLimitSignalTime(null)
         .cronDue(Cron.isOf(draft))

@@ -5,6 +5,7 @@ import static baton.controller.apply.node.ReportedWork.isAfter;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.job.JobLaunch;
+import baton.controller.apply.job.LaunchResults;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
@@ -75,7 +76,7 @@ final class DroppedPrologs {
               && job.prologNodes().contains(node)
               && JobLaunch.owesProlog(change, job, node)
               && isAfter(change.now().minusSeconds(timeout), job.launchTime())) {
-            Requeueing.afterFailedProlog(change, job);
+            Requeueing.afterFailedProlog(change, LaunchResults.abandon(change, job));
           }
         });
   }

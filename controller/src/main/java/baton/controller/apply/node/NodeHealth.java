@@ -6,19 +6,21 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
+import baton.controller.apply.job.JobEnd;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesResponded;
 import baton.controller.command.NodesSilent;
+import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
+import java.util.List;
+import java.util.Set;
 
 /** Nodes that answer, fall silent, are drained, or go down. */
 public final class NodeHealth {
@@ -102,10 +104,8 @@ public final class NodeHealth {
     }
     boolean rejects =
         silence.rejected() && change.follows(NodeRule.REJECTING_NODES_KEEP_THEIR_JOBS);
-    boolean stays =
-        rejects
-            && !NodeLifecycle.isBootExpected(node) // a later answer would hide the boot
-            && !hasOnlyAbandonedLaunches(change, node.name());
+    // a later answer would hide the boot
+    boolean stays = rejects && !NodeLifecycle.isBootExpected(node);
     Node.Builder next =
         node.toBuilder().flags(node.flags() | NodeFlag.NO_RESPOND.bit()).rejecting(stays);
     boolean begins = !NodeLifecycle.has(node, NodeFlag.NO_RESPOND) || (node.rejecting() && !stays);
@@ -119,18 +119,25 @@ public final class NodeHealth {
     change.put(next.build());
     if (rejects) {
       DroppedPrologs.rejected(change, node.name());
+      ReportedWork.checkJobsOn(change, node.name(), job -> releaseIfAbandoned(change, job));
     }
   }
 
   /**
-   * Such jobs can start elsewhere only once the node is down, and that then harms no other. A
-   * launch that is still in doubt does not count, because its script may run.
+   * A rejecting node neither confirms a run's end nor goes down. If the script never started, a
+   * fence replaces the wait. A rejection has no credential, so it takes as long as silence does.
    */
-  private static boolean hasOnlyAbandonedLaunches(Change change, NodeName name) {
-    return !change.holdingsOn(name).isEmpty()
-        && change.holdingsOn(name).stream()
-            .map(holding -> change.job(holding.jobId()))
-            .allMatch(job -> JobLifecycle.isCompleting(job) && LaunchLifecycle.isUnanswered(job));
+  private static void releaseIfAbandoned(Change change, Job job) {
+    int timeout = change.config().slurmdTimeoutSeconds();
+    if (timeout == 0
+        || job.abandonTime() == null
+        || change.now().isBefore(job.abandonTime().plusSeconds(timeout))) {
+      return;
+    }
+    List<NodeName> rejecting =
+        job.completingNodes().stream().filter(name -> change.node(name).rejecting()).toList();
+    JobEnd.fence(change, job, rejecting);
+    JobEnd.cleanedUp(change, job, Set.copyOf(rejecting));
   }
 
   /** It was asked before it was powered down. */

@@ -2,12 +2,14 @@ package baton.controller.apply.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.LaunchLost;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
+import baton.controller.command.RequeueJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.EffectId;
 import baton.controller.model.JobState;
@@ -56,6 +58,12 @@ final class RejectingNodesTest {
     }
   }
 
+  private void abandon(JobId id) {
+    cluster.sendLaunch(id);
+    EffectId launch = cluster.state().effectsOf(id).get(0).id();
+    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+  }
+
   private Node node() {
     return cluster.state().nodes().require(N1);
   }
@@ -69,14 +77,41 @@ final class RejectingNodesTest {
   }
 
   @Test
-  void aNodeWithOnlyAnAbandonedLaunchGoesDownAndReleasesIt() {
-    JobId id = started();
+  void aScriptInDoubtDoesNotStartElsewhereAfterARequeue() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
     cluster.sendLaunch(id);
-    EffectId launch = cluster.state().effectsOf(id).get(0).id();
-    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
     ask(N1, true, 600);
+    assertEquals(List.of(N1), cluster.job(id).completingNodes());
+  }
+
+  @Test
+  void anAbandonedRunLeavesTheNodeWithAFenceAndSparesItsOtherJobs() {
+    JobId other = started();
+    cluster.sendLaunch(other);
+    JobId id = started();
+    abandon(id);
+    ask(N1, true, 270);
+    assertEquals(List.of(N1, N2), cluster.job(id).completingNodes());
+    ask(N1, true, 30);
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertEquals(List.of(N2), cluster.job(id).completingNodes());
+    assertTrue(cluster.state().isFenced(N1));
+    ask(N1, true, 600);
+    assertFalse(NodeLifecycle.isDown(node()));
+    assertEquals(JobState.RUNNING, cluster.job(other).state());
+  }
+
+  @Test
+  void theNextRunIsNotAbandoned() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    abandon(id);
+    ask(N1, true, 480);
+    cluster.schedule();
+    assertEquals(N2, cluster.job(id).batchHost());
+    assertNull(cluster.job(id).abandonTime());
   }
 
   /** The controller's clock is corrected, or it cannot look up the node's address. */
@@ -102,6 +137,8 @@ final class RejectingNodesTest {
     assertTrue(JobLifecycle.isRunning(cluster.job(id)));
     ask(NodeName.of(rejecting), true, 90);
     assertEquals(expected, cluster.job(id).state());
+    ask(NodeName.of(rejecting), true, 300);
+    assertFalse(cluster.job(id).completingNodes().contains(NodeName.of(rejecting)));
   }
 
   @Test
