@@ -1,7 +1,6 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Node;
-import baton.controller.scheduler.select.strategy.NodeOffer;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -54,7 +53,7 @@ final class LinearNodeSets {
       if (node != null) {
         Key key = wholeWeights ? ANY_SET : new Key(nodes.kindOf(place), nodes.featuresOf(node));
         byWeight
-            .computeIfAbsent(NodeOffer.weightOf(node), any -> new LinkedHashMap<>())
+            .computeIfAbsent(nodes.weighed.at(place).weight(), any -> new LinkedHashMap<>())
             .computeIfAbsent(key, any -> new BitSet())
             .set(place);
       }

@@ -28,7 +28,7 @@ final class LinearOffers {
    */
   static NodeOffer of(
       NodePool pool, int place, JobRequest request, Partition partition, Resources closed) {
-    Node node = pool.nodes().at(place);
+    Node node = pool.nodes().weighed.at(place);
     NodeDefinition defined = node.definition();
     if (pool.isFenced(place)
         || pool.runsEpilog(place)

@@ -209,7 +209,7 @@ final class NodeOffers {
       Partition partition,
       NodeCapacity available,
       boolean exclusive) {
-    Node node = pool.nodes().at(place);
+    Node node = pool.nodes().weighed.at(place);
     PlannedNodes.Rules rules = pool.nodes().rules;
     NodeCapacity capacity = available;
     if (!rules.wholeNodes() && partition.maxCpusPerSocket() != NoVal.INFINITE) {

@@ -927,7 +927,7 @@ public final class NodeSelector {
           ofVacant.put(kind, offer(place, share, Resources.NONE));
         }
         NodeOffer twin = ofVacant.get(kind);
-        offer = twin == null ? null : twin.ofTwin(node, place);
+        offer = twin == null ? null : twin.ofTwin(nodes.weighed.at(place), place);
       } else {
         offer = offer(place, share, closed);
       }

@@ -39,6 +39,7 @@ import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.ResourceProfile.Region;
 import baton.controller.scheduler.profile.Slots;
+import baton.controller.scheduler.select.strategy.WeighedNodes;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
@@ -113,6 +114,7 @@ final class PlannedNodes {
   private final NodeExclusivity exclusivity;
   private boolean ignoresOwners;
   final ClearedRooms clearedRooms = new ClearedRooms(this);
+  final WeighedNodes weighed;
   final LinearNodeSets linearSets = new LinearNodeSets(this);
 
   /** Whether every node is examined for every job, without caches and the profile. */
@@ -185,6 +187,7 @@ final class PlannedNodes {
     this.now = now;
     this.order = snapshot.order();
     this.nodes = new Node[order.size()];
+    this.weighed = new WeighedNodes(snapshot.config(), nodes);
     this.offered = new Resources[nodes.length];
     this.occupations = new ArrayList<>(nodes.length);
     this.exclusivity = new NodeExclusivity(snapshot);

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Exclusions set by scontrol, PowerDownOnIdle, power actions and max_powered_nodes. */
+/** Exclusions set by scontrol, PowerDownOnIdle, power actions, and which nodes jobs wake. */
 class PowerPoliciesTest {
   private static final NodeName N1 = NodeName.of("n1");
 
@@ -236,5 +236,39 @@ class PowerPoliciesTest {
     assertEquals(0, cluster.job(job).restartCount());
     pass(1);
     assertEquals(N1, cluster.job(job).failedNode());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, select/cons_tres, n1",
+    "23.02, select/cons_tres, n2",
+    "26.05, select/cons_tres, n2",
+    "26.05, select/linear, n2"
+  })
+  void aJobWakesTheLightestNodeFrom2302(String release, String select, String expected) {
+    set("SuspendTime=100");
+    weigh(release, select, 20, 10);
+    pass(101);
+    pass(100);
+    assertEquals(NodeName.of(expected), cluster.job(startOn(null)).batchHost());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, n1", "25.05, n2"})
+  void aJobPrefersANodeThatIsUpToOneThatBootsFrom2505(String release, String expected) {
+    set("SuspendTime=100", "SuspendExcNodes=n2");
+    weigh(release, "select/cons_tres", 10, 20);
+    pass(101);
+    pass(100);
+    startOn("n1");
+    assertEquals(NodeName.of(expected), cluster.job(startOn(null)).batchHost());
+  }
+
+  private void weigh(String release, String select, long first, long second) {
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(one -> one.toBuilder().weight(one.name().equals(N1) ? first : second).build())
+            .toList();
+    cluster.configure(config -> config.release(release).selectType(select).nodes(nodes));
   }
 }

@@ -524,6 +524,10 @@ public enum Behaviour {
   PARTITIONS_TIME_REBOOTS(V26_05),
   /** Under ResumeTimeout=INFINITE, power saving waits for a node without end (power_save.c). */
   POWER_UPS_MAY_BE_ENDLESS(V25_05),
+  /** Weight decides which powered-down node a job wakes (slurmctld/node_scheduler.c). */
+  POWERED_DOWN_NODES_KEEP_WEIGHTS(V23_02),
+  /** A job prefers a node that is up to one that is powering up (slurmctld/node_scheduler.c). */
+  BOOTING_NODES_ARE_AVOIDED(V25_05),
   /** A slurmd -Z that starts down or drained sets its node's reason (slurmctld/node_mgr.c). */
   DYNAMIC_NODES_SET_REASONS(V23_02),
   /** scontrol create node fails for a duplicate or a full table (slurmctld/node_mgr.c). */

@@ -2,17 +2,15 @@ package baton.controller.scheduler.select.strategy;
 
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
-import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.node.NodeCapacity;
-import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.placement.Candidate;
 import baton.protocol.type.BitString;
 
 /**
  * What one node can give one job.
  *
- * @param node the node
+ * @param node the node, with the weight that ranks it in this selection
  * @param index its place in the cluster's node order
  * @param capacity what is free there
  * @param cpus CPUs that the job can use there
@@ -29,31 +27,20 @@ public record NodeOffer(
     GresOffer.Share share,
     BitString allCores)
     implements Candidate {
-  private static final long POWER_UP_WEIGHT = 0xfffffffeL;
-  private static final long OUTSIDE_WEIGHT = 1L << 31;
+  /** Exceeds every configured weight, so adding it ranks a node behind all others. */
+  static final long WEIGHT_CLASS = 1L << 32;
 
   private static final int MOST_GPUS = 0xff;
 
-  /**
-   * Nodes that would have to be powered up first come last; of equal ones those with more GPUs
-   * beside free cores come first.
-   */
+  /** Of equal nodes, those with more GPUs beside free cores come first. */
   @Override
   public long weight() {
-    return weightOf(node) * (MOST_GPUS + 1) + MOST_GPUS - (gres == null ? 0 : gres.nearGpus());
-  }
-
-  public static long weightOf(Node node) {
-    return NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) ? POWER_UP_WEIGHT : node.weight();
+    return node.weight() * (MOST_GPUS + 1) + MOST_GPUS - (gres == null ? 0 : gres.nearGpus());
   }
 
   /** The same offer, ranked behind the nodes of the job's FLEX reservation. */
   public NodeOffer outsideReservation() {
-    return ofTwin(
-        node.toBuilder()
-            .weight(OUTSIDE_WEIGHT + Math.min(node.weight(), OUTSIDE_WEIGHT / 2))
-            .build(),
-        index);
+    return ofTwin(node.toBuilder().weight(WEIGHT_CLASS + node.weight()).build(), index);
   }
 
   /** A {@link #weight} without the part that counts GPUs. */
