@@ -11,6 +11,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
@@ -176,9 +177,23 @@ public final class SpentLimits {
   }
 
   /** When it would have started, had it run without a pause. */
-  private static Instant unsuspendedStart(Job job) {
+  private Instant unsuspendedStart(Job job) {
     Instant since = job.suspendTime() == null ? job.startTime() : job.suspendTime();
-    return since.minusSeconds(job.beforeSuspendSeconds());
+    return since.minusSeconds(job.beforeSuspendSeconds()).plus(waitForOthers(job));
+  }
+
+  /** A boot resets only its own component's start time, but the script waits for the last one. */
+  private Duration waitForOthers(Job job) {
+    if (!HetGroups.isComponent(job) || !books.state().facts().format().atLeast(Format.V5)) {
+      return Duration.ZERO;
+    }
+    Instant last = job.startTime();
+    for (Job other : HetGroups.withOthers(books.state(), job)) {
+      if (other.startTime() != null && other.startTime().isAfter(last)) {
+        last = other.startTime();
+      }
+    }
+    return Duration.between(job.startTime(), last);
   }
 
   private Amounts held(Job job) {

@@ -3,6 +3,8 @@ package baton.controller.rules.limit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -105,6 +107,31 @@ class SpentLimitsTest {
     cluster.show(state -> state.with(booting));
     pass(200);
     assertEquals(JobState.RUNNING, state(id));
+  }
+
+  @Test
+  void theMinutesOfAComponentCountFromTheLastBoot() {
+    SubmitJob component =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .request(Fixture.batch().minCpus(2).build())
+            .build();
+    cluster.apply(
+        SubmitHetJob.builder()
+            .time(cluster.now())
+            .components(List.of(component, component))
+            .build());
+    cluster.schedule();
+    JobId leader = JobId.of(1);
+    cluster.pass(200);
+    Job booted = cluster.job(JobId.of(2)).toBuilder().startTime(cluster.now()).build();
+    cluster.show(state -> state.with(booted));
+    limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
+    pass(119);
+    assertEquals(JobState.RUNNING, state(leader));
+    pass(1);
+    assertEquals(JobState.TIMEOUT, state(leader));
   }
 
   private void suspend(JobId id, boolean stop) {
