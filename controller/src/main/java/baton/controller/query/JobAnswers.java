@@ -6,6 +6,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobSubsets;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.JobState;
 import baton.protocol.message.JobStateQuery;
 import baton.protocol.message.JobStateResponse;
@@ -191,7 +192,7 @@ public final class JobAnswers {
         .arrayTaskId(job.arrayTaskId())
         .arrayTaskIds(JobArrays.isUnsplit(job) ? job.arrayPendingTasks() : null)
         .hetJobId(HetGroups.leaderOf(job))
-        .jobState(job.state().value() | job.stateFlags())
+        .jobState(JobLifecycle.shownState(job))
         .build();
   }
 

@@ -182,7 +182,7 @@ public final class JobView {
         .groupId(job.request().groupId() == null ? Gid.of(0) : job.request().groupId())
         .jobName(job.request().name())
         .partition(job.partition() == null ? null : job.partition().value())
-        .jobState(job.state().value() | job.stateFlags())
+        .jobState(JobLifecycle.shownState(job))
         .stateReason(job.reason().value())
         .showFlags(requester.showFlags())
         .build();
@@ -219,7 +219,7 @@ public final class JobView {
   private void standing(JobInfo.Builder info) {
     int batch = 1 + job.batchFailures();
     Longs priorities = priorities();
-    info.jobState(job.state().value() | job.stateFlags())
+    info.jobState(JobLifecycle.shownState(job))
         .batchFlag(request.batch() ? batch : 0)
         .restartCount(job.restartCount())
         .priority(job.priority())

@@ -1,7 +1,10 @@
 package baton.controller.apply.change;
 
 import baton.controller.model.Effect;
+import baton.controller.model.Job;
 import baton.controller.model.NodeName;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -23,5 +26,15 @@ public final class Effects {
     } else {
       change.put(effect.toBuilder().nodes(left).build());
     }
+  }
+
+  /**
+   * Which of a job's nodes get its signal. One that boots has no process of the job yet. It would
+   * get the signal just after the launch, before the script has set its handlers.
+   */
+  public static List<NodeName> signalled(Change change, Job job, List<NodeName> nodes) {
+    return JobLifecycle.isConfiguring(job) && change.follows(LaunchRule.SIGNALS_SKIP_BOOTING_NODES)
+        ? nodes.stream().filter(name -> !NodeLifecycle.isOff(change.node(name))).toList()
+        : nodes;
   }
 }

@@ -25,6 +25,9 @@ public enum LaunchRule implements FormatRule {
   /** A run that fails on a cloud node does not count against MaxBatchRequeue. */
   CLOUD_FAULTS_HOLD_NO_JOBS(Format.V5),
 
+  /** A signal does not wait for a node that boots; it could kill the script as that began. */
+  SIGNALS_SKIP_BOOTING_NODES(Format.V5),
+
   /** The node that misses a job's script is recorded as its failed node. */
   LOST_SCRIPTS_NAME_THEIR_NODE(Format.V5);
 

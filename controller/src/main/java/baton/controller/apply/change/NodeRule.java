@@ -128,6 +128,12 @@ public enum NodeRule implements FormatRule {
   /** A power-down resets a node's active features; it kept them. */
   POWER_DOWN_RESETS_FEATURES(Format.V5),
 
+  /** From 23.02, a node that misses ResumeTimeout loses NO_RESPOND; it kept the flag. */
+  FAILED_RESUMES_END_SILENCE(Format.V5),
+
+  /** A job may wake a node that was lost under a job; its fence kept it powered down for good. */
+  FENCED_NODES_ARE_WOKEN(Format.V5),
+
   /** ResumeRate is 300 by default, as in slurmctld; it was 60. */
   RESUME_RATE_DEFAULTS_TO_300(Format.V5),
 

@@ -51,7 +51,7 @@ public final class FeatureReboots {
   private static boolean isFree(Change change, Node node) {
     return ChangeableFeatures.canReboot(node)
         && change.holdingsOn(node.name()).isEmpty()
-        && !change.state().isFenced(node.name())
+        && !NodeLifecycle.isBarredByFence(change.state(), node)
         && !UnknownWork.mayRunOn(change.facts(), node);
   }
 

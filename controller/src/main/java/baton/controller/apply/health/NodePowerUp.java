@@ -8,6 +8,7 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
@@ -51,11 +52,17 @@ public final class NodePowerUp {
     return waits;
   }
 
-  /** True when all nodes of a job are up. */
+  /** True when all nodes of a job are up. A woken node must also have answered its fences. */
   public static boolean areUp(Change change, Job job) {
+    boolean awaitsFences =
+        JobFlag.POWER_UP_NODE.isIn(job.stateFlags())
+            && change.follows(NodeRule.FENCED_NODES_ARE_WOKEN);
     return job.allocation().get(0).nodes().stream()
         .map(share -> change.node(share.node()))
-        .noneMatch(node -> NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit()));
+        .noneMatch(
+            node ->
+                NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit())
+                    || (awaitsFences && change.isFenced(node.name())));
   }
 
   /**

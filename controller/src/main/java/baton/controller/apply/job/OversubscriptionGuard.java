@@ -15,6 +15,7 @@ import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.preemption.CoreOverlap;
 import baton.controller.rules.preemption.CoreSharing;
 import baton.protocol.type.BitString;
@@ -35,10 +36,10 @@ final class OversubscriptionGuard {
 
   /** True if one more job may hold {@code share} in the mode that {@code start} asks for. */
   static boolean allows(Change change, Job job, JobStart start, NodeAllocation share) {
-    if (change.isFenced(share.node())) {
+    Node node = change.node(share.node());
+    if (NodeLifecycle.isBarredByFence(change.state(), node)) {
       return false;
     }
-    Node node = change.node(share.node());
     List<Holding> all = change.holdingsOn(share.node());
     List<Holding> held =
         CoreOverlap.of(change.state(), job, change.partition(start.partition()), change.now())

@@ -5,6 +5,7 @@ import static baton.controller.model.job.SignalNumbers.SIGKILL;
 import static baton.controller.model.job.SignalNumbers.SIGSTOP;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
@@ -117,6 +118,14 @@ public final class Signalling {
     if (batchOnly && !job.request().batch()) {
       return Reply.rejected(SlurmError.ESLURM_JOB_SCRIPT_MISSING);
     }
+    List<NodeName> meant =
+        batchOnly
+            ? List.of(job.batchHost())
+            : job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
+    List<NodeName> nodes = Effects.signalled(change, job, meant);
+    if (nodes.isEmpty()) {
+      return Reply.ACCEPTED;
+    }
     boolean flow = command.signal() == SIGSTOP || command.signal() == SIGCONT;
     if (flow) {
       if (JobFlag.SIGNALING.isIn(job.stateFlags())) {
@@ -124,10 +133,6 @@ public final class Signalling {
       }
       change.put(job.toBuilder().stateFlags(job.stateFlags() | JobFlag.SIGNALING.bit()));
     }
-    List<NodeName> nodes =
-        batchOnly
-            ? List.of(job.batchHost())
-            : job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
     change.owe(
         Effect.builder()
             .kind(EffectKind.SIGNAL_JOB)

@@ -56,5 +56,8 @@ public final class EffectResponses {
         JobEnd.cleanedUp(change, job, nodes);
       }
     }
+    if (effect.kind() == EffectKind.ABORT_JOB && change.follows(NodeRule.FENCED_NODES_ARE_WOKEN)) {
+      nodes.forEach(node -> NodePower.cameUp(change, node));
+    }
   }
 }

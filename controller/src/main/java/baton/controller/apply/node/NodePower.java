@@ -15,6 +15,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerActions;
@@ -25,6 +26,7 @@ import baton.controller.rules.setting.PowerSettings;
 import baton.controller.rules.setting.Setting;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
@@ -214,9 +216,11 @@ public final class NodePower {
 
   private static void isLate(Change change, Node late) {
     Node node = FeatureReboots.end(change, late);
-    long flags =
-        node.flags()
-            & ~(NodeFlag.DRAIN.bit() | NodeFlag.POWER_DOWN.bit() | NodeFlag.POWERING_UP.bit());
+    boolean endsSilence =
+        change.follows(NodeRule.FAILED_RESUMES_END_SILENCE)
+            && Behaviour.FAILED_RESUMES_END_SILENCE.in(EmulatedRelease.of(change.config()));
+    long gone = NodeFlag.DRAIN.bit() | NodeFlag.POWER_DOWN.bit() | NodeFlag.POWERING_UP.bit();
+    long flags = node.flags() & ~gone & ~(endsSilence ? NodeFlag.NO_RESPOND.bit() : 0);
     change.put(
         NodeAddresses.withoutInstance(change, node).toBuilder()
             .featuresActive(ReportedFeatures.activeWhileOff(change, node))

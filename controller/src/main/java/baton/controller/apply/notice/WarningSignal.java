@@ -3,6 +3,7 @@ package baton.controller.apply.notice;
 import static baton.controller.model.job.SignalNumbers.SIGCONT;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.JobRule;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -84,10 +85,14 @@ public final class WarningSignal {
   }
 
   private static void owe(Change change, Job job, int signal, int flags) {
-    List<NodeName> nodes =
+    List<NodeName> meant =
         KillFlag.BATCH_ONLY.isIn(flags) && job.batchHost() != null
             ? List.of(job.batchHost())
             : Holding.heldBy(job).stream().map(Holding::node).toList();
+    List<NodeName> nodes = Effects.signalled(change, job, meant);
+    if (nodes.isEmpty()) {
+      return;
+    }
     change.owe(
         Effect.builder()
             .kind(EffectKind.SIGNAL_JOB)

@@ -4,6 +4,7 @@ import static baton.controller.model.job.SignalNumbers.SIGKILL;
 
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.StepRule;
 import baton.controller.command.SignalJob;
@@ -114,6 +115,10 @@ public final class StepSignals {
     List<NodeName> all =
         job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
     boolean batch = command.stepId() == StepId.BATCH.value();
+    List<NodeName> nodes = Effects.signalled(change, job, batch ? List.of(job.batchHost()) : all);
+    if (nodes.isEmpty()) {
+      return;
+    }
     change.owe(
         Effect.builder()
             .kind(EffectKind.SIGNAL_JOB)
@@ -121,7 +126,7 @@ public final class StepSignals {
             .stepId(command.stepId())
             .restartCount(job.restartCount())
             .signal(command.signal())
-            .nodes(batch ? List.of(job.batchHost()) : all));
+            .nodes(nodes));
   }
 
   /** Owes something to each node of a step. */

@@ -139,4 +139,13 @@ public final class JobLifecycle {
   public static boolean isConfiguring(Job job) {
     return JobFlag.CONFIGURING.isIn(job.stateFlags());
   }
+
+  /**
+   * The state and flags for clients. A job that is suspended while its nodes boot still awaits its
+   * launch, but clients would print CONFIGURING and hide the suspension.
+   */
+  public static long shownState(Job job) {
+    long hidden = isSuspended(job) ? JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit() : 0;
+    return job.state().value() | (job.stateFlags() & ~hidden);
+  }
 }

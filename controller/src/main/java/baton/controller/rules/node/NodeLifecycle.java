@@ -76,6 +76,15 @@ public final class NodeLifecycle {
         staysUp ? node.toBuilder().flags(node.flags() & ~NodeFlag.POWER_DOWN.bit()).build() : node);
   }
 
+  /**
+   * True if no job may get the node until it has answered a fence. A node that is off can answer
+   * only after a job has woken it, so there the job's launch waits instead.
+   */
+  public static boolean isBarredByFence(ClusterState state, Node node) {
+    return state.isFenced(node.name())
+        && !(isOff(node) && state.facts().format().atLeast(Format.V5));
+  }
+
   /** Features in force there. */
   public static Set<String> activeFeatures(Node node) {
     return node.featuresActive() == null

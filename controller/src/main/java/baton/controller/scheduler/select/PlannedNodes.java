@@ -207,7 +207,7 @@ final class PlannedNodes {
         offered[place] = NodeResources.offeredBy(node);
         gresKinds.addAll(offered[place].gres().amounts().keySet());
         available.set(place, NodeLifecycle.isAvailable(snapshot, node));
-        fenced.set(place, snapshot.isFenced(node.name()));
+        fenced.set(place, NodeLifecycle.isBarredByFence(snapshot, node));
         kinds[place] = known.computeIfAbsent(Kind.of(node), kind -> known.size());
         cpusOfCore = Math.max(cpusOfCore, NodeCapacity.cpusOfCore(node.definition()));
         mostCpus = Math.max(mostCpus, node.definition().cpus());

@@ -2,13 +2,18 @@ package baton.controller.apply.node;
 
 import static baton.controller.apply.Fixture.ROOT;
 import static baton.controller.apply.Fixture.batch;
+import static baton.controller.model.job.SignalNumbers.SIGSTOP;
+import static baton.controller.model.job.SignalNumbers.SIGTERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Deadlines;
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.EffectAnswered;
 import baton.controller.command.NodeRegistered;
+import baton.controller.command.SignalJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.Effect;
@@ -24,12 +29,16 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.StepId;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that nobody uses are powered down, and up again for a job. */
 class NodePowerTest {
@@ -294,6 +304,87 @@ class NodePowerTest {
     assertEquals("ResumeTimeout reached", node("n1").reason());
     assertEquals(JobState.PENDING, fixture.job(id).state());
     assertTrue(programs().contains("ResumeFailProgram n1"), programs().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, true", "23.02, false"})
+  void oneThatDoesNotComeUpIsNoLongerSilentFrom2302(String release, boolean silent) {
+    fixture.configure(config -> config.release(release));
+    startWhileN1Boots("n1");
+    pass(UP_SECONDS + 1);
+    assertEquals(silent, NodeLifecycle.has(node("n1"), NodeFlag.NO_RESPOND));
+  }
+
+  @Test
+  void aSignalDoesNotWaitForTheScriptOnABootingNode() {
+    JobId id = startWhileN1Boots("n[1-2]");
+    signal(id, SIGSTOP, one -> one.flags(KillFlag.BATCH_ONLY.bit()));
+    signal(id, SIGTERM, one -> one.stepId(StepId.BATCH.value()));
+    assertEquals(List.of(), signalled());
+    assertFalse(JobFlag.SIGNALING.isIn(fixture.job(id).stateFlags()), "no node would answer");
+    signal(id, SIGTERM, one -> one.flags(KillFlag.FULL_JOB.bit()));
+    assertEquals(List.of(NodeName.of("n2")), signalled());
+  }
+
+  @Test
+  void aJobThatIsSuspendedWhileItsNodeBootsShowsThatAndStartsLater() {
+    JobId id = startWhileN1Boots("n1");
+    fixture.suspend(id);
+    boots("n1");
+    assertEquals(JobState.SUSPENDED.value(), JobLifecycle.shownState(fixture.job(id)));
+    fixture.setSuspended(id, false);
+    assertEquals(LaunchState.OWED, fixture.job(id).launchState());
+  }
+
+  /** A cloud reclaims a machine under its job, so the node cannot answer before it is woken. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNodeThatWasLostUnderAJobIsWokenAndAnswersItsFenceBeforeTheLaunch(boolean sameJob) {
+    set("SlurmctldParameters=idle_on_node_suspend");
+    JobId lost = fixture.accepted(batch().requiredNodes("n1").requeue(sameJob));
+    fixture.schedule();
+    fixture.sendLaunch(lost);
+    fixture.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    Effect fence = fixture.state().effectsOf(lost).get(0);
+    assertEquals(EffectKind.ABORT_JOB, fence.kind());
+    powerDown();
+    pass(IDLE_SECONDS);
+    JobId id = sameJob ? lost : fixture.accepted(batch().requiredNodes("n1"));
+    fixture.schedule();
+    assertTrue(programs().contains("ResumeProgram n1"), programs().toString());
+    boots("n1");
+    JobId next = fixture.accepted(batch().requiredNodes("n1"));
+    fixture.schedule();
+    assertEquals(LaunchState.NONE, fixture.job(id).launchState());
+    assertEquals(JobState.PENDING, fixture.job(next).state());
+    fixture.apply(
+        EffectAnswered.builder()
+            .time(fixture.now())
+            .effectId(fence.id())
+            .nodes(fence.nodes())
+            .build());
+    assertEquals(LaunchState.OWED, fixture.job(id).launchState());
+  }
+
+  private JobId startWhileN1Boots(String nodes) {
+    powerDown();
+    JobId id = fixture.accepted(batch().requiredNodes(nodes));
+    fixture.schedule();
+    assertTrue(JobLifecycle.isConfiguring(fixture.job(id)));
+    return id;
+  }
+
+  private void signal(JobId id, int signal, UnaryOperator<SignalJob.Builder> more) {
+    SignalJob.Builder command =
+        SignalJob.builder().time(fixture.now()).caller(ROOT).jobId(id).signal(signal);
+    assertEquals(Reply.ACCEPTED, fixture.apply(more.apply(command).build()).reply());
+  }
+
+  private List<NodeName> signalled() {
+    return fixture.state().effects().values().stream()
+        .filter(effect -> effect.kind() == EffectKind.SIGNAL_JOB)
+        .flatMap(effect -> effect.nodes().stream())
+        .toList();
   }
 
   @ParameterizedTest

@@ -515,6 +515,8 @@ public enum Behaviour {
   ACTIVE_FEATURES_ARE_VALIDATED(V23_02),
   /** Only its fixed features are active on a powered-down node (slurmctld/power_save.c). */
   POWER_DOWN_RESETS_FEATURES(V23_02),
+  /** A node that misses ResumeTimeout does not show as NOT_RESPONDING (slurmctld/power_save.c). */
+  FAILED_RESUMES_END_SILENCE(V23_02),
   /**
    * A reboot for a job shows as REBOOT_ISSUED, and does not use ResumeProgram
    * (slurmctld/job_scheduler.c).
