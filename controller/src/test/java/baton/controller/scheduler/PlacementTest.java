@@ -22,8 +22,10 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
+import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.flag.TaskDistribution;
@@ -131,6 +133,25 @@ final class PlacementTest {
   void itsOwnReservationSparesAJobUnlessTheTopologyRefusesIt(String reserved, boolean isHeld) {
     use("24.11", TestTopologies.islands(12, 3));
     assertEquals(isHeld, releasedIn(reserved, nodes(2)).priority() == 0);
+  }
+
+  /** From 25.11, such a reservation also ignores the switches. */
+  @ParameterizedTest
+  @CsvSource({"22.05, n4", "24.11, n4", "26.05, n3"})
+  void aReservationIgnoresTheOldestJobsUntilOneSwitchSuffices(String release, String first) {
+    use(release, TestTopologies.islands(12, 3));
+    for (String node : List.of("n1", "n4", "n7", "n10", "n2")) {
+      assertEquals(node, placed(nodes(1).requiredNodes(node)));
+    }
+    reserve(
+        ReservationChanges.builder()
+            .name("roots")
+            .users("root")
+            .nodeCount(3)
+            .flags(ReservationFlag.IGNORE_JOBS.bit()));
+    assertEquals(
+        List.of(List.of(NodeName.of(first), NodeName.of("n5"), NodeName.of("n6"))),
+        cluster.state().reservations().values().stream().map(Reservation::nodes).toList());
   }
 
   private Job releasedIn(String reserved, JobRequest.Builder request) {

@@ -92,7 +92,7 @@ final class CountedNodes {
               .toList();
       int share = (int) Math.min(count - taken.size(), open.size());
       if (share > 0 && (share == count || !allAtOnce)) {
-        taken.addAll(choose(usable(open, share), share, byCores));
+        taken.addAll(chooseBesideFewJobs(open, share, byCores));
       }
     }
     return List.copyOf(taken);
@@ -116,18 +116,34 @@ final class CountedNodes {
     return usable.size() < count ? List.of() : names(usable.stream().limit(count));
   }
 
-  /** The idle nodes, and with IGNORE_JOBS those of the oldest jobs until there are enough. */
-  private List<Candidate> usable(List<Candidate> open, int count) {
-    long lastJob =
-        ignoresJobs
-            ? open.stream().mapToLong(Candidate::firstJob).sorted().toArray()[count - 1]
-            : 0;
-    return open.stream().filter(one -> one.firstJob() <= lastJob).toList();
+  /** Chooses among the idle nodes, and with IGNORE_JOBS those of the oldest jobs that it needs. */
+  private List<NodeName> chooseBesideFewJobs(List<Candidate> open, int count, boolean byCores) {
+    if (!ignoresJobs) {
+      return choose(open, 0, count, byCores);
+    }
+    long[] jobs =
+        open.stream().mapToLong(Candidate::firstJob).sorted().skip(count - 1L).distinct().toArray();
+    List<NodeName> best = choose(open, jobs[0], count, byCores);
+    // Enough nodes may still lie on separate switches. Bisection avoids a trial for each job.
+    int tooFew = 0;
+    int enough = best.isEmpty() ? jobs.length : 0;
+    while (enough - tooFew > 1) {
+      int middle = (tooFew + enough) / 2;
+      List<NodeName> chosen = choose(open, jobs[middle], count, byCores);
+      if (chosen.isEmpty()) {
+        tooFew = middle;
+      } else {
+        enough = middle;
+        best = chosen;
+      }
+    }
+    return best;
   }
 
-  private List<NodeName> choose(List<Candidate> usable, int count, boolean byCores) {
+  private List<NodeName> choose(List<Candidate> open, long lastJob, int count, boolean byCores) {
+    List<NodeName> usable = names(open.stream().filter(one -> one.firstJob() <= lastJob));
     return new TrialNodes(change.state(), wanted, byCores)
-        .take(names(usable.stream()), count, open -> NearNodes.take(change, wanted, open, count));
+        .take(usable, count, free -> NearNodes.take(change, wanted, free, count));
   }
 
   private static List<NodeName> names(Stream<Candidate> some) {
