@@ -246,6 +246,23 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aClosedFirstPartitionExcusesOnlyTheRefusalOfItsOwnJob() throws IOException {
+    Results refused =
+        new Results(
+            "22.05",
+            "stderr: sbatch: error: Batch job submission failed: Requested node configuration is"
+                + " not available;exit code 1",
+            "Submitted batch job {a};exit code 0");
+    String steps =
+        "root scontrol update PartitionName=main AllowGroups=bob;"
+            + "a = %s sbatch --nodelist=n3 --partition=%s x";
+    assertTrue(refused.passAfter(steps.formatted("alice", "main,short")));
+    assertFalse(refused.passAfter(steps.formatted("bob", "main,short")));
+    assertFalse(refused.passAfter(steps.formatted("alice", "short,long")));
+    assertFalse(refused.passAfter(steps.formatted("alice", "main,short") + ";b = alice sbatch x"));
+  }
+
+  @Test
   void aHiddenPartitionExcusesAMissingJobOnlyInAUsersPlainList() throws IOException {
     Results missing = new Results("22.05", "JOBID|NAME;{a}|x", "JOBID|NAME");
     String queue = STATES + "RUNNING|n1|None";
@@ -789,6 +806,34 @@ final class ListedCausesTest {
     String granted = "exit code 0";
     assertTrue(new Results("22.05", error + "Requested nodes are busy", granted).passAfter(steps));
     assertFalse(new Results("22.05", error + "Invalid account", granted).passAfter(steps));
+  }
+
+  @Test
+  void aCancelledRebootExcusesOnlyOvertakingAJobThatWaitsForTheNode() throws IOException {
+    Results overtakes =
+        new Results(
+            "22.05",
+            GRANTED,
+            "salloc: error: Unable to allocate resources: Immediate execution impossible,"
+                + " insufficient priority;exit code 1");
+    String steps = "root scontrol reboot ASAP n2;%sa = bob salloc --no-shell --immediate";
+    String cancelled = steps.formatted("root scontrol cancel_reboot n2;");
+    String ahead = "JOBID|STATE|NODELIST|REASON;{b}|PENDING||";
+    String unavailable = ahead + "ReqNodeNotAvail, UnavailableNodes:n2";
+    assertTrue(overtakes.passAfter(cancelled, unavailable));
+    assertFalse(overtakes.passAfter(cancelled, ahead + "Resources"));
+    assertFalse(overtakes.passAfter(steps.formatted(""), unavailable));
+  }
+
+  @Test
+  void onlyTheOldestSlurmctldMayMarkAFullNodeAsPlanned() throws IOException {
+    String full = "NodeName=n2;   State=ALLOCATED";
+    String planned = full + "+PLANNED";
+    String steps = "root scontrol show node n2";
+    assertTrue(new Results("22.05", planned, full).passAfter(steps));
+    assertFalse(new Results("24.11", planned, full).passAfter(steps));
+    assertFalse(new Results("22.05", full, planned).passAfter(steps));
+    assertFalse(new Results("22.05", planned, full + "+DRAIN").passAfter(steps));
   }
 
   @Test
