@@ -49,13 +49,39 @@ final class NodeReturnTest {
 
   /** Nobody hears of it until it is down for that. */
   private void silence() {
+    silence("Not responding");
+  }
+
+  private void silence(String expectedReason) {
     cluster.pass(400);
     cluster.apply(Fixture.silent(cluster.now(), cluster.now(), N1));
     cluster.pass(150);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(NodeState.DOWN, node().baseState());
-    assertEquals("Not responding", node().reason());
+    assertEquals(expectedReason, node().reason());
     cluster.pass(5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, by hand", "23.02, by hand : Not responding"})
+  void aDrainedNodeThatFallsSilentStaysDown(String release, String reason) {
+    cluster.configure(config -> config.release(release).returnToService(1));
+    set(NodeFlag.DRAIN.bit());
+    silence(reason);
+    answer();
+    assertEquals(NodeState.DOWN, node().baseState());
+  }
+
+  /** Without accounting, 24.11 keeps the reason of a node that has returned. */
+  @Test
+  void aNodeReturnsFromItsSecondSilence() {
+    cluster.configure(config -> config.release("24.11").returnToService(1));
+    for (int round = 0; round < 2; round++) {
+      silence();
+      answer();
+      assertEquals(NodeState.IDLE, node().baseState());
+      assertEquals("Not responding", node().reason());
+    }
   }
 
   @ParameterizedTest

@@ -116,6 +116,11 @@ public enum NodeRule implements FormatRule {
   /** A repeated reason keeps its time and user. A FAIL node keeps its reason when it returns. */
   REASONS_LAST_WITH_THEIR_STATE(Format.V5),
 
+  /**
+   * A node that goes down for its silence adds that to an earlier reason; it kept only that one.
+   */
+  FAILURES_ADD_THEIR_REASON(Format.V5),
+
   /** A dynamic node that is set to FUTURE stays dynamic. */
   FUTURE_NODES_STAY_DYNAMIC(Format.V5),
 

@@ -32,6 +32,18 @@ public final class NodeReasons {
     return areKept(change.config()) && !isTemporary(change, next.build()) ? next : cleared(next);
   }
 
+  /** Appends a reason to those that the node has. */
+  public static Node.Builder added(Change change, Node.Builder next, String more) {
+    String known = next.build().reason();
+    if (known == null) {
+      next.reason(more);
+    } else if (!known.contains(" : " + more)
+        || !change.follows(NodeRule.REBOOT_NOTES_ARE_NOT_REPEATED)) {
+      next.reason(known + " : " + more);
+    }
+    return next.reasonTime(change.now()).reasonUid(change.config().slurmUserUid());
+  }
+
   /** Of nodes that a job starts on. */
   public static void busy(Change change, List<NodeName> nodes) {
     for (NodeName name : nodes) {

@@ -2,12 +2,15 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
+import baton.controller.apply.health.NodeReasons;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.NodeConsequence;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.protocol.type.Behaviour;
 import java.util.List;
 
 /** Nodes that come to another state, and what follows. */
@@ -76,9 +79,14 @@ public final class NodeTransitions {
   private static Node.Builder withReason(Change change, NodeName name, String reason) {
     Node node = change.node(name);
     Node.Builder next = node.toBuilder();
-    if (node.reason() == null) {
-      next.reason(reason).reasonTime(change.now()).reasonUid(change.config().slurmUserUid());
+    boolean adds =
+        change.follows(NodeRule.FAILURES_ADD_THEIR_REASON)
+            && Behaviour.FAILURES_ADD_THEIR_REASON.in(EmulatedRelease.of(change.config()));
+    if (node.reason() != null && !adds) {
+      return next;
     }
-    return next;
+    // With "Not responding" twice in its reason, a node would not return under ReturnToService=1.
+    return NodeReasons.added(
+        change, reason.equals(node.reason()) ? next.reason(null) : next, reason);
   }
 }

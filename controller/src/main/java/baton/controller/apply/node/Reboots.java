@@ -4,6 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.NodePowerUp;
+import baton.controller.apply.health.NodeReasons;
 import baton.controller.command.RebootNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -189,7 +190,7 @@ public final class Reboots {
             .powerTime(change.now())
             .powerAction(null)
             .rebootInDoubt(false);
-    NodeTransitions.bring(change, because(change, next, "reboot issued"), NodeState.DOWN);
+    NodeTransitions.bring(change, NodeReasons.added(change, next, "reboot issued"), NodeState.DOWN);
     change.owe(PowerActions.reboot(change.state(), node.name(), node.powerAction(), null));
   }
 
@@ -197,19 +198,8 @@ public final class Reboots {
     long flags = node.flags() & ~(NodeFlag.REBOOT_ISSUED.bit() | NodeFlag.POWERING_UP.bit());
     Node.Builder next = node.toBuilder().flags(flags).powerTime(null);
     forget(change, node.name());
-    NodeTransitions.bring(change, because(change, next, "reboot timed out"), NodeState.DOWN);
-  }
-
-  /** A reason that comes to those that the node has. */
-  private static Node.Builder because(Change change, Node.Builder next, String more) {
-    String known = next.build().reason();
-    if (known == null) {
-      next.reason(more);
-    } else if (!known.contains(" : " + more)
-        || !change.follows(NodeRule.REBOOT_NOTES_ARE_NOT_REPEATED)) {
-      next.reason(known + " : " + more);
-    }
-    return next.reasonTime(change.now()).reasonUid(change.config().slurmUserUid());
+    NodeTransitions.bring(
+        change, NodeReasons.added(change, next, "reboot timed out"), NodeState.DOWN);
   }
 
   /** A node that was told to reboot is back: what it comes to was said with the reboot. */
@@ -219,7 +209,7 @@ public final class Reboots {
     long gone = NodeFlag.REBOOT_ISSUED.bit() | (said ? NodeFlag.DRAIN.bit() : 0);
     Node.Builder next = node.toBuilder().flags(node.flags() & ~gone).nextState(NoVal.NO_VAL);
     if (PlannedOutage.staysDown(node)) {
-      change.put(because(change, next, "reboot complete").build());
+      change.put(NodeReasons.added(change, next, "reboot complete").build());
     } else {
       change.put(next.build());
     }

@@ -550,6 +550,8 @@ public enum Behaviour {
   ALIASES_TELL_DYNAMIC_FROM_CLOUD(V23_11),
   /** Without accounting a node that is up again keeps the reason why it was not. */
   NODES_KEEP_REASONS(V23_11, V25_11),
+  /** A node that fails gets the cause appended to its reason (slurmctld/node_mgr.c). */
+  FAILURES_ADD_THEIR_REASON(V23_02),
 
   // Scheduling, and the life of jobs and steps
 
