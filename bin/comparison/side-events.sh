@@ -61,19 +61,52 @@ event_kill() {
   start_node "$1"
 }
 
-# All nodes share one network namespace, so a node's processes are known by their host name.
 event_reboot() {
-  local pid pids=()
-  require_node "$1"
-  for pid in $(ip netns pids "$name"); do
+  event_silence "$1" crash
+  # slurmctld keeps a missing job that the node reported in the last 20 seconds. Real reboots take longer.
+  sleep 22
+  event_revive "$1"
+}
+
+# event_silence NODE stop|kill|freeze|crash. A frozen node may still be killed, and any silent one may crash.
+event_silence() {
+  [[ ${2:-} =~ ^(stop|kill|freeze|crash)$ ]] || die -2 "usage: event silence NODE stop|kill|freeze|crash"
+  case $(silence_of "$1")/$2 in
+    /*) require_node "$1" ;;
+    freeze/kill | */crash) ;;
+    *) die -2 "$1 is already silent" ;;
+  esac
+  echo "$2" >"$dir/run/$1.silent"
+  case $2 in
+    stop | kill) cluster "$2" "$name" "$1" ;;
+    freeze) kill -STOP "$(<"$dir/run/$1.pid")" ;;
+    crash) crash_node "$1" ;;
+  esac
+}
+
+silence_of() { [ ! -e "$dir/run/$1.silent" ] || cat "$dir/run/$1.silent"; }
+
+# Nodes share one network namespace unless they live apart, so a node's processes are known by their host name.
+crash_node() {
+  local pid pids=() namespace=$name
+  [ ! -e "/run/netns/$name.$1" ] || namespace=$name.$1
+  for pid in $(ip netns pids "$namespace"); do
     [ "$(nsenter --target "$pid" --uts hostname 2>/dev/null)" != "$1" ] || pids+=("$pid")
   done
   kill -STOP "${pids[@]}" 2>/dev/null || true
-  kill -KILL "${pids[@]}" 2>/dev/null || true
+  # The youngest first: the kernel wakes a stopped orphan, and srun's child would then report its step.
+  ps -o pid= --sort=-start_time,-pid -p "${pids[*]}" 2>/dev/null | xargs -r kill -KILL 2>/dev/null || true
   cluster kill "$name" "$1"
-  # slurmctld keeps a missing job that the node reported in the last 20 seconds. Real reboots take longer.
-  sleep 22
-  start_node "$1" -b
+}
+
+event_revive() {
+  case $(silence_of "$1") in
+    '') die -2 "'$1' is no silent node" ;;
+    freeze) kill -CONT "$(<"$dir/run/$1.pid")" ;;
+    crash) start_node "$1" -b ;;
+    *) start_node "$1" ;;
+  esac
+  rm "$dir/run/$1.silent"
 }
 
 start_node() {

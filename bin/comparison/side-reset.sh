@@ -11,6 +11,7 @@ reset_cluster() {
     for user in alice bob coordinator operator; do [[ $played != *"user $user"* ]] || event_user $user back; done
     ! has_accounting || { event_database writable; event_slurmdbd start; }
   fi
+  [[ $played != *'event silence'* ]] || end_silences
   [[ $played != *fail-* ]] || rm -f "$dir"/out/fail-*
   [[ $played != *scrontab* ]] || quietly 'for user in alice bob; do scrontab -u $user -r; done'
   [[ $played != *strigger* ]] || quietly 'strigger --clear --user=slurm'
@@ -50,6 +51,16 @@ reset_cluster() {
 
 # quietly SCRIPT: for commands that fail when there is nothing to undo.
 quietly() { as_root sh -c "$1" >/dev/null 2>&1 || true; }
+
+# A session may have ended at any step. Only a registration surely ends the runs that a node has kept,
+# and a thawed slurmd sends none.
+end_silences() {
+  local node
+  for node in $(sed -n 's/^event silence \(n[0-9]*\) .*/\1/p' <<<"$played" | sort -u); do
+    [ "$(silence_of "$node")" != freeze ] || event_silence "$node" kill
+    if [ -n "$(silence_of "$node")" ]; then event_revive "$node"; else event_restart "$node"; fi
+  done
+}
 
 cancel_all() { as_root sh -c 'jobs=$(squeue -a -h -o %F) || exit; [ -z "$jobs" ] || { scancel -f $jobs 2>/dev/null; false; }'; }
 

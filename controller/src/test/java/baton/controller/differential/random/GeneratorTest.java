@@ -59,9 +59,10 @@ final class GeneratorTest {
         session(Grammar.read(folder), 1, Optional.empty()).steps().get(2).text());
   }
 
-  @Test
-  void onlyTheAreaOfTimersWaitsForThem() throws IOException {
-    Optional<String> timers = Optional.of("timers");
+  @ParameterizedTest
+  @CsvSource({"timers", "outages"})
+  void onlySeparateAreasWaitForTimers(String area) throws IOException {
+    Optional<String> timers = Optional.of(area);
     Grammar separate = Grammar.forArea(RULES, timers);
     Grammar common = Grammar.forArea(RULES, Optional.empty());
     for (int seed = 0; seed < 300; seed++) {

@@ -59,6 +59,58 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aThawExcusesOnlyTheSignalOfAJobThatHasEndedOnBothSides() throws IOException {
+    String job = "JOBID|STATE|EXIT_CODE;{a}|";
+    String steps = "a = alice sbatch x;event silence n2 %s;event revive n2;root squeue";
+    Results signal = new Results("22.05", job + "NODE_FAIL|15", job + "NODE_FAIL|0");
+    assertTrue(signal.passAfter(steps.formatted("freeze")));
+    assertFalse(signal.passAfter(steps.formatted("crash")));
+    Results state = new Results("22.05", job + "FAILED|15", job + "FAILED|0");
+    assertFalse(state.passAfter(steps.formatted("freeze")));
+  }
+
+  @Test
+  void lostCpusExcuseOnlyANodeThatHasAReason() throws IOException {
+    String node = "NODELIST|STATE|REASON;n2|";
+    String steps = "a = alice sbatch --no-kill x;event silence n2 stop;root sinfo";
+    Results down = new Results("24.11", node + "mixed*|one", node + "down*|one");
+    assertTrue(down.passAfter(steps));
+    assertFalse(down.passAfter(steps.replace("--no-kill ", "")));
+    assertFalse(new Results("24.11", node + "mixed*|none", node + "down*|none").passAfter(steps));
+  }
+
+  @Test
+  void anOldScriptMayEndSoonerButNotLater() throws IOException {
+    String run = "JOBID|RUN;{a}|0 script n2 ";
+    String steps = "a = alice sbatch x waiting srun y;event silence n2 stop;%s;root squeue";
+    String requeued = steps.formatted("root scontrol requeue {a}");
+    Results sooner = new Results("26.05", run + "alive", run + "gone");
+    assertTrue(sooner.passAfter(requeued));
+    assertFalse(sooner.passAfter(steps.formatted("event wait 1")));
+    assertFalse(new Results("26.05", run + "gone", run + "alive").passAfter(requeued));
+  }
+
+  @Test
+  void aLateEndExcusesOnlyTheBatchStep() throws IOException {
+    String steps = "a = alice sbatch x;event silence n2 stop;root sacct";
+    String job = "JobID|State|ExitCode;{a}|NODE_FAIL|1:0;{a}.";
+    for (String step : List.of("batch", "0")) {
+      Results end = new Results("26.05", job + step + "|CANCELLED|", job + step + "|FAILED|1:0");
+      assertEquals(step.equals("batch"), end.passAfter(steps));
+    }
+  }
+
+  @Test
+  void onlyATaskMayLackTheNameOfItsDownNode() throws IOException {
+    String steps = "a = alice sbatch --array=0-1 x;event silence n2 stop;root squeue";
+    for (String job : List.of("{a}_1", "{a}")) {
+      String line = "JOBID|REASON;" + job + "|ReqNodeNotAvail";
+      Results named = new Results("22.05", line, line + ", UnavailableNodes:n2");
+      assertEquals(job.contains("_"), named.passAfter(steps));
+    }
+  }
+
+  @Test
   void aComponentMayTimeOutOnlyIfSlurmctldEndsItWithItsLeader() throws IOException {
     String states = "JOBID|STATE;{a}+0|TIMEOUT;{a}+1|";
     String steps = "a = alice sbatch --time=1 : --time=10 x;event expire 205";

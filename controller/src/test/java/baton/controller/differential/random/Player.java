@@ -296,7 +296,7 @@ final class Player {
       Optional<Finding> finding = compare(played, run(step));
       boolean hasWaited = finding.isPresent();
       boolean isSlow =
-          step.program().matches("sacct.*|sreport|programs/show-(processes|sizes)")
+          step.program().matches("sacct.*|sreport|programs/show-(processes|runs|sizes)")
               || (step.showsNodes() && effective.stream().anyMatch(Step::changesReservation));
       for (int millis : isSlow ? SLOW_POLL_MILLIS : QUERY_POLL_MILLIS) {
         if (finding.isPresent()) {

@@ -27,7 +27,7 @@ record Session(List<String> site, List<Step> steps) {
 
   private static final int DEFAULT_NODES = 3;
   private static final Pattern SITE_LINE =
-      Pattern.compile("(conf|gres|file [a-z_.]+) .+|nodes [1-9][0-9]?");
+      Pattern.compile("(conf|gres|file [a-z_.]+) .+|nodes [1-9][0-9]?( apart)?");
   private static final Pattern COMMAND =
       Pattern.compile("([a-z]+ = )?(root|slurm|alice|bob|coordinator|operator) .+");
 
@@ -35,7 +35,7 @@ record Session(List<String> site, List<Step> steps) {
   private static final Pattern EVENT =
       Pattern.compile(
           "event ((wait|expire) [0-9.]+|(restart|join|kill|reboot|set|slurmdbd|database|user) .+"
-              + "|reconfigure|migrate)");
+              + "|silence \\S+ (stop|kill|freeze|crash)|revive \\S+|reconfigure|migrate)");
 
   private static final Pattern ACCOUNTING =
       Pattern.compile("conf AccountingStorageType=accounting_storage/slurmdbd\\b");
@@ -108,7 +108,7 @@ record Session(List<String> site, List<Step> steps) {
       }
       if (words[0].equals("join")) {
         nodes.add(words[1]);
-      } else if (words[0].matches("restart|kill|reboot")
+      } else if (words[0].matches("restart|kill|reboot|silence|revive")
           && !nodes.contains(words[1])
           && !(words[0].equals("restart") && words[1].equals("controller"))) {
         throw new IllegalArgumentException("expected a node of " + nodes + " in: " + event.text());
@@ -119,7 +119,7 @@ record Session(List<String> site, List<Step> steps) {
   private int nodeCount() {
     return site.stream()
         .filter(line -> line.startsWith("nodes "))
-        .map(line -> Integer.parseInt(line.substring("nodes ".length())))
+        .map(line -> Integer.parseInt(line.split(" ", -1)[1]))
         .findFirst()
         .orElse(DEFAULT_NODES);
   }
