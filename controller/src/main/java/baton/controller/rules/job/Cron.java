@@ -20,6 +20,8 @@ public final class Cron {
   /** The 29th of February comes again within eight years, also around a year like 2100. */
   private static final int MAX_DAYS_AHEAD = 8 * 366 + 1;
 
+  private static final int ALL_HOURS = (1 << 24) - 1;
+
   private Cron() {}
 
   /** True for a job of a user's table. */
@@ -85,7 +87,7 @@ public final class Cron {
           return Optional.of(first.toInstant());
         }
         // The hour is being repeated. A line that names it has had its turn today.
-        if (isStar(schedule, CronFlag.HOUR_STAR)) {
+        if (isStar(schedule, CronFlag.HOUR_STAR) || (schedule.hours() & ALL_HOURS) == ALL_HOURS) {
           return Optional.of(first.withLaterOffsetAtOverlap().toInstant());
         }
         at = at.plusMinutes(1);

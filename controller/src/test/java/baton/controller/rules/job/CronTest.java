@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.CronSchedule;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
@@ -81,6 +82,7 @@ class CronTest {
     "'30 2 * * *', 2027-10-31T01:10:00Z, 2027-11-01T01:30:00Z",
     "'30 2,3 * * *', 2027-10-31T01:10:00Z, 2027-10-31T02:30:00Z",
     "'30 * * * *', 2027-10-31T01:10:00Z, 2027-10-31T01:30:00Z",
+    "'30 0-23 * * *', 2027-10-31T01:10:00Z, 2027-10-31T01:30:00Z",
   })
   void onlyALineForEveryHourRunsInTheRepeatOfOne(String text, Instant now, Instant expected) {
     assertEquals(Optional.of(expected), Cron.next(schedule(text), now, ZONE));
@@ -98,6 +100,20 @@ class CronTest {
         for (String text : List.of("* * * * *", "15 * * * *", "0 0 * * *", "15 2 * * *")) {
           assertTrue(Cron.next(schedule(text), now, zone).orElseThrow().isAfter(now), text);
         }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"America/Havana", "America/Santiago", "Australia/Lord_Howe", "Antarctica/Troll"})
+  void aDailyLineComesOnceOnEachDayOfAYear(ZoneId zone) {
+    for (String text : List.of("15 0 * * *", "45 1 * * *", "15 2 * * *", "45 23 * * *")) {
+      LocalDate day = LocalDate.of(2027, 1, 1);
+      Instant now = day.atStartOfDay(zone).toInstant();
+      for (; day.getYear() == 2027; day = day.plusDays(1)) {
+        Instant start = Cron.next(schedule(text), now, zone).orElseThrow();
+        assertEquals(day, LocalDate.ofInstant(start, zone), text);
+        now = start.plusSeconds(25 * 60); // the run may end in the repeat
       }
     }
   }
