@@ -249,7 +249,11 @@ public final class Auditor {
     for (Effect effect : state.effects().values()) {
       if (effect.kind() == EffectKind.ABORT_JOB) {
         for (NodeName node : effect.nodes()) {
-          book(node.value()).giveUp(effect.jobId().value());
+          // one that rejects credentials keeps its scripts, so its fence excuses no second run
+          Node fenced = state.nodes().require(node);
+          if (!fenced.rejecting() || fenced.baseState() == NodeState.DOWN) {
+            book(node.value()).giveUp(effect.jobId().value());
+          }
         }
       }
     }

@@ -23,9 +23,11 @@ final class Moments {
   private final Trouble trouble;
   private final Chance chance;
   private final Chance power;
+  private final Chance credentials;
   private final int perMille;
   private final Moment chosen;
   private int left;
+  private int rejectionsLeft;
 
   Moments(Cluster cluster, Chance chance) {
     this.cluster = cluster;
@@ -35,6 +37,10 @@ final class Moments {
     this.perMille = chance.pick(List.of(100, 300, 900));
     this.chosen = chance.pick(List.of(Moment.values()));
     this.left = chance.pick(List.of(0, 1, 1, 2, 4));
+    this.credentials = chance.of("credentials");
+    // planted bugs keep the seeds that find them
+    this.rejectionsLeft =
+        cluster.plant().equals(Plant.NONE) ? credentials.pick(List.of(0, 0, 0, 1, 3)) : 0;
   }
 
   /** Whether nothing else is to go wrong: what follows from a moment takes its time. */
@@ -55,6 +61,7 @@ final class Moments {
 
   /** A controller is about to tell a node something. */
   void telling(ControllerMachine machine, int node, Message message) {
+    mayReject(cluster.nodes().get(node), message);
     if (message.body() instanceof BatchJobLaunch launch && strikes(Moment.LAUNCH)) {
       launching(machine, node, launch.jobId().value());
     } else if (message.body() instanceof KillJob && strikes(Moment.KILL)) {
@@ -65,6 +72,17 @@ final class Moments {
         // the order may reach the job's next run
         cluster.users().requeue(order.jobId().value());
       }
+    }
+  }
+
+  /** The node rejects this message already, or only those that follow it. */
+  private void mayReject(Slurmd node, Message message) {
+    int often = message.body() instanceof BatchJobLaunch ? 300 : 20;
+    if (rejectionsLeft > 0 && !trouble.isOver() && credentials.perMille(often)) {
+      rejectionsLeft--;
+      long after = credentials.perMille(600) ? 0 : credentials.between(0, MIDWAY);
+      long seconds = credentials.between(1, 2L * cluster.shape().slurmdTimeoutSeconds() + 150);
+      trouble.later(after, () -> trouble.reject(node, seconds));
     }
   }
 

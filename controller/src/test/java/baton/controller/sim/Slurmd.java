@@ -93,6 +93,7 @@ final class Slurmd {
   private long bootNanos;
   private long startSeconds;
   private boolean on = true;
+  private boolean rejecting;
 
   Slurmd(
       String name,
@@ -170,10 +171,19 @@ final class Slurmd {
     }
   }
 
+  /** Its munged, key or clock is wrong: no credential is valid, in either direction. */
+  void setRejecting(boolean rejecting) {
+    this.rejecting = rejecting;
+  }
+
   // --- what slurmd is asked ---
 
   /** Handles one message; called in its process. */
   void receive(Message message, Consumer<Replied> answer) {
+    if (rejecting) {
+      code(answer, SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR);
+      return;
+    }
     switch (message.type()) {
       case REQUEST_BATCH_JOB_LAUNCH ->
           launch(
@@ -226,6 +236,10 @@ final class Slurmd {
    * @param answer writes the answer; false when that cannot be, as who asked is gone
    */
   void launch(BatchJobLaunch launch, Predicate<Replied> answer) {
+    if (rejecting) {
+      boolean unused = answer.test(code(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR));
+      return;
+    }
     long munge = chance.perMille(50) ? chance.between(0, 2 * Timeline.SECOND) : Timeline.MILLI;
     timeline.after(munge, process, () -> take(launch, answer));
   }
@@ -312,7 +326,7 @@ final class Slurmd {
             .userId(USER)
             .nodeName(name)
             .build();
-    around.report(
+    report(
         script.process(),
         MessageType.REQUEST_COMPLETE_BATCH_SCRIPT,
         body,
@@ -429,7 +443,7 @@ final class Slurmd {
               .nodeName(name)
               .build();
       // said once, heard or not
-      around.report(process, MessageType.MESSAGE_EPILOG_COMPLETE, body, heard -> {});
+      report(process, MessageType.MESSAGE_EPILOG_COMPLETE, body, heard -> {});
     }
   }
 
@@ -442,6 +456,14 @@ final class Slurmd {
   }
 
   // --- what slurmd says ---
+
+  private void report(Actor speaker, MessageType type, Object body, Consumer<Boolean> heard) {
+    if (rejecting) {
+      timeline.after(Timeline.MILLI, speaker, () -> heard.accept(false));
+    } else {
+      around.report(speaker, type, body, heard);
+    }
+  }
 
   private void registerUntilHeard(Actor life, long again) {
     register(
@@ -479,7 +501,7 @@ final class Slurmd {
             .steps(steps)
             .flags(flags)
             .build();
-    around.report(life, MessageType.MESSAGE_NODE_REGISTRATION_STATUS, body, heard);
+    report(life, MessageType.MESSAGE_NODE_REGISTRATION_STATUS, body, heard);
   }
 
   /** What gres.conf says: a file for each GPU. */

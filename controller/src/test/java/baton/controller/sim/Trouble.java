@@ -87,6 +87,13 @@ final class Trouble {
     }
   }
 
+  /** slurmd answers that it rejects the credential, and its own are refused; scripts live on. */
+  void reject(Slurmd node, long seconds) {
+    say(node.name(), "rejects credentials for", seconds, "s");
+    node.setRejecting(true);
+    laterSeconds(seconds, () -> node.setRejecting(false));
+  }
+
   /** Messages are lost, slow and repeated. */
   void disturb(Network.Faults faults, long seconds) {
     say("the network is bad:", faults);
@@ -152,6 +159,7 @@ final class Trouble {
       goOn(machine.life().process());
     }
     for (Slurmd node : cluster.nodes()) {
+      node.setRejecting(false);
       node.boot();
       node.start();
       goOn(node.listener());
