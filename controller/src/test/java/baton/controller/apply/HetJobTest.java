@@ -110,6 +110,22 @@ class HetJobTest {
   }
 
   @Test
+  void aComponentThatWaitsAgainHasNoRunToAbandon() {
+    JobId leader = submitted(1, 1);
+    JobId second = JobId.of(leader.value() + 1);
+    cluster.schedule();
+    cluster.sendLaunch(leader);
+    NodeName node = cluster.job(second).allocation().get(0).nodes().get(0).node();
+    RequeueJob.Builder requeue = RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT);
+    cluster.apply(requeue.jobId(second).alone(true).flags(JobFlag.LAUNCH_FAILED.bit()).build());
+    cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(second).node(node).build());
+    assertEquals(JobState.PENDING, cluster.job(second).state());
+    EffectId launch = cluster.state().effectsOf(leader).get(0).id();
+    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    assertNull(cluster.job(second).abandonTime());
+  }
+
+  @Test
   void oneThatIsRefusedRefusesAll() {
     memoryMiB = 5_000;
     Reply.Rejected refused = assertInstanceOf(Reply.Rejected.class, submit(1, 1));

@@ -158,7 +158,8 @@ public final class Completion {
       }
       return new Reply.Accepted(SlurmError.ESLURM_ALREADY_DONE);
     }
-    if (JobLifecycle.isCompleting(job) && job.launchState() == LaunchState.SENDING) {
+    if (JobLifecycle.isCompleting(job)
+        && (job.launchState() == LaunchState.SENDING || LaunchLifecycle.hasStartedAfterAll(job))) {
       // The fenced attempt did run: from here on this is a requeue, if the job allows one.
       Job.Builder ran = job.toBuilder().launchState(LaunchState.ENDED);
       change.put(

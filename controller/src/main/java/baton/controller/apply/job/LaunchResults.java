@@ -23,6 +23,7 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.util.HashSet;
@@ -109,10 +110,13 @@ public final class LaunchResults {
 
   /** Notes, in all components, that a run is given up because its script has not started. */
   public static Job abandon(Change change, Job job) {
-    if (!change.follows(NodeRule.REJECTING_NODES_KEEP_THEIR_JOBS)) {
+    if (!change.follows(NodeRule.REJECTING_NODES_KEEP_THEIR_JOBS)
+        || LaunchLifecycle.isOwedSinceImport(job)) { // slurmctld may have sent its script
       return job;
     }
-    HetGroups.withOthers(change.state(), job)
+    HetGroups.withOthers(change.state(), job).stream()
+        // one that waits again would carry the note into its next run
+        .filter(one -> JobLifecycle.isActive(one) || JobLifecycle.isCompleting(one))
         .forEach(one -> change.put(one.toBuilder().abandonTime(change.now())));
     return change.job(job.id());
   }

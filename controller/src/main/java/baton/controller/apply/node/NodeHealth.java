@@ -16,6 +16,8 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
@@ -131,7 +133,9 @@ public final class NodeHealth {
     int timeout = change.config().slurmdTimeoutSeconds();
     if (timeout == 0
         || job.abandonTime() == null
-        || change.now().isBefore(job.abandonTime().plusSeconds(timeout))) {
+        || change.now().isBefore(job.abandonTime().plusSeconds(timeout))
+        || HetGroups.withOthers(change.state(), job).stream()
+            .anyMatch(LaunchLifecycle::hasStartedAfterAll)) {
       return;
     }
     List<NodeName> rejecting =

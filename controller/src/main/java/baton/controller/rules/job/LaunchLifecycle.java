@@ -25,6 +25,11 @@ public final class LaunchLifecycle {
     return job.launchState() == LaunchState.OWED || job.launchState() == LaunchState.SENDING;
   }
 
+  /** True if a node has shown the script of a run that was given up as not started. */
+  public static boolean hasStartedAfterAll(Job job) {
+    return job.abandonTime() != null && job.launchState() == LaunchState.ACCEPTED;
+  }
+
   /** True if the job's failed node has only lost its script, and has not failed itself. */
   public static boolean hasLostScript(Job job) {
     return job.missedTime() != null

@@ -12,14 +12,17 @@ import baton.controller.command.NodesSilent;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.EffectId;
+import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
+import baton.protocol.type.StepId;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +63,10 @@ final class RejectingNodesTest {
 
   private void abandon(JobId id) {
     cluster.sendLaunch(id);
+    lose(id);
+  }
+
+  private void lose(JobId id) {
     EffectId launch = cluster.state().effectsOf(id).get(0).id();
     cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
   }
@@ -101,6 +108,39 @@ final class RejectingNodesTest {
     ask(N1, true, 600);
     assertFalse(NodeLifecycle.isDown(node()));
     assertEquals(JobState.RUNNING, cluster.job(other).state());
+  }
+
+  @Test
+  void anAbandonedScriptThatShowsUpIsAwaited() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    abandon(id);
+    cluster.register(N1, RunningStep.builder().jobId(id).stepId(StepId.BATCH.value()).build());
+    ask(N1, true, 600);
+    assertEquals(List.of(N1), cluster.job(id).completingNodes());
+  }
+
+  @Test
+  void anAbandonedScriptThatShowsUpAndEndsHeedsNoRequeue() {
+    JobId id = cluster.accepted(Fixture.batch().requeue(false));
+    cluster.schedule();
+    abandon(id);
+    cluster.register(N1, RunningStep.builder().jobId(id).stepId(StepId.BATCH.value()).build());
+    cluster.end(id, 0);
+    assertEquals(JobState.NODE_FAIL, cluster.job(id).state());
+  }
+
+  @Test
+  void aScriptThatSlurmctldMayHaveSentIsAwaited() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    Job imported =
+        cluster.job(id).toBuilder().restartCount(1).launchAnswerTime(cluster.now()).build();
+    cluster.show(state -> state.with(imported));
+    lose(id);
+    ask(N1, true, 600);
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertEquals(List.of(N1), cluster.job(id).completingNodes());
   }
 
   @Test
