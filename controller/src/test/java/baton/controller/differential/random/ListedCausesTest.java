@@ -167,6 +167,51 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aStartOfSlurmctldExcusesTheExitCodeOfACancelledSrun() throws IOException {
+    String steps = "a = alice sbatch programs/step;alice scancel {a};";
+    String first = "JobID|State|ExitCode;{a}|CANCELLED by 2001|0:0";
+    String again = "JobID|State|ExitCode;{a}|CANCELLED|143:0";
+    Results handedBack = new Results("26.05", first, again);
+    assertTrue(handedBack.passAfter(steps + "event migrate"));
+    assertFalse(handedBack.passAfter(steps + "event restart controller"));
+    Results restarted = new Results("26.05", again, first);
+    assertTrue(restarted.passAfter(steps + "event restart controller"));
+    assertTrue(restarted.passAfter(steps + "event reconfigure"));
+    assertFalse(restarted.passAfter(steps + "event migrate"));
+  }
+
+  @Test
+  void aHeldJobMayKeepItsOldDefaultLimitOnlyAfterANodeFailure() throws IOException {
+    String held = "JOBID|STATE|REASON|TIME_LIMIT;{a}|PENDING|JobHeldAdmin|";
+    Results kept = new Results("26.05", held + "UNLIMITED", held + "1-00:00:00");
+    String steps =
+        "a = alice sbatch %s;root scontrol hold {a};%s"
+            + "root scontrol update PartitionName=main MaxTime=24:00:00";
+    String down = "root scontrol update NodeName=n2 State=DOWN Reason=one;";
+    assertTrue(kept.passAfter(steps.formatted("x", down)));
+    assertFalse(kept.passAfter(steps.formatted("x", "")));
+    assertFalse(kept.passAfter(steps.formatted("--time=0 x", down)));
+  }
+
+  @Test
+  void aHoldExcusesTheDefaultMemoryOnlyOfAThrottledArraysPendingTasks() throws IOException {
+    String job = "JobId={a};   JobState=%s Reason=JobHeldUser;   %s";
+    String none = "MinMemoryNode=0";
+    String some = "MinMemoryCPU=50M";
+    Results pending =
+        new Results("26.05", job.formatted("PENDING", none), job.formatted("PENDING", some));
+    Results running =
+        new Results("26.05", job.formatted("RUNNING", none), job.formatted("RUNNING", some));
+    String steps =
+        "conf PartitionName=long Nodes=n2 DefMemPerCPU=50;"
+            + "a = alice sbatch --partition=short,long --array=1-3%1 x;alice scontrol uhold {a}";
+    assertTrue(pending.passAfter(steps));
+    assertFalse(running.passAfter(steps));
+    assertFalse(pending.passAfter(steps.replace("%1", "")));
+    assertFalse(pending.passAfter(steps.replace(" x;alice scontrol uhold {a}", " --hold x")));
+  }
+
+  @Test
   void aHandbackExcusesOnlyTheExitCodeOfAJobThatTheControllerHasEnded() throws IOException {
     String steps = "a = alice sbatch --time=1 x;event migrate;event expire 140";
     String record = "JobID|State|ExitCode;{a}|";
