@@ -319,6 +319,27 @@ class HetJobTest {
     assertSpecialExit(second, hold);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFailedLaunchHoldsAllComponents(boolean lacksEnvironment) {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    long cause = lacksEnvironment ? JobFlag.NO_ENVIRONMENT.bit() : 0;
+    cluster.apply(
+        RequeueJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(leader)
+            .flags(JobFlag.LAUNCH_FAILED.bit() | cause)
+            .build());
+    cleanUp();
+    Job second = cluster.job(JobId.of(leader.value() + 1));
+    assertEquals(0, second.priority());
+    assertEquals(JobReason.HELD_BY_USER, second.reason());
+    assertEquals(cluster.job(leader).stateDescription(), second.stateDescription());
+    assertEquals(1, second.batchFailures());
+  }
+
   @Test
   void requeueExitHoldHoldsAComponentThatCleansUpAfterItsLeader() {
     cluster.configure(config -> config.requeueExitHold(Longs.of(4)));

@@ -31,6 +31,8 @@ import java.time.Instant;
  * <p>Source of the behaviour: 23.02-26.05 src/slurmctld/job_mgr.c, _job_requeue_op.
  */
 public final class FailedLaunch {
+  static final String HELD = "launch failed requeued held";
+  static final String HELD_WITHOUT_ENVIRONMENT = "user env retrieval failed requeued held";
 
   private FailedLaunch() {}
 
@@ -78,10 +80,7 @@ public final class FailedLaunch {
     if (withoutEnvironment || !runsAgain) {
       next.priority(0)
           .reason(JobReason.HELD_BY_USER)
-          .stateDescription(
-              withoutEnvironment
-                  ? "user env retrieval failed requeued held"
-                  : "launch failed requeued held");
+          .stateDescription(withoutEnvironment ? HELD_WITHOUT_ENVIRONMENT : HELD);
     }
   }
 

@@ -27,6 +27,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Putting a batch job back into the queue. */
 public final class Requeueing {
@@ -82,7 +83,8 @@ public final class Requeueing {
 
   /** Whether it is held because its requeue asked for that, and not by {@code scontrol hold}. */
   public static boolean isHeldAsAsked(Job job) {
-    return HELD.equals(job.stateDescription()) || SPECIAL_EXIT.equals(job.stateDescription());
+    return Stream.of(HELD, SPECIAL_EXIT, FailedLaunch.HELD, FailedLaunch.HELD_WITHOUT_ENVIRONMENT)
+        .anyMatch(text -> text.equals(job.stateDescription()));
   }
 
   /** A component that has ended goes back into the queue with its leader. */
@@ -253,7 +255,7 @@ public final class Requeueing {
     }
     if (JobFlag.REQUEUE_HOLD.isIn(flags)) {
       boolean launchFailed = JobFlag.LAUNCH_FAILED.isIn(flags);
-      next.stateDescription(launchFailed ? "launch failed requeued held" : HELD);
+      next.stateDescription(launchFailed ? FailedLaunch.HELD : HELD);
     }
     if ((flags & (JobFlag.SPECIAL_EXIT.bit() | JobFlag.REQUEUE_HOLD.bit())) != 0) {
       next.reason(JobReason.HELD_BY_USER).priority(0);

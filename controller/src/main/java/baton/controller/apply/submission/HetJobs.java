@@ -170,7 +170,10 @@ public final class HetJobs {
         || !isHeld) {
       return component;
     }
-    Job.Builder next = component.toBuilder().stateFlags(component.stateFlags() | specialExit);
+    Job.Builder next =
+        component.toBuilder()
+            .stateFlags(component.stateFlags() | specialExit)
+            .batchFailures(leader.batchFailures());
     if (component.reason() != JobReason.HELD_BY_ADMIN) {
       next.priority(0).reason(leader.reason()).stateDescription(leader.stateDescription());
     }
