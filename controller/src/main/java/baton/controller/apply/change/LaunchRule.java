@@ -28,6 +28,9 @@ public enum LaunchRule implements FormatRule {
   /** A signal does not wait for a node that boots; it could kill the script as that began. */
   SIGNALS_SKIP_BOOTING_NODES(Format.V5),
 
+  /** SIGKILL for the script or the steps alone cancels a CONFIGURING job; it was passed on. */
+  ANY_KILL_CANCELS_A_CONFIGURING_JOB(Format.V5),
+
   /** The node that misses a job's script is recorded as its failed node. */
   LOST_SCRIPTS_NAME_THEIR_NODE(Format.V5);
 

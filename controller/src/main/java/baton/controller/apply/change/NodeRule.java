@@ -139,6 +139,9 @@ public enum NodeRule implements FormatRule {
   /** A job may wake a node that was lost under a job; its fence kept it powered down for good. */
   FENCED_NODES_ARE_WOKEN(Format.V5),
 
+  /** POWER_DOWN_ASAP leaves the author of a node's reason; it named SlurmUser. */
+  POWER_DRAINS_NAME_NO_AUTHOR(Format.V5),
+
   /** ResumeRate is 300 by default, as in slurmctld; it was 60. */
   RESUME_RATE_DEFAULTS_TO_300(Format.V5),
 

@@ -5,6 +5,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.protocol.type.Uid;
 
 /** Nodes that are to get no new work. */
 public final class Draining {
@@ -14,6 +15,11 @@ public final class Draining {
 
   /** Takes a node out of service for new work; what runs there runs on. */
   public static void drain(Change change, NodeName name, String reason) {
+    drain(change, name, reason, change.config().slurmUserUid());
+  }
+
+  /** The same in another name than SlurmUser's. */
+  public static void drain(Change change, NodeName name, String reason, Uid author) {
     Node node = change.node(name);
     if (node == null
         || (NodeLifecycle.has(node, NodeFlag.DRAIN) && !NodeReasons.isTemporary(change, node))) {
@@ -23,7 +29,7 @@ public final class Draining {
     if (node.reason() == null
         || node.reason().startsWith(NOT_RESPONDING)
         || NodeReasons.isTemporary(change, node)) {
-      next.reason(reason).reasonTime(change.now()).reasonUid(change.config().slurmUserUid());
+      next.reason(reason).reasonTime(change.now()).reasonUid(author);
     }
     change.put(next.build());
   }

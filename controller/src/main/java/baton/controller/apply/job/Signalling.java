@@ -25,6 +25,7 @@ import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -64,8 +65,17 @@ public final class Signalling {
       return Reply.rejected(SlurmError.ESLURM_NOT_WHOLE_HET_JOB);
     }
     boolean part = (command.flags() & (KillFlag.BATCH_ONLY.bit() | KillFlag.STEPS_ONLY.bit())) != 0;
-    boolean whole = command.signal() == SIGKILL && !(part && JobLifecycle.isRunning(job));
+    boolean hasParts = JobLifecycle.isRunning(job) && !awaitsLaunch(change, job);
+    boolean whole = command.signal() == SIGKILL && !(part && hasParts);
     return whole ? cancel(change, command, job) : pass(change, command, job);
+  }
+
+  /** A kill of the script or the steps would find none, and the job would run all the same. */
+  private static boolean awaitsLaunch(Change change, Job job) {
+    return change.follows(LaunchRule.ANY_KILL_CANCELS_A_CONFIGURING_JOB)
+        && (HetGroups.isLeader(job)
+            ? LaunchLifecycle.awaitsNodes(change.state(), job)
+            : JobLifecycle.isConfiguring(job));
   }
 
   /** True for a signal that the batch shell alone is to get. */

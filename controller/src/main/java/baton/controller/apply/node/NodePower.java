@@ -28,6 +28,7 @@ import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -296,7 +297,11 @@ public final class NodePower {
         NodeFailure.endJobsOn(change, node.name());
       }
     } else if (NodeFlag.POWER_DRAIN.isIn(wanted)) {
-      Draining.drain(change, node.name(), "POWER_DOWN_ASAP");
+      Uid author =
+          change.follows(NodeRule.POWER_DRAINS_NAME_NO_AUTHOR)
+              ? change.node(node.name()).reasonUid()
+              : change.config().slurmUserUid();
+      Draining.drain(change, node.name(), "POWER_DOWN_ASAP", author);
     }
     Node now = change.node(node.name());
     boolean forced =

@@ -2,6 +2,7 @@ package baton.controller.apply.node;
 
 import static baton.controller.apply.Fixture.ROOT;
 import static baton.controller.apply.Fixture.batch;
+import static baton.controller.model.job.SignalNumbers.SIGKILL;
 import static baton.controller.model.job.SignalNumbers.SIGSTOP;
 import static baton.controller.model.job.SignalNumbers.SIGTERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +15,8 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.SignalJob;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.Effect;
@@ -37,6 +40,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
+import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -324,6 +328,48 @@ class NodePowerTest {
     assertFalse(JobFlag.SIGNALING.isIn(fixture.job(id).stateFlags()), "no node would answer");
     signal(id, SIGTERM, one -> one.flags(KillFlag.FULL_JOB.bit()));
     assertEquals(List.of(NodeName.of("n2")), signalled());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1, BATCH_ONLY", "n[1-2], BATCH_ONLY", "n[1-2], STEPS_ONLY"})
+  void aKillOfAPartCancelsAJobWhoseNodeBoots(String nodes, KillFlag part) {
+    JobId id = startWhileN1Boots(nodes);
+    signal(id, SIGKILL, one -> one.flags(part.bit()));
+    assertEquals(JobState.CANCELLED, fixture.job(id).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1, n2", "n2, n1"})
+  void aKillOfTheScriptCancelsAllComponentsWhileOneBoots(String first, String second) {
+    powerDown();
+    SubmitJob.Builder one = SubmitJob.builder().time(fixture.now()).caller(ROOT);
+    List<SubmitJob> both =
+        List.of(
+            one.request(batch().requiredNodes(first).build()).build(),
+            one.request(batch().requiredNodes(second).build()).build());
+    Reply reply =
+        fixture.apply(SubmitHetJob.builder().time(fixture.now()).components(both).build()).reply();
+    JobId leader = ((Reply.JobAccepted) reply).jobId();
+    fixture.schedule();
+    assertEquals(JobState.RUNNING, fixture.job(leader).state());
+    signal(leader, SIGKILL, kill -> kill.flags(KillFlag.BATCH_ONLY.bit()));
+    assertEquals(JobState.CANCELLED, fixture.job(leader).state());
+    assertEquals(JobState.CANCELLED, fixture.job(JobId.of(leader.value() + 1)).state());
+  }
+
+  @Test
+  void theReasonOfAPowerDownAsapDoesNotNameSlurmUser() {
+    fixture.configure(config -> config.slurmUserUid(Uid.of(64030)));
+    Uid before = node("n1").reasonUid();
+    fixture.apply(
+        UpdateNodes.builder()
+            .time(fixture.now())
+            .caller(ROOT)
+            .nodes(List.of(NodeName.of("n1")))
+            .state(NodeFlag.POWER_DOWN.bit() | NodeFlag.POWER_DRAIN.bit())
+            .build());
+    assertEquals("POWER_DOWN_ASAP", node("n1").reason());
+    assertEquals(before, node("n1").reasonUid());
   }
 
   @Test
