@@ -121,7 +121,7 @@ public final class Fixture {
   }
 
   /** A node that was asked at one time, and was given up at another. */
-  static NodesSilent silent(Instant time, Instant asked, NodeName node) {
+  public static NodesSilent silent(Instant time, Instant asked, NodeName node) {
     NodeSilence silence = NodeSilence.builder().node(node).askedTime(asked).build();
     return NodesSilent.builder().time(time).nodes(List.of(silence)).build();
   }

@@ -13,6 +13,9 @@ public enum LaunchRule implements FormatRule {
   /** A --no-requeue job is held if its launch is unanswered and its node has restarted since. */
   INTERRUPTED_LAUNCHES_MAY_HAVE_RUN(Format.V5),
 
+  /** The same if its node goes down. It ended as a node failure, though it may never have run. */
+  UNANSWERED_LAUNCHES_OUTLIVE_THEIR_NODE(Format.V5),
+
   /** A slurmd's start never moves forward, so that a step of a clock does not make it new. */
   SLURMD_STARTS_ARE_DATED_ONCE(Format.V5),
 

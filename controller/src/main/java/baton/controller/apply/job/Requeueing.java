@@ -197,6 +197,25 @@ public final class Requeueing {
     }
   }
 
+  /**
+   * Holds a --no-requeue job whose batch host has gone down without answering the launch. Ending it
+   * would lose a job that may never have run, and a requeue could run it twice (ADR 0002).
+   *
+   * @param job any component
+   * @return false if it is no such job
+   */
+  public static boolean holdIfLaunchIsUnanswered(Change change, Job job) {
+    Job leader = HetGroups.isFollower(job) ? change.job(job.hetJobId()) : job;
+    return change.follows(LaunchRule.UNANSWERED_LAUNCHES_OUTLIVE_THEIR_NODE)
+        && leader != null
+        && JobLifecycle.isActive(leader)
+        && leader.launchState() == LaunchState.SENDING
+        && !leader.request().requeue()
+        && NodeLifecycle.isDown(change.node(leader.batchHost()))
+        && UnsavedWork.holdIfUnsent(
+            change, leader.toBuilder().mayBeUnsent(true).failedNode(leader.batchHost()).build());
+  }
+
   /** A restored job's loss is a guess, which must not overwrite its true end in slurmdbd. */
   private static Job withFailedNode(Change change, Job job) {
     boolean isNamed =

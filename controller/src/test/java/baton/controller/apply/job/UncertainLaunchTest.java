@@ -7,6 +7,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.Command;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.LaunchLost;
+import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -133,6 +134,27 @@ final class UncertainLaunchTest {
     assertEquals(held, DoubtfulHolds.isOn(job));
     assertEquals(held ? DoubtfulHolds.INTERRUPTED : null, job.stateDescription());
     assertEquals(EffectKind.TERMINATE_JOB, only().kind());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "an unanswered launch, false, false, PENDING, true",
+    "a script that was seen, false, true, NODE_FAIL, false",
+    "a job that may run again, true, false, PENDING, false"
+  })
+  void aSilentNodeEndsNoJobThatMayNeverHaveRun(
+      String kind, boolean requeue, boolean seen, JobState state, boolean held) {
+    JobId id = sent(Fixture.batch().requeue(requeue));
+    if (seen) {
+      register(cluster.now(), id, BATCH_STEP);
+    }
+    cluster.pass(400);
+    cluster.apply(Fixture.silent(cluster.now(), cluster.now(), N1));
+    cluster.pass(150);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(state, cluster.job(id).state());
+    assertEquals(held, DoubtfulHolds.isOn(cluster.job(id)));
+    assertEquals(EffectKind.ABORT_JOB, only().kind());
   }
 
   @Test
