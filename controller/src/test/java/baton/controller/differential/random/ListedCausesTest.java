@@ -101,6 +101,25 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlySlurmctldMayEndTheStepOfTheNextRun() throws IOException {
+    String steps = "a = alice sbatch x srun y;event silence n2 stop;event revive n2;root sacct";
+    String step = "JobID|State|ExitCode;{a}|NODE_FAIL|1:0;{a}.0|";
+    String killed = step + "CANCELLED|0:9";
+    assertTrue(new Results("24.11", killed, step + "RUNNING|0:0").passAfter(steps));
+    assertFalse(new Results("26.05", killed, step + "RUNNING|0:0").passAfter(steps));
+    assertFalse(new Results("24.11", step + "RUNNING|0:0", killed).passAfter(steps));
+    assertTrue(new Results("26.05", killed, step + "CANCELLED|0:15").passAfter(steps));
+  }
+
+  @Test
+  void onlyARunThatBeganOnAFrozenNodeMayLackItsExitCode() throws IOException {
+    String run = "JobID|State|ExitCode;{a}|NODE_FAIL|";
+    Results code = new Results("26.05", run + "0:0", run + "1:0");
+    assertTrue(code.passAfter("event silence n2 freeze;a = alice sbatch x;root sacct"));
+    assertFalse(code.passAfter("a = alice sbatch x;event silence n2 freeze;root sacct"));
+  }
+
+  @Test
   void onlyATaskMayLackTheNameOfItsDownNode() throws IOException {
     String steps = "a = alice sbatch --array=0-1 x;event silence n2 stop;root squeue";
     for (String job : List.of("{a}_1", "{a}")) {
