@@ -37,6 +37,7 @@ final class JobWaits {
       next.priority(0).request(PartitionMemory.in(change.state(), only, job.request()));
     }
     StoredCounts.waits(change, next);
+    Priorities.keepTrial(change, next);
     boolean isLetGo = wasThrottled(change, job) && wait.reason() != JobReason.ARRAY_TASK_LIMIT;
     if (eligible && (job.eligibleTime() == null || isLetGo)) {
       next.eligibleTime(change.now());

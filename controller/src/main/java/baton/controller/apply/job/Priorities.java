@@ -15,6 +15,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.PriorityPlugin;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.priority.PriorityFactors;
@@ -146,6 +147,16 @@ public final class Priorities {
     Partition first = change.partition(request.partitions().get(0));
     return Multifactor.of(change.state())
         .of(request, whose, first, request.timeLimitMinutes(), null, change.now());
+  }
+
+  /**
+   * Stores the size that a job's new reason implies under select/linear. Once its nodes are down,
+   * nothing else would tell that slurmctld had found it a place.
+   */
+  public static void keepTrial(Change change, Job.Builder next) {
+    if (next.trialNodes() == 0 && next.trialCpus() == 0 && SelectPlugin.isLinear(change.config())) {
+      next.trialCpus(TrialCpus.of(change.state(), next.build(), change.now()));
+    }
   }
 
   /** Any update computes the factors again. A new size has not had its trial selection yet. */

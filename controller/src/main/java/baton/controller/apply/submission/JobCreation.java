@@ -225,6 +225,10 @@ final class JobCreation {
       reason = begun ? JobReason.NONE : JobReason.RESERVATION;
     }
     job.reason(reason);
+    if (reason == JobReason.PARTITION_CONFIG && free && !later) {
+      // No plan stores a reason that stays the same.
+      Priorities.keepTrial(change, job);
+    }
     if (held || !dependency.never()) {
       change.put(job);
       return;

@@ -309,6 +309,30 @@ class MultifactorTest {
     assertEquals(4, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, false, 4", "true, false, 4", "false, true, 0", "true, true, 0"})
+  void selectLinearKeepsTheTrialOfAnExcludedJobWhenItsNodesDrain(
+      boolean held, boolean drainedBefore, long counted) {
+    Fixture cluster = weighingSize();
+    Partition closed =
+        cluster.state().config().partitions().get(0).toBuilder().allowGroups("others").build();
+    cluster.configure(
+        config -> config.release("24.11").selectType("select/linear").partitions(List.of(closed)));
+    Runnable drain =
+        () -> closed.members().forEach(node -> cluster.setNode(node, NodeFlag.DRAIN.bit()));
+    if (drainedBefore) {
+      drain.run();
+    }
+    JobId id = cluster.accepted(held ? Fixture.batch().priorityAsked(0) : Fixture.batch());
+    if (held) {
+      cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
+    }
+    cluster.schedule();
+    drain.run();
+    cluster.schedule();
+    assertEquals(counted, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
+  }
+
   @Test
   void selectLinearCountsWholeNodesAtSubmission() {
     Fixture cluster = weighingSize();
