@@ -105,6 +105,7 @@ public final class NodeWatch implements Worker {
   private final List<NodeSilence> silent = new ArrayList<>();
   private final List<NodeName> unresolved = new ArrayList<>();
   private boolean leading;
+  private boolean isFirstRound;
 
   /** Whether the cluster was this replica's to run, and may be on its way back to slurmctld. */
   private boolean mayHandBack;
@@ -161,6 +162,7 @@ public final class NodeWatch implements Worker {
       sights.clear();
       later.clear();
       mayHandBack = !leading;
+      isFirstRound = leading;
       if (leading) {
         targets.askAgain();
         lookForWork();
@@ -265,6 +267,7 @@ public final class NodeWatch implements Worker {
         state.nodes().values(),
         Node::name,
         node -> look(state, node, wanted.contains(node.name()), now, register, ping));
+    isFirstRound = false;
     send(MessageType.REQUEST_NODE_REGISTRATION_STATUS, register);
     send(MessageType.REQUEST_PING, ping);
     if (!unresolved.isEmpty()) {
@@ -290,7 +293,9 @@ public final class NodeWatch implements Worker {
       return;
     }
     long pingInterval = pingInterval(state.config());
-    Sight sight = sights.computeIfAbsent(node.name(), name -> newSight(now, pingInterval));
+    Sight sight =
+        sights.computeIfAbsent(
+            node.name(), name -> newSight(now, isPingedAtOnce(state, node) ? 0 : pingInterval));
     if (sight.underWay) {
       return;
     }
@@ -325,6 +330,14 @@ public final class NodeWatch implements Worker {
       add(state, node, sight, again ? register : ping);
       sight.pingNanos = now + pingInterval;
     }
+  }
+
+  /**
+   * Under ReturnToService=2, a start of slurmctld returns the down nodes that answer. A new leader
+   * only sends their first ping sooner, so it returns no node that would have stayed down.
+   */
+  private boolean isPingedAtOnce(ClusterState state, Node node) {
+    return isFirstRound && state.config().returnToService() == 2 && NodeLifecycle.isDown(node);
   }
 
   /** A lost controller may have heard that it is up, and it says so only once. */
@@ -419,10 +432,10 @@ public final class NodeWatch implements Worker {
         held < node.definition().cpus() ? HealthCheck.Word.MIXED : HealthCheck.Word.ALLOC);
   }
 
-  private static Sight newSight(long now, long pingInterval) {
+  private static Sight newSight(long now, long nanosToPing) {
     Sight sight = new Sight();
     sight.askNanos = now;
-    sight.pingNanos = now + pingInterval;
+    sight.pingNanos = now + nanosToPing;
     return sight;
   }
 

@@ -64,6 +64,16 @@ final class JudgeTest {
   }
 
   @Test
+  void thePlayerWaitsUntilARestartedSlurmctldHasPingedADownNode() throws IOException {
+    String site = "conf ReturnToService=2";
+    String down = "root scontrol update NodeName=n1 State=DOWN Reason=one";
+    String restart = "event restart controller";
+    assertEquals(pauses("22.05", site, down) + 1, pauses("22.05", site, down, restart));
+    assertFalse(pausesIn(site, restart));
+    assertFalse(pausesIn("conf ReturnToService=1", down, restart));
+  }
+
+  @Test
   void thePlayerWaitsForTheNextSecondWhereThatDecidesTheResult() throws IOException {
     String update = "root scontrol update ReservationName=one Flags+=FLEX";
     assertTrue(pausesIn("conf AccountingStorageType=accounting_storage/slurmdbd", update));
@@ -154,15 +164,19 @@ final class JudgeTest {
   }
 
   private boolean pausesOn(String release, String... lines) throws IOException {
+    return pauses(release, lines) > 0;
+  }
+
+  private int pauses(String release, String... lines) throws IOException {
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
     theirs.release = release;
     ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
-    Player player =
-        new Player(theirs, ours, noRows(), Runnable::run, millis -> ours.played += "pause");
+    List<Integer> pauses = new ArrayList<>();
+    Player player = new Player(theirs, ours, noRows(), Runnable::run, pauses::add);
     Session session = Session.parse(List.of(lines));
 
     assertEquals(List.of(), player.play(session, Player.Pace.FAST).findings());
-    return ours.played.contains("pause");
+    return pauses.size();
   }
 
   @Test

@@ -54,6 +54,9 @@ final class Player {
    */
   private static final int RESPONSE_MILLIS = 2500;
 
+  /** slurmctld first pings its nodes three to four seconds after its start. */
+  private static final int FIRST_PING_MILLIS = 4000;
+
   /**
    * Some results depend on whether the clock's second has changed: a job's SecsPreSuspend is 0 or
    * not, and a reservation's update overwrites its last record or adds one.
@@ -254,6 +257,11 @@ final class Player {
       }
       if (succeeded && step.setsNodesDown() && session.returnsDownNodes()) {
         sleepMillis.accept(RESPONSE_MILLIS);
+      }
+      if (step.restartsController()
+          && session.returnsDownNodes()
+          && effective.stream().anyMatch(Step::setsNodesDown)) {
+        sleepMillis.accept(FIRST_PING_MILLIS + RESPONSE_MILLIS);
       }
       if (succeeded
           && step.setsNodeState()

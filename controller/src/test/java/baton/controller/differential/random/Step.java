@@ -91,6 +91,10 @@ record Step(String text) {
     return isEvent() && program().matches("reconfigure|set");
   }
 
+  boolean restartsController() {
+    return isEvent() && command().equals("restart controller");
+  }
+
   boolean setsNodeState() {
     return command().matches("scontrol update NodeName=.* State=.*");
   }

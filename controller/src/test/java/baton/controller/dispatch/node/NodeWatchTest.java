@@ -336,16 +336,48 @@ final class NodeWatchTest {
     assertEquals(before + 1, asked());
   }
 
-  /** With ReturnToService=2 that would bring it back at once. */
   @Test
-  void aNodeThatIsDownIsNotAskedWhenAControllerBegins() {
-    Node node = log.state().nodes().require(N1);
-    log.show(state -> state.with(node.toBuilder().baseState(NodeState.DOWN).build()));
+  void aNewLeaderLeavesADownNodeAloneIfItsAnswerWouldNotReturnIt() {
+    setDown();
     pass(90);
     assertEquals(0, channel.all(MessageType.REQUEST_NODE_REGISTRATION_STATUS).size());
     assertEquals(0, channel.all(MessageType.REQUEST_PING).size());
     pass(20);
     assertEquals(1, channel.all(MessageType.REQUEST_PING).size());
+  }
+
+  @Test
+  void aNewLeaderPingsADownNodeAtOnceIfAnyAnswerReturnsIt() {
+    returnNodesOnAnyAnswer();
+    setDown();
+    passAndAnswer(2, sent -> sent.answer(0));
+    assertEquals(1, channel.all(MessageType.REQUEST_PING).size());
+    passAndAnswer(90, sent -> sent.answer(0));
+    assertEquals(1, channel.all(MessageType.REQUEST_PING).size());
+  }
+
+  @Test
+  void aNodeThatGoesDownUnderALeaderWaitsForItsPingOrTheNextLeader() {
+    returnNodesOnAnyAnswer();
+    passAndAnswer(3, sent -> sent.answer(0));
+    setDown();
+    pass(30);
+    assertEquals(0, channel.all(MessageType.REQUEST_PING).size());
+    log.lead(false);
+    pass(1);
+    log.lead(true);
+    pass(2);
+    assertEquals(1, channel.all(MessageType.REQUEST_PING).size());
+  }
+
+  private void returnNodesOnAnyAnswer() {
+    ClusterConfig config = log.state().config().toBuilder().returnToService(2).build();
+    log.apply(Configure.builder().time(time.now()).config(config).build());
+  }
+
+  private void setDown() {
+    Node node = log.state().nodes().require(N1);
+    log.show(state -> state.with(node.toBuilder().baseState(NodeState.DOWN).build()));
   }
 
   /** It would be set down, and its jobs would run twice. */
