@@ -379,6 +379,44 @@ final class ListedCausesTest {
   }
 
   @Test
+  void clearedLicensesExcuseOnlyAnEmptyVariable() throws IOException {
+    String rest = "SLURM_JOB_NAME=x;exit code 0";
+    Results empty = new Results("24.11", "SLURM_JOB_LICENSES=;" + rest, rest);
+    String steps = "a = alice salloc --no-shell;%salice srun --jobid={a} programs/brief";
+    String cleared = steps.formatted("alice scontrol update JobId={a} Licenses=;");
+    assertTrue(empty.passAfter(cleared));
+    assertFalse(empty.passAfter(steps.formatted("")));
+    assertFalse(new Results("24.11", "SLURM_JOB_LICENSES=matlab;" + rest, rest).passAfter(cleared));
+  }
+
+  @Test
+  void aReconfigurationExcusesOnlyTheDefaultMemoryOfAJobThatHasRun() throws IOException {
+    String job = "JobId={a};   Restarts=%d;   MinMemoryNode=%s";
+    Results requeued = new Results("24.11", job.formatted(1, "0"), job.formatted(1, "500M"));
+    Results waiting = new Results("24.11", job.formatted(0, "0"), job.formatted(0, "500M"));
+    String steps =
+        "a = alice sbatch --hold x;b = alice sbatch --mem=100 x;"
+            + "root scontrol update PartitionName=main DefMemPerNode=500;"
+            + "event reconfigure;root scontrol show job {a}";
+    assertTrue(requeued.passAfter(steps));
+    assertFalse(waiting.passAfter(steps));
+    assertFalse(requeued.passAfter(steps.replace("event reconfigure;", "")));
+    assertFalse(requeued.passAfter(steps.replace("--hold", "--hold --mem=500")));
+  }
+
+  @Test
+  void aMigrationExcusesOnlyTheChangeableFeaturesThatANodeReports() throws IOException {
+    String node = "NodeName=n2;   AvailableFeatures=";
+    String theirs = node + "fast,ssd,plain";
+    Results reported = new Results("24.11", theirs, node + "plain,turbo,fast,ssd");
+    String steps =
+        "conf NodeFeaturesPlugins=node_features/helpers;event migrate;root scontrol show node n2";
+    assertTrue(reported.passAfter(steps));
+    assertFalse(reported.passAfter(steps.replace("event migrate;", "")));
+    assertFalse(new Results("24.11", theirs, node + "plain,turbo,fast").passAfter(steps));
+  }
+
+  @Test
   void aHiddenPartitionExcusesAMissingJobOnlyInAUsersPlainList() throws IOException {
     Results missing = new Results("22.05", "JOBID|NAME;{a}|x", "JOBID|NAME");
     String queue = STATES + "RUNNING|n1|None";
