@@ -473,9 +473,11 @@ final class HetBackfill {
   /** A reason that slurmctld's backfill finds on a queued component and keeps; null for none. */
   private PendingReasons.Shown leftFromEarlier(Job component) {
     PendingReasons.Shown left = run.leftByOtherPartition(component);
-    return left != null
-        ? left
-        : reasons.missedAtSubmission(component, run.triedAtSubmission(component));
+    if (left != null) {
+      return left;
+    }
+    Job tried = run.askedAtSubmission(component);
+    return reasons.missedAtSubmission(tried, run.triedAtSubmission(tried));
   }
 
   private Partition lastPartition(Job component) {

@@ -14,6 +14,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.queue.Eligibility;
 import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
@@ -205,6 +206,14 @@ final class HetPlacement {
             .filter(partition -> partitionFilter.fitsWhenIdle(job, partition))
             .toList();
     return usable.isEmpty() ? admitting : usable;
+  }
+
+  /** slurmctld's trial of a new component takes its --prefer for its constraint. */
+  Job askedAtSubmission(Job job) {
+    boolean prefers =
+        job.request().prefer() != null
+            && !SchedulerParameters.IGNORE_PREFER_VALIDATION.in(config());
+    return prefers ? JobQueue.preferring(job) : job;
   }
 
   /**

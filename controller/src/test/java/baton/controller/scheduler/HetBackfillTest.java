@@ -18,6 +18,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
@@ -151,6 +152,26 @@ class HetBackfillTest {
         submitted(wholeNodes(first, 2, 10).partitions(both), wholeNodes("main", 1, 10));
     cluster.schedule();
     assertEquals(reason, cluster.job(het.get(0)).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bf_continue, NODE_NOT_AVAILABLE", "ignore_prefer_validation, RESOURCES"})
+  void aComponentMissesTheNodesThatItPrefers(String option, JobReason reason) {
+    NodeName fast = NodeName.of("n6");
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.name().equals(fast) ? node.toBuilder().features("a").build() : node)
+            .toList();
+    Parameter options = Parameter.builder().name("SchedulerParameters").value(option).build();
+    cluster.configure(config -> config.release("26.05").nodes(nodes).parameters(List.of(options)));
+    JobId ahead = started(wholeNodes("main", 4, 10));
+    cluster.setNode(fast, NodeState.DOWN.value());
+    List<JobId> het = submitted(wholeNodes("side", 1, 10).prefer("a"), wholeNodes("main", 1, 10));
+    cluster.schedule();
+    assertEquals(reason, cluster.job(het.get(0)).reason());
+    cluster.end(ahead, 0);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(het.get(0)).state());
   }
 
   @Test
