@@ -2108,6 +2108,50 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aSmallNodeExcusesOnlyTheStartOfAComponentThatItCannotHold() throws IOException {
+    String both = "JOBID|STATE|NODELIST|REASON;{a}+0|%s;{a}+1|%s";
+    String waits = both.formatted("PENDING||Resources", "PENDING||Resources");
+    Results start =
+        new Results("26.05", waits, both.formatted("RUNNING|n2|None", "RUNNING|n1|None"));
+    String steps =
+        "conf NodeName=n2 Sockets=%d CoresPerSocket=2 ThreadsPerCore=1 Weight=1;"
+            + "a = bob sbatch --ntasks=1 : --mincpus=%d x";
+    assertTrue(start.passAfter(steps.formatted(1, 4)));
+    assertFalse(start.passAfter(steps.formatted(1, 2)));
+    assertFalse(start.passAfter(steps.formatted(2, 4)));
+  }
+
+  @Test
+  void equalWeightsExcuseOnlyTheNodeOfAJobUnderSelectLinear() throws IOException {
+    Results moved = new Results("26.05", STATES + "RUNNING|n3|None", STATES + "RUNNING|n1|None");
+    Results waits = new Results("26.05", STATES + "RUNNING|n3|None", STATES + "PENDING||Resources");
+    String steps =
+        "conf SelectType=select/linear;conf NodeName=n1 Weight=5;"
+            + "root scontrol update NodeName=n[1-3] Weight=20;a = bob sbatch x";
+    assertTrue(moved.passAfter(steps));
+    assertFalse(waits.passAfter(steps));
+    assertFalse(moved.passAfter(steps.replace("linear", "cons_tres")));
+    assertFalse(moved.passAfter(steps.replace("n[1-3]", "n2")));
+    assertFalse(
+        moved.passAfter(steps.replace("a = ", "root scontrol update NodeName=n3 Weight=1;a = ")));
+  }
+
+  @Test
+  void anImpossibleSlotExcusesTheStartOfAWideJobOnlyIfItOversubscribes() throws IOException {
+    String job = "JOBID|STATE|NODELIST|REASON;{c}|";
+    Results start =
+        new Results("26.05", job + "PENDING||Nodes required for job", job + "RUNNING|n[1-2]|None");
+    String steps =
+        "conf PartitionName=main OverSubscribe=FORCE:2;a = bob sbatch x;"
+            + "b = bob sbatch --partition=long x;c = bob sbatch --nodes=2 x";
+    String queue = STATES + "RUNNING|n2|None;{b}|PENDING||Resources";
+    assertTrue(start.passAfter(steps, queue));
+    assertFalse(start.passAfter(steps, STATES + "RUNNING|n2|None"));
+    assertFalse(start.passAfter(steps.replace("FORCE:2", "NO"), queue));
+    assertFalse(start.passAfter(steps.replace("--nodes", "--partition=short --nodes"), queue));
+  }
+
+  @Test
   void anImpossibleSlotExcusesOnlyTheNodeOfAJobThatOversubscribes() throws IOException {
     String job = "JOBID|STATE|NODELIST|REASON;{c}|";
     Results moved = new Results("26.05", job + "RUNNING|n2|None", job + "RUNNING|n1|None");
