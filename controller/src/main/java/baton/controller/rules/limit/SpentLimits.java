@@ -189,8 +189,11 @@ public final class SpentLimits {
     }
     Instant last = job.startTime();
     for (Job other : HetGroups.withOthers(books.state(), job)) {
-      if (other.startTime() != null && other.startTime().isAfter(last)) {
-        last = other.startTime();
+      // one that ended while it booted has kept the others waiting until then
+      boolean wasNeverReady = JobLifecycle.isFinished(other) && other.launchTime() == null;
+      Instant awaited = wasNeverReady ? other.endTime() : other.startTime();
+      if (awaited != null && awaited.isAfter(last)) {
+        last = awaited;
       }
     }
     return Duration.between(job.startTime(), last);

@@ -3,6 +3,7 @@ package baton.controller.rules.limit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
@@ -14,11 +15,14 @@ import baton.controller.model.JobState;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.EnforceFlag;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.job.SignalNumbers;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Running jobs end when limits on minutes leave them nothing, and the leader knows when. */
 class SpentLimitsTest {
@@ -109,8 +113,7 @@ class SpentLimitsTest {
     assertEquals(JobState.RUNNING, state(id));
   }
 
-  @Test
-  void theMinutesOfAComponentCountFromTheLastBoot() {
+  private JobId runningWithComponent() {
     SubmitJob component =
         SubmitJob.builder()
             .time(cluster.now())
@@ -123,12 +126,38 @@ class SpentLimitsTest {
             .components(List.of(component, component))
             .build());
     cluster.schedule();
-    JobId leader = JobId.of(1);
+    return JobId.of(1);
+  }
+
+  @Test
+  void theMinutesOfAComponentCountFromTheLastBoot() {
+    JobId leader = runningWithComponent();
     cluster.pass(200);
     Job booted = cluster.job(JobId.of(2)).toBuilder().startTime(cluster.now()).build();
     cluster.show(state -> state.with(booted));
     limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
     pass(119);
+    assertEquals(JobState.RUNNING, state(leader));
+    pass(1);
+    assertEquals(JobState.TIMEOUT, state(leader));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 120", "false, 60"})
+  void aCancelledComponentDelaysTheMinutesOnlyIfItWasBooting(boolean boots, int secondsLeft) {
+    JobId leader = runningWithComponent();
+    limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
+    Job second = cluster.job(JobId.of(2));
+    if (boots) {
+      Job booting =
+          second.toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).launchTime(null).build();
+      cluster.show(state -> state.with(booting));
+    }
+    pass(boots ? 200 : 60);
+    SignalJob.Builder kill = SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE);
+    cluster.apply(kill.jobId(second.id()).signal(SignalNumbers.SIGKILL).build());
+    assertEquals(JobState.CANCELLED, state(second.id()));
+    pass(secondsLeft - 1);
     assertEquals(JobState.RUNNING, state(leader));
     pass(1);
     assertEquals(JobState.TIMEOUT, state(leader));
