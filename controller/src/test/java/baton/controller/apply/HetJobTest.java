@@ -36,6 +36,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.job.LaunchState;
@@ -123,6 +124,18 @@ class HetJobTest {
     EffectId launch = cluster.state().effectsOf(leader).get(0).id();
     cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
     assertNull(cluster.job(second).abandonTime());
+  }
+
+  @Test
+  void aKillOfTheScriptSparesAnAllocationWhileAComponentIsConfiguring() {
+    hasScript = false;
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    Job second = cluster.job(JobId.of(leader.value() + 1));
+    cluster.show(
+        state -> state.with(second.toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).build()));
+    cluster.apply(kill(leader).toBuilder().flags(KillFlag.BATCH_ONLY.bit()).build());
+    assertEquals(JobState.RUNNING, cluster.job(leader).state());
   }
 
   @Test
@@ -338,6 +351,26 @@ class HetJobTest {
     assertEquals(JobReason.HELD_BY_USER, second.reason());
     assertEquals(cluster.job(leader).stateDescription(), second.stateDescription());
     assertEquals(1, second.batchFailures());
+    cluster.update(leader, JobChanges.builder().priority(NoVal.INFINITE));
+    assertAllRunAgain();
+  }
+
+  @Test
+  void maxBatchRequeueHoldsAllComponentsUntilTheirRelease() {
+    cluster.configure(config -> config.maxBatchRequeue(1));
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    RequeueJob.Builder requeue = RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT);
+    cluster.apply(requeue.jobId(leader).flags(JobFlag.LAUNCH_FAILED.bit()).build());
+    cleanUp();
+    for (Job job : cluster.state().jobs().values()) {
+      assertEquals(0, job.priority());
+      assertEquals(JobReason.MAX_REQUEUE, job.reason());
+      assertEquals("launch failure limit exceeded requeued held", job.stateDescription());
+      assertTrue(JobFlag.REQUEUE_HOLD.isIn(job.stateFlags()));
+    }
+    cluster.update(Fixture.ROOT, leader, JobChanges.builder().priority(NoVal.INFINITE));
+    assertAllRunAgain();
   }
 
   @Test

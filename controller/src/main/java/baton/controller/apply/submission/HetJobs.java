@@ -162,9 +162,10 @@ public final class HetJobs {
   /** A component that was held before keeps its own hold. A suspension is none. */
   private static Job withHold(Change change, Job leader, Job component) {
     long specialExit = leader.stateFlags() & JobFlag.SPECIAL_EXIT.bit();
-    // RequeueExitHold leaves no description
-    boolean isHeld =
-        Requeueing.isHeldAsAsked(leader) || (specialExit != 0 && leader.priority() == 0);
+    long atLimit = leader.reason() == JobReason.MAX_REQUEUE ? JobFlag.REQUEUE_HOLD.bit() : 0;
+    long holdFlags = specialExit | atLimit;
+    // RequeueExitHold leaves no description, and MaxBatchRequeue may leave none
+    boolean isHeld = Requeueing.isHeldAsAsked(leader) || (holdFlags != 0 && leader.priority() == 0);
     if (!change.follows(HetJobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
         || !JobLifecycle.isPending(leader)
         || !isHeld) {
@@ -172,7 +173,7 @@ public final class HetJobs {
     }
     Job.Builder next =
         component.toBuilder()
-            .stateFlags(component.stateFlags() | specialExit)
+            .stateFlags(component.stateFlags() | holdFlags)
             .batchFailures(leader.batchFailures());
     if (component.reason() != JobReason.HELD_BY_ADMIN) {
       next.priority(0).reason(leader.reason()).stateDescription(leader.stateDescription());
