@@ -32,6 +32,7 @@ import baton.controller.process.OwnSession;
 import baton.controller.scheduler.Scheduler;
 import baton.controller.startup.LoadedConfiguration;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -79,10 +80,7 @@ final class LeaderWorkers implements AutoCloseable {
             watchBell,
             quarantine);
     ScriptRunner programs =
-        new ProcessScripts(
-            scripts,
-            configuration.conf().file(),
-            program -> PrivateFiles.start(OwnSession.of(program)));
+        new ProcessScripts(scripts, configuration.conf().file(), LeaderWorkers::startSiteProgram);
     WakeSignal dispatchBell = new WakeSignal();
     dispatcher = new Dispatcher(context, nodes, clients, programs, dispatchBell, watch::ask);
     WakeSignal scheduleBell = new WakeSignal();
@@ -119,12 +117,16 @@ final class LeaderWorkers implements AutoCloseable {
     Path slurmConf = configuration.conf().file();
     return new JobCompSinks(
         new ProcessScripts(
-            scripts, slurmConf, program -> PrivateFiles.start(program.directory(new File("/tmp")))),
+            scripts, slurmConf, program -> startSiteProgram(program.directory(new File("/tmp")))),
         context,
         new SinkHost(
             configuration::secret,
-            PrivateFiles::start,
+            LeaderWorkers::startSiteProgram,
             LuaHost.of(slurmConf, data, PrivateFiles::start)));
+  }
+
+  private static Process startSiteProgram(ProcessBuilder program) throws IOException {
+    return PrivateFiles.start(OwnSession.of(program));
   }
 
   private void run(Worker worker, WakeSignal bell) {

@@ -1,8 +1,15 @@
 package baton.controller.process;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -10,21 +17,47 @@ import java.util.stream.Stream;
  * up with {@code kill 0} would stop the controller.
  */
 public final class OwnSession {
+  /** The kernel takes a carriage return for part of the name. */
+  private static final Pattern INTERPRETER = Pattern.compile("#![ \t]*(/[^ \t\n]*)");
+
+  /** The kernel looks no further for the interpreter. */
+  private static final int FIRST_LINE_BYTES = 256;
+
   private OwnSession() {}
 
-  /** A program that cannot start stays as it is, so that the failure names it. */
-  public static ProcessBuilder of(ProcessBuilder program) {
-    String setsid =
-        Stream.of("/usr/bin/setsid", "/bin/setsid")
-            .filter(OwnSession::isProgram)
-            .findFirst()
-            .orElse(null);
-    if (setsid == null || !isProgram(program.command().get(0))) {
+  /**
+   * A program that cannot start must fail to start. Under setsid it would only exit with an error,
+   * like one that has run.
+   */
+  public static ProcessBuilder of(ProcessBuilder program) throws IOException {
+    String path = program.command().get(0);
+    if (!isProgram(path)) {
       return program;
     }
+    requireInterpreter(Path.of(path));
     List<String> command = new ArrayList<>(program.command());
-    command.add(0, setsid);
+    Stream.of("/usr/bin/setsid", "/bin/setsid")
+        .filter(OwnSession::isProgram)
+        .findFirst()
+        .ifPresent(setsid -> command.add(0, setsid));
     return program.command(command);
+  }
+
+  private static void requireInterpreter(Path program) throws IOException {
+    if (!Files.isReadable(program)) {
+      return; // a binary needs only the right to execute
+    }
+    Matcher line;
+    try (InputStream in = Files.newInputStream(program)) {
+      line =
+          INTERPRETER.matcher(new String(in.readNBytes(FIRST_LINE_BYTES), StandardCharsets.UTF_8));
+    }
+    if (line.lookingAt() && !isProgram(line.group(1))) {
+      throw new IOException(
+          line.group(1).endsWith("\r")
+              ? program + " has DOS line ends. Convert them with dos2unix"
+              : program + " needs " + line.group(1) + ", which is not an executable file");
+    }
   }
 
   private static boolean isProgram(String path) {

@@ -25,6 +25,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Parameter;
+import baton.controller.process.OwnSession;
 import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.startup.LoadedConfiguration;
@@ -62,7 +63,7 @@ class JobCompAgentTest {
   private final AtomicInteger requests = new AtomicInteger();
   private final JobCompSinks sinks =
       new JobCompSinks(
-          new ProcessScripts(Runnable::run, null, ProcessBuilder::start),
+          new ProcessScripts(Runnable::run, null, program -> OwnSession.of(program).start()),
           null,
           new SinkHost(key -> this.ownUrl, null, null));
   private volatile int failure;
