@@ -45,6 +45,7 @@ import baton.protocol.type.Release;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -339,8 +340,11 @@ final class JobExport {
         now.qosId().equals(QosId.NONE) && !isOnlyNamed
             ? qosIds.getOrDefault(qos, was.qosId())
             : now.qosId().value();
+    boolean hasOwnSpelling =
+        qos != null && !qosIds.containsKey(qos) && qosIds.containsKey(qos.toLowerCase(Locale.ROOT));
     // slurmctld takes the first QOS that has either this name or this number
     if (isOnlyNamed
+        || hasOwnSpelling
         || JobQos.isList(qos)
         || JobQos.isList(named)
         || (named != null && qosId != was.qosId())) {

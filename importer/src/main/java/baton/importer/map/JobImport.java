@@ -117,10 +117,7 @@ public final class JobImport {
         .environment(blobs.environment())
         .dependency(DependencyItems.words(details))
         .beginTime(later ? begin : null)
-        .qos(
-            JobQos.isList(details.qosRequested()) || saved.qosId() == 0
-                ? details.qosRequested()
-                : qosNames.get(saved.qosId()))
+        .qos(qos(saved))
         .cron(cron)
         .cronSpecification(cron.isEmpty() ? null : Cron.specification(cron.get(0)))
         .addedEnvironment(
@@ -128,6 +125,14 @@ public final class JobImport {
                 .filter(variable -> variable != null && variable.indexOf('=') > 0)
                 .toList())
         .build();
+  }
+
+  /** A pending job shows its QOS in the spelling that it asked with. */
+  private String qos(SavedJob saved) {
+    String asked = saved.details().qosRequested();
+    String name = qosNames.get(saved.qosId());
+    boolean isSpelling = asked != null && asked.equalsIgnoreCase(name);
+    return isSpelling || JobQos.isList(asked) || saved.qosId() == 0 ? asked : name;
   }
 
   private static List<CronSchedule> cron(SavedJobDetails details) {

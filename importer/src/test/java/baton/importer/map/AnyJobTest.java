@@ -145,6 +145,24 @@ class AnyJobTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"24.11", "26.05"})
+  void aQosKeepsItsSpellingInBothDirections(String label) {
+    Release release = Release.ofLabel(label).orElseThrow();
+    ImportedFixture fixture = ImportedFixture.of(label);
+    SavedJob unnamed = fixture.saved(fixture.job("held")).toBuilder().qosId(1).build();
+    SavedJob spelled =
+        unnamed.toBuilder()
+            .details(unnamed.details().toBuilder().qosRequested("Normal").build())
+            .build();
+    ClusterState state = imported(fixture, spelled);
+    assertEquals("Normal", state.jobs().get(spelled.jobId()).orElseThrow().request().qos());
+
+    StateExport export = export(state, release);
+    export.note(unnamed);
+    assertEquals("Normal", export.of(unnamed).get(0).details().qosRequested());
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
   void whatSlurmctldSavedGoesBackAsItWas(String label) {
     Release release = Release.ofLabel(label).orElseThrow();
