@@ -130,6 +130,13 @@ public final class HetJobs {
   /** A component has got its nodes, or has ended before it did. */
   private static void ready(Change change, JobId leaderId, JobId id) {
     Job now = change.job(id);
+    if (now != null
+        && JobLifecycle.isFinished(now)
+        && now.launchTime() != null
+        && change.follows(HetJobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)) {
+      // An import gives each started job this time. Limits would charge the others for the wait.
+      change.put(now.toBuilder().launchTime(null));
+    }
     Job leader = change.job(leaderId);
     if (leader != null && (now == null || !JobLifecycle.isConfiguring(now))) {
       JobLaunch.componentReady(change, leader);

@@ -143,14 +143,18 @@ class SpentLimitsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 120", "false, 60"})
-  void aCancelledComponentDelaysTheMinutesOnlyIfItWasBooting(boolean boots, int secondsLeft) {
+  @CsvSource({"true, false, 120", "true, true, 120", "false, false, 60"})
+  void aCancelledComponentDelaysTheMinutesOnlyIfItWasBooting(
+      boolean boots, boolean imported, int secondsLeft) {
     JobId leader = runningWithComponent();
     limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
     Job second = cluster.job(JobId.of(2));
     if (boots) {
       Job booting =
-          second.toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).launchTime(null).build();
+          second.toBuilder()
+              .stateFlags(JobFlag.CONFIGURING.bit())
+              .launchTime(imported ? second.startTime() : null)
+              .build();
       cluster.show(state -> state.with(booting));
     }
     pass(boots ? 200 : 60);
