@@ -481,7 +481,16 @@ public final class NodeSelector {
     // a job that takes a range of nodes wants as many as there are
     boolean isRange =
         request.maxNodes() > request.minNodes() && (request.bitFlags() & FEWEST_NODES) == 0;
-    return own == null || (isRange && own.nodes().size() < any.nodes().size()) ? any : own;
+    return own == null || (isRange && own.nodes().size() < any.nodes().size()) || awaitsBoot(own)
+        ? any
+        : own;
+  }
+
+  private boolean awaitsBoot(Allocation allocation) {
+    PlannedNodes nodes = pool.nodes();
+    return allocation.nodes().stream()
+        .mapToInt(share -> nodes.placeOf(share.node()))
+        .anyMatch(nodes.weighed::ignoresReservation);
   }
 
   private Allocation allocateAnywhere() {
@@ -932,7 +941,9 @@ public final class NodeSelector {
         offer = offer(place, share, closed);
       }
       if (offer != null) {
-        offers.add(reserved.isSecondChoice(node.name()) ? offer.outsideReservation() : offer);
+        boolean isOutside =
+            reserved.isSecondChoice(node.name()) && !nodes.weighed.ignoresReservation(place);
+        offers.add(isOutside ? offer.outsideReservation() : offer);
       }
     }
     return offers;

@@ -264,6 +264,36 @@ class PowerPoliciesTest {
     assertEquals(NodeName.of(expected), cluster.job(startOn(null)).batchHost());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, '', n2",
+    "23.02, '', n1",
+    "26.05, '', n1",
+    "26.05, n1, n1",
+    "26.05, n2, n2",
+    "26.05, n[1-2], n2"
+  })
+  void aFlexReservationDoesNotRankPoweredDownNodesFrom2302(
+      String release, String up, String expected) {
+    set("SuspendTime=100", "SuspendExcNodes=" + up);
+    weigh(release, "select/cons_tres", 10, 20);
+    pass(101);
+    pass(100);
+    ReservationChanges.Builder flexible =
+        ReservationChanges.builder()
+            .name("flex")
+            .users("alice")
+            .nodes("n2")
+            .start(cluster.now())
+            .durationMinutes(60)
+            .flags(ReservationFlag.FLEXIBLE.bit());
+    cluster.createReservation(flexible.build());
+    JobId job =
+        cluster.accepted(Fixture.batch().userName("alice").reservation("flex").timeLimitMinutes(5));
+    cluster.schedule();
+    assertEquals(NodeName.of(expected), cluster.job(job).batchHost());
+  }
+
   private void weigh(String release, String select, long first, long second) {
     List<NodeDefinition> nodes =
         cluster.state().config().nodes().stream()

@@ -41,6 +41,14 @@ public final class WeighedNodes {
     return weighed[place];
   }
 
+  /**
+   * Whether the node is ranked by its boot and its weight alone, inside a job's FLEX reservation or
+   * outside it.
+   */
+  public boolean ignoresReservation(int place) {
+    return keepsWeights && at(place).weight() >= POWERING_UP;
+  }
+
   private long weightOf(Node node) {
     if (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)) {
       return POWERED_DOWN + (keepsWeights ? node.weight() : 0);
