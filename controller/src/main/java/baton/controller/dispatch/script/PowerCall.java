@@ -49,7 +49,7 @@ final class PowerCall {
     List<String> hosts = new ArrayList<>();
     owed.forEach(one -> hosts.addAll(hosts(one)));
     if (powersDown(owed.get(0))) {
-      hosts.removeIf(host -> hasJobsAgain(state, NodeName.of(host)));
+      hosts.removeIf(host -> isInUseAgain(state, NodeName.of(host)));
     } else if (resumes(owed.get(0))) {
       hosts.removeIf(host -> isOffAgain(state, NodeName.of(host)));
       hosts.removeIf(host -> isUpAndBusy(state, NodeName.of(host)));
@@ -99,7 +99,13 @@ final class PowerCall {
         || owed.text().startsWith(PowerSettings.RESUME_FAIL_PROGRAM.name());
   }
 
-  /** A program may outlast SuspendTimeout, and a new leader then repeats it. */
+  /** A new leader repeats a program. By then the node may have jobs, or get one at any moment. */
+  private static boolean isInUseAgain(ClusterState state, NodeName name) {
+    return hasJobsAgain(state, name)
+        || (!isOffAgain(state, name)
+            && state.nodes().get(name).filter(node -> !NodeLifecycle.isDown(node)).isPresent());
+  }
+
   private static boolean hasJobsAgain(ClusterState state, NodeName name) {
     return !state.holdingsOn(name).isEmpty()
         && state

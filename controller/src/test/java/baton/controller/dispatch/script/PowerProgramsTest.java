@@ -57,6 +57,7 @@ final class PowerProgramsTest {
         Stream.of(
                 "SuspendProgram=/suspend",
                 "ResumeProgram=/resume",
+                "ResumeFailProgram=/failed",
                 "SuspendTime=60",
                 "ResumeTimeout=300")
             .map(text -> text.split("=", 2))
@@ -150,6 +151,20 @@ final class PowerProgramsTest {
     assertEquals(
         List.of(List.of("/suspend", "n2"), List.of("/resume", "n1")),
         runs.stream().map(Run::command).toList());
+  }
+
+  /** A node has booted too late, and a new leader finds ResumeFailProgram pending. */
+  @Test
+  void aRepeatedResumeFailProgramSparesNodesThatAreBackInService() {
+    cluster.configure(config -> config.returnToService(2));
+    cluster.setNode(NodeName.of("n1"), NodeFlag.POWER_UP.bit());
+    cluster.setNode(NodeName.of("n2"), NodeFlag.POWER_UP.bit());
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    cluster.pass(301);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    cluster.register(NodeName.of("n1"));
+    work();
+    assertEquals(List.of("/failed", "n2"), runs.get(runs.size() - 1).command());
   }
 
   /** Many sites' ResumeProgram reboots a node that is on. */
