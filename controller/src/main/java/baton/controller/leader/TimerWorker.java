@@ -57,6 +57,9 @@ public final class TimerWorker implements Worker {
   /** For nodes and clients to answer again, once this controller can ask them. */
   private static final long ANSWERS_NANOS = Duration.ofSeconds(15).toNanos();
 
+  /** A round that is so late shows a stall, which has also delayed the power programs. */
+  private static final long STALL_NANOS = Duration.ofSeconds(5).toNanos();
+
   /** Of one command. */
   private static final int MAX_STARTS = 1000;
 
@@ -77,7 +80,7 @@ public final class TimerWorker implements Worker {
   private volatile Predicate<Node> mayBeHealthy = node -> false;
   private long heldUntilNanos;
 
-  /** The end of the last election, takeover, pause or time without munged. */
+  /** The end of the last election, takeover, pause, stall or time without munged. */
   private Instant listeningSince;
 
   /** {@code zone} is whose wall clock crontabs mean. */
@@ -133,8 +136,11 @@ public final class TimerWorker implements Worker {
     if (!leading || underWay > 0 || now - roundNanos < 0) {
       return done;
     }
-    roundNanos = now + ROUND_NANOS;
     Instant instant = log.now();
+    if (now - roundNanos > STALL_NANOS) {
+      listeningSince = instant;
+    }
+    roundNanos = now + ROUND_NANOS;
     int before = underWay;
     if (!recovering && now - heldUntilNanos >= 0) {
       attempt("limits and deadlines", () -> passTime(log.state(), instant));

@@ -162,6 +162,13 @@ final class TimerWorkerTest {
   }
 
   @Test
+  void aBootOutlastsAShortStall() {
+    reboot();
+    time.pass(Duration.ofSeconds(20));
+    assertBootTimesOutAfter(180);
+  }
+
+  @Test
   void withoutAnOutageABootHasOnlyResumeTimeout() {
     reboot();
     assertBootTimesOutAfter(60);

@@ -180,6 +180,9 @@ public enum NodeRule implements FormatRule {
   /** The start of a slurmd is compared with a launch on the cluster's clock, not on the node's. */
   FAST_CLOCKS_RESTART_NO_SLURMD(Format.V5),
 
+  /** A power-down ends with SuspendTimeout, which an outage restarts, and by no registration. */
+  POWER_DOWNS_TAKE_THEIR_TIME(Format.V5),
+
   /** A node remembers the address that it registered from. */
   SOURCE_ADDRESSES_ARE_KEPT(Format.V5),
 

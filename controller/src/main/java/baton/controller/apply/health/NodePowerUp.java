@@ -67,9 +67,14 @@ public final class NodePowerUp {
 
   /**
    * True if what a slurmd says is about the time before its node was rebooted, or powered up or
-   * down.
+   * down. A node that boots while it powers down has SuspendProgram still to come.
    */
-  public static boolean isOutdated(Node node, Instant bootTime) {
+  public static boolean isOutdated(Change change, Node node, Instant bootTime) {
+    if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)
+        && node.powerTime() != null
+        && change.follows(NodeRule.POWER_DOWNS_TAKE_THEIR_TIME)) {
+      return true;
+    }
     long moving =
         NodeFlag.POWERING_DOWN.bit() | NodeFlag.POWERING_UP.bit() | NodeFlag.REBOOT_ISSUED.bit();
     boolean moves = NodeLifecycle.hasAny(node, moving);

@@ -90,7 +90,9 @@ public final class NodePower {
         (free ? usable : busy).add(node.name());
       }
       if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)) {
-        add(node, saving.downTime(node.name()), now, off);
+        if (hasGoneDown(saving, node, now, listeningSince, follows)) {
+          off.add(node);
+        }
       } else if (NodeLifecycle.has(node, NodeFlag.POWERING_UP)) {
         if (NodePowerUp.isOverdue(state, node, saving.upTime(node.name()), now, listeningSince)) {
           late.add(node);
@@ -147,10 +149,25 @@ public final class NodePower {
         && follows.test(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP);
   }
 
-  private static void add(Node node, Duration time, Instant now, List<Node> over) {
-    if (node.powerTime() == null || node.powerTime().plus(time).isBefore(now)) {
-      over.add(node);
+  /**
+   * SuspendProgram may start, or start again, when an outage ends. It would then switch off a node
+   * that a job has woken.
+   */
+  private static boolean hasGoneDown(
+      PowerSaving saving,
+      Node node,
+      Instant now,
+      Instant listeningSince,
+      Predicate<NodeRule> follows) {
+    Instant since = node.powerTime();
+    if (since == null) {
+      return true;
     }
+    boolean restarts =
+        listeningSince != null
+            && listeningSince.isAfter(since)
+            && follows.test(NodeRule.POWER_DOWNS_TAKE_THEIR_TIME);
+    return (restarts ? listeningSince : since).plus(saving.downTime(node.name())).isBefore(now);
   }
 
   private static boolean isIdle(PowerSaving saving, Node node, Instant now) {

@@ -60,7 +60,7 @@ public final class Registration {
     boolean mayBeUp =
         change.follows(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP)
             && UnknownWork.mayBeUp(change.facts(), node, change.now());
-    if (!mayBeUp && NodePowerUp.isOutdated(node, said.bootTime())) {
+    if (!mayBeUp && NodePowerUp.isOutdated(change, node, said.bootTime())) {
       LostReboots.repeatIfInDoubt(change, node);
       return Reply.ACCEPTED;
     }

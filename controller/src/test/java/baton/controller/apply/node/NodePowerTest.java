@@ -182,6 +182,28 @@ class NodePowerTest {
     assertTrue(programs().contains("ResumeProgram n1"), programs()::toString);
   }
 
+  /** A new leader runs SuspendProgram again, so no job may wake the node yet. */
+  @Test
+  void anOutageRestartsSuspendTimeout() {
+    pass(IDLE_SECONDS + 1);
+    fixture.pass(1000);
+    TimePassed.Builder passed = TimePassed.builder().listeningSince(fixture.now());
+    fixture.pass(DOWN_SECONDS);
+    fixture.apply(passed.time(fixture.now()).build());
+    assertEquals(NodeFlag.POWERING_DOWN.bit(), node("n1").flags());
+    fixture.pass(1);
+    fixture.apply(passed.time(fixture.now()).build());
+    assertEquals(NodeFlag.POWERED_DOWN.bit(), node("n1").flags());
+  }
+
+  @Test
+  void aNodeThatBootsWhileItPowersDownGetsNoJob() {
+    pass(IDLE_SECONDS + 1);
+    pass(2);
+    boots("n1");
+    assertEquals(NodeFlag.POWERING_DOWN.bit(), node("n1").flags());
+  }
+
   /** SuspendPrograms say so when they are done early. */
   @Test
   void resumeEndsTheWaitForANodeToPowerDown() {
@@ -456,15 +478,12 @@ class NodePowerTest {
   @Test
   void whatASlurmdSaysBeforeItsNodeIsOffIsNotHeard() {
     pass(IDLE_SECONDS + 1);
-    fixture.register(NodeName.of("n1"));
-    boots("n2");
     NodeRegistration old =
         NodeRegistration.builder()
             .node(NodeName.of("n1"))
             .cpus(4)
             .bootTime(fixture.now().minusSeconds(1000))
             .build();
-    pass(IDLE_SECONDS + 1);
     fixture.apply(NodeRegistered.builder().time(fixture.now()).registration(old).build());
     assertTrue(NodeLifecycle.has(node("n1"), NodeFlag.POWERING_DOWN));
   }
