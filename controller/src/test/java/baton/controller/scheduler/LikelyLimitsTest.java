@@ -117,6 +117,32 @@ final class LikelyLimitsTest {
     assertEquals(JobState.RUNNING, cluster.job(later).state());
   }
 
+  /** n1 has eight CPUs and n2 four. */
+  @ParameterizedTest
+  @CsvSource({
+    "2, false, 11, QOS_MAX_CPU_PER_JOB, RUNNING",
+    "2, false, 12, RESOURCES, PENDING",
+    "2, true, 5, QOS_MAX_CPU_PER_NODE, RUNNING",
+    "2, true, 6, RESOURCES, PENDING",
+    "1, true, 3, QOS_MAX_CPU_PER_NODE, RUNNING",
+    "1, true, 4, RESOURCES, PENDING"
+  })
+  void withoutBackfillAJobBlocksNobodyIfEvenTheSmallestNodesExceedALimit(
+      int nodes, boolean perNode, int cpus, JobReason reason, JobState next) {
+    cluster.configure(config -> config.schedulerType("sched/builtin"));
+    enlargeFirstNode(0);
+    occupy(10, 20);
+    JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE).minNodes(nodes).minCpus(nodes));
+    TresAmounts most = TresAmounts.of("1=" + cpus);
+    limited.qos(one -> perNode ? one.maxTresPerNode(most) : one.maxTresPerJob(most));
+    JobId later = cluster.accepted(job());
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(whole).reason());
+      assertEquals(next, cluster.job(later).state());
+    }
+  }
+
   /** Takes one CPU of each node for so many minutes. */
   private void occupy(long first, long second) {
     cluster.accepted(job().requiredNodes("n1").timeLimitMinutes(first));

@@ -15,12 +15,12 @@ import baton.controller.rules.tres.OtherTres;
 import baton.controller.rules.tres.TresId;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /**
- * What a job counts for at least, whichever nodes it gets: as few as the largest allow, each as
- * small as the smallest. No selection need reach this bound.
+ * What a job counts for at least, whichever nodes it gets: as few as the largest allow, and only
+ * the smallest. No selection need reach this bound.
  */
 final class LeastTres {
   private final ClusterState state;
@@ -35,7 +35,8 @@ final class LeastTres {
    * For a job in a partition.
    *
    * @param likely one selection for it, which shows how its request is counted
-   * @param suitable all nodes that could be among the job's, or one of each kind
+   * @param suitable all nodes that could be among the job's, or as many of each kind as {@code
+   *     likely} has nodes
    */
   LeastTres(
       ClusterState state, Job job, Partition partition, Allocation likely, List<Node> suitable) {
@@ -66,6 +67,14 @@ final class LeastTres {
         state, partition, new Tres(nodes, cpus, memoryMiB(nodes, cpus)), new OtherTres(others));
   }
 
+  /** True if the job cannot spread over more nodes, so that the bound holds per node too. */
+  boolean getsAtMost(long nodes) {
+    boolean isSingle = likely.nodes().size() == 1 && takesOneNode();
+    return nodes == request.maxNodes()
+        || nodes == partition.members().size()
+        || (isSingle && asked.others().amounts().isEmpty());
+  }
+
   private boolean takesOneNode() {
     return request.maxNodes() == 1
         || request.minCpus() == 1
@@ -74,12 +83,12 @@ final class LeastTres {
 
   /** Zero for what nodes do not have, such as a license. */
   private long nodesFor(long tres) {
-    long most = offered(tres).getMax();
+    long most = offered(tres).max().orElse(0);
     return most <= 0 ? 0 : ((long) asked.of(tres) + most - 1) / most;
   }
 
   private long least(long tres, long nodes) {
-    long ofNodes = getsAll(tres) ? nodes * offered(tres).getMin() : 0;
+    long ofNodes = getsAll(tres) ? ofSmallest(tres, nodes) : 0;
     return Math.min((long) given.of(tres), Math.max((long) asked.of(tres), ofNodes));
   }
 
@@ -101,7 +110,7 @@ final class LeastTres {
   /** Zero unless it is plainly all of each node's, or so much for each CPU or node. */
   private long memoryMiB(long nodes, long cpus) {
     if (NodeCapacity.wantsAllMemory(request) && isWhole(TresId.MEMORY)) {
-      return nodes * offered(TresId.MEMORY).getMin();
+      return ofSmallest(TresId.MEMORY, nodes);
     }
     long each = request.memoryMiB();
     Tres counted = given.tres();
@@ -110,8 +119,12 @@ final class LeastTres {
     return isPlain ? each * (perCpu ? cpus : nodes) : 0;
   }
 
-  private LongSummaryStatistics offered(long tres) {
-    return offers.stream().mapToLong(offer -> offer.of(tres)).summaryStatistics();
+  private long ofSmallest(long tres, long nodes) {
+    return offered(tres).sorted().limit(nodes).sum();
+  }
+
+  private LongStream offered(long tres) {
+    return offers.stream().mapToLong(offer -> offer.of(tres));
   }
 
   private Amounts offer(Node node) {

@@ -29,12 +29,14 @@ import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Whether its account is still there and limits let a job start, in slurmctld's order: the
@@ -84,7 +86,7 @@ public final class StartLimits {
   /** A count that is at its limit stays there while a plan is made. */
   private final Map<Alike, JobReason> full = new HashMap<>();
 
-  private final Map<PartitionName, List<Node>> kindsOfNodes = new HashMap<>();
+  private final Map<PartitionName, Collection<List<Node>>> kindsOfNodes = new HashMap<>();
 
   public StartLimits(ClusterState state, Instant now, Prospect prospect) {
     this(state, now, prospect, UNKNOWN);
@@ -250,28 +252,34 @@ public final class StartLimits {
     if (first == null) {
       return false;
     }
-    List<Node> nodes =
-        kindsOfNodes.computeIfAbsent(partition.name(), any -> oneOfEachKind(partition));
+    Collection<List<Node>> kinds =
+        kindsOfNodes.computeIfAbsent(partition.name(), any -> byKind(partition));
     Allocation likely = prospect.of(job, partition).orElseThrow();
-    JobTres least = new LeastTres(state, job, partition, likely, nodes).amounts();
+    List<Node> nodes =
+        kinds.stream().flatMap(kind -> kind.stream().limit(likely.nodes().size())).toList();
+    LeastTres bound = new LeastTres(state, job, partition, likely, nodes);
+    JobTres least = bound.amounts();
     // An idle cluster may give more nodes than a busy one, as for a range or under LLN. Fewer
     // nodes lower the sums, but help with no minimum and no limit per node.
     boolean fewerMayHelp =
         least.tres().nodes() < likely.nodes().size() && !TresLimits.dependsOnNodes(first);
-    if (nodes.size() == 1 && !fewerMayHelp) {
+    if (kinds.size() == 1 && !fewerMayHelp) {
       return true;
     }
     JobReason reason = met(job, partition, least);
-    // a lower bound of the sums says nothing about minimums or single nodes
-    return reason != null && !TresLimits.dependsOnNodes(reason);
+    if (reason == null) {
+      return false;
+    }
+    // a lower bound says nothing about minimums, and more nodes would each hold less
+    return !TresLimits.dependsOnNodes(reason)
+        || (TresLimits.isPerNode(reason) && bound.getsAtMost(least.tres().nodes()));
   }
 
-  private List<Node> oneOfEachKind(Partition partition) {
-    Map<Hardware, Node> kinds = new LinkedHashMap<>();
-    partition.members().stream()
+  private Collection<List<Node>> byKind(Partition partition) {
+    return partition.members().stream()
         .flatMap(name -> state.nodes().get(name).stream())
-        .forEach(node -> kinds.putIfAbsent(Hardware.of(node), node));
-    return List.copyOf(kinds.values());
+        .collect(Collectors.groupingBy(Hardware::of, LinkedHashMap::new, Collectors.toList()))
+        .values();
   }
 
   /** True if slurmctld blames a limit while it finds no nodes: it counts the request's memory. */

@@ -101,7 +101,11 @@ final class TresLimits {
 
   /** True for a limit that a job may meet as it asks, and pass with the nodes that it gets. */
   static boolean dependsOnNodes(JobReason reason) {
-    return QOS_LEAST.has(reason) || QOS_NODE.has(reason) || NODE.has(reason);
+    return QOS_LEAST.has(reason) || isPerNode(reason);
+  }
+
+  static boolean isPerNode(JobReason reason) {
+    return QOS_NODE.has(reason) || NODE.has(reason);
   }
 
   /** The limit for which it is not let in: slurmctld looks at them in another order then. */
