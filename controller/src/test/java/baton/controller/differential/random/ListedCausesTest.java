@@ -2168,6 +2168,65 @@ final class ListedCausesTest {
     assertFalse(moved.passAfter(other, queue));
   }
 
+  @Test
+  void aDeadlineExcusesOnlyTheTimeLimitOfPendingTasks() throws IOException {
+    String tasks = "JobId={a} ArrayTaskId=2-3;   JobState=PENDING TimeLimit=";
+    String started = tasks.replace("PENDING", "RUNNING");
+    String steps = "a = bob sbatch --array=1-3 --deadline=now+2750seconds x;root scontrol show job";
+    Results pending = new Results("24.11", tasks + "00:45:00", tasks + "01:00:00");
+    assertTrue(pending.passAfter(steps));
+    assertFalse(new Results("24.11", started + "00:45:00", started + "01:00:00").passAfter(steps));
+    assertFalse(pending.passAfter(steps.replace("--array=1-3 ", "")));
+    assertFalse(pending.passAfter(steps.replace("--deadline=now+2750seconds ", "")));
+  }
+
+  @Test
+  void aLaterPartitionsDefaultTimeExcusesAGrantOnlyBeforeAReservation() throws IOException {
+    String refusal =
+        "salloc: error: Job submit/allocate failed: Requested reservation is in use;exit code 1";
+    Results start = new Results("24.11", refusal, "salloc: Nodes n3 are ready for job;" + GRANTED);
+    String steps =
+        "conf PartitionName=long DefaultTime=10;"
+            + "root scontrol create ReservationName=one StartTime=now+25minutes Nodes=ALL;"
+            + "a = bob salloc --immediate --partition=short,long 2>&1";
+    assertTrue(start.passAfter(steps));
+    assertFalse(start.passAfter(steps.replace("short,long", "short,main")));
+    assertFalse(start.passAfter(steps.replace("2>&1", "--time=30 2>&1")));
+    String begun = "root scontrol update ReservationName=one StartTime=now;a = ";
+    assertFalse(start.passAfter(steps.replace("a = ", begun)));
+  }
+
+  @Test
+  void aLostUpdateExcusesAStartOnlyInAPartitionThatAdmitsAllGroups() throws IOException {
+    String both = "JOBID|STATE|NODELIST|REASON;{a}+0|%s;{a}+1|%s";
+    String excluded = "PENDING||uid 2001 not in group permitted to use this partition (main).";
+    Results start =
+        new Results(
+            "24.11",
+            both.formatted(excluded, "PENDING||Resources"),
+            both.formatted("RUNNING|n2|None", "RUNNING|n3|None"));
+    String steps =
+        "conf PartitionName=main AllowGroups=bob;a = alice sbatch --ntasks=1 : --ntasks=1 x;"
+            + "alice scontrol update JobId={a} Partition=long";
+    assertTrue(start.passAfter(steps));
+    assertFalse(start.passAfter(steps.replace("{a}", "{a}+1")));
+    assertFalse(start.passAfter("conf PartitionName=long AllowGroups=bob;" + steps));
+    assertFalse(start.passAfter("conf AccountingStorageType=slurmdbd;" + steps));
+  }
+
+  @Test
+  void reservedCoresExcuseOnlyTheNodeOfAJobUnderMaxCpusPerNode() throws IOException {
+    Results moved = new Results("24.11", STATES + "RUNNING|n2|None", STATES + "RUNNING|n1|None");
+    Results waits = new Results("24.11", STATES + "RUNNING|n2|None", STATES + "PENDING||Resources");
+    String steps =
+        "conf PartitionName=main MaxCPUsPerNode=2;"
+            + "root scontrol create ReservationName=one TRES=cpu=2;a = bob sbatch x";
+    assertTrue(moved.passAfter(steps));
+    assertFalse(waits.passAfter(steps));
+    assertFalse(moved.passAfter(steps.replace("TRES=cpu=2", "Nodes=n1")));
+    assertFalse(moved.passAfter(steps.replace("MaxCPUsPerNode", "MaxNodes")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
