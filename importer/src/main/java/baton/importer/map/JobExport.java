@@ -45,7 +45,6 @@ import baton.protocol.type.Release;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -340,8 +339,8 @@ final class JobExport {
         now.qosId().equals(QosId.NONE) && !isOnlyNamed
             ? qosIds.getOrDefault(qos, was.qosId())
             : now.qosId().value();
-    boolean hasOwnSpelling =
-        qos != null && !qosIds.containsKey(qos) && qosIds.containsKey(qos.toLowerCase(Locale.ROOT));
+    String name = JobQos.name(state, now);
+    boolean hasOwnSpelling = qos != null && qos.equalsIgnoreCase(name) && !qos.equals(name);
     // slurmctld takes the first QOS that has either this name or this number
     if (isOnlyNamed
         || hasOwnSpelling

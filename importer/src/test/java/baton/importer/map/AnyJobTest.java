@@ -18,6 +18,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.RequestFlag;
@@ -147,7 +148,6 @@ class AnyJobTest {
   @ParameterizedTest
   @ValueSource(strings = {"24.11", "26.05"})
   void aQosKeepsItsSpellingInBothDirections(String label) {
-    Release release = Release.ofLabel(label).orElseThrow();
     ImportedFixture fixture = ImportedFixture.of(label);
     SavedJob unnamed = fixture.saved(fixture.job("held")).toBuilder().qosId(1).build();
     SavedJob spelled =
@@ -157,7 +157,10 @@ class AnyJobTest {
     ClusterState state = imported(fixture, spelled);
     assertEquals("Normal", state.jobs().get(spelled.jobId()).orElseThrow().request().qos());
 
-    StateExport export = export(state, release);
+    // A cluster that began on Baton has its QOS only in the state, not in slurmctld's files.
+    Qos normal = Qos.builder().id(QosId.of(1)).name("normal").build();
+    StateExport export =
+        fixture.export(state.toBuilder().accounting(state.accounting().with(normal)).build());
     export.note(unnamed);
     assertEquals("Normal", export.of(unnamed).get(0).details().qosRequested());
   }
