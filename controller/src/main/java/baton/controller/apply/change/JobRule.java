@@ -121,6 +121,9 @@ public enum JobRule implements FormatRule {
   /** The kill names the reservation or the limit on minutes that ends a job. */
   TIMEOUTS_NAME_THEIR_CAUSE(Format.V5),
 
+  /** A job that is held while it is CONFIGURING keeps that reason at its launch. */
+  HOLDS_OUTLAST_BOOTS(Format.V5),
+
   /** SchedulerParameters=requeue_delay is honoured. */
   REQUEUE_DELAY_IS_HONOURED(Format.V5),
 

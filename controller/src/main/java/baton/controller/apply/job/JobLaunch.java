@@ -188,7 +188,7 @@ public final class JobLaunch {
     change.put(
         job.toBuilder()
             .stateFlags(job.stateFlags() & ~JobFlag.CONFIGURING.bit())
-            .reason(prolog && !isNotHeld(change) ? JobReason.PROLOG : JobReason.NONE)
+            .reason(prolog && !isNotHeld(change) ? JobReason.PROLOG : reasonWhileRunning(change, job))
             .prologNodes(prolog ? nodes : List.of())
             .launchState(batch ? LaunchState.OWED : LaunchState.NONE)
             .launchAnswerTime(batch ? unanswered(change, job) : job.launchAnswerTime())
@@ -201,6 +201,15 @@ public final class JobLaunch {
     if (batch) {
       change.owe(owed(job, EffectKind.LAUNCH_BATCH, List.of(job.batchHost())));
     }
+  }
+
+  /** A hold applies to the job's next run, and its reason decides who may release it. */
+  private static JobReason reasonWhileRunning(Change change, Job job) {
+    return job.priority() == 0
+            && RestoredJobs.isHeldByHand(job)
+            && change.follows(JobRule.HOLDS_OUTLAST_BOOTS)
+        ? job.reason()
+        : JobReason.NONE;
   }
 
   /** Whether no other component waits for its nodes or for PrologSlurmctld. */

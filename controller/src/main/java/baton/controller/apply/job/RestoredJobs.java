@@ -132,7 +132,7 @@ public final class RestoredJobs {
   }
 
   /** Other holds, such as BadConstraints, can end without a release. */
-  private static boolean isHeldByHand(Job job) {
+  static boolean isHeldByHand(Job job) {
     return job.reason() == JobReason.HELD_BY_USER || job.reason() == JobReason.HELD_BY_ADMIN;
   }
 

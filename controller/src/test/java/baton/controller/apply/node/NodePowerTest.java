@@ -13,6 +13,7 @@ import baton.controller.apply.Deadlines;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.EffectAnswered;
+import baton.controller.command.JobChanges;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
@@ -22,6 +23,7 @@ import baton.controller.command.UpdateNodes;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -402,6 +404,15 @@ class NodePowerTest {
     assertEquals(JobState.SUSPENDED.value(), JobLifecycle.shownState(fixture.job(id)));
     fixture.setSuspended(id, false);
     assertEquals(LaunchState.OWED, fixture.job(id).launchState());
+  }
+
+  @Test
+  void aJobThatIsHeldWhileItsNodeBootsKeepsThatReason() {
+    JobId id = startWhileN1Boots("n1");
+    fixture.update(id, JobChanges.builder().priority(0));
+    boots("n1");
+    assertEquals(LaunchState.OWED, fixture.job(id).launchState());
+    assertEquals(JobReason.HELD_BY_USER, fixture.job(id).reason());
   }
 
   /** A cloud reclaims a machine under its job, so the node cannot answer before it is woken. */
