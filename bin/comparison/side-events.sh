@@ -121,7 +121,7 @@ has_registered_since() { [ "$(slurmd_start_time "$1")" != "$2" ]; }
 
 # A node that stays unknown is for the session's queries to find.
 await_nodes() { within 10 all_nodes_known || true; }
-all_nodes_known() { [[ $(as_root scontrol -a show node) != *SlurmdStartTime=None* ]]; }
+all_nodes_known() { [[ $(as_root scontrol -a -o show node | grep -vE 'POWER(ED|ING)_') != *SlurmdStartTime=None* ]]; }
 
 # event_set LINE: replaces the line of slurm.conf with the same key, or of the same partition.
 event_set() {

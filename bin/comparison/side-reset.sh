@@ -12,6 +12,7 @@ reset_cluster() {
     ! has_accounting || { event_database writable; event_slurmdbd start; }
   fi
   [[ $played != *'event silence'* ]] || end_silences
+  rm -f "$dir"/run/*.stalled
   [[ $played != *fail-* ]] || rm -f "$dir"/out/fail-*
   [[ $played != *scrontab* ]] || quietly 'for user in alice bob; do scrontab -u $user -r; done'
   [[ $played != *strigger* ]] || quietly 'strigger --clear --user=slurm'
@@ -46,7 +47,11 @@ reset_cluster() {
     quietly 'scontrol update NodeName=ALL State=DOWN Reason=reset'
     reset_nodes
   fi
-  [[ ! $played =~ NodeName|reboot|fail-|event ]] || reset_nodes
+  if has_power_switches; then
+    reset_power
+  elif [[ $played =~ NodeName|reboot|fail-|event ]]; then
+    reset_nodes
+  fi
 }
 
 # quietly SCRIPT: for commands that fail when there is nothing to undo.

@@ -188,7 +188,8 @@ public final class JobLaunch {
     change.put(
         job.toBuilder()
             .stateFlags(job.stateFlags() & ~JobFlag.CONFIGURING.bit())
-            .reason(prolog && !isNotHeld(change) ? JobReason.PROLOG : reasonWhileRunning(change, job))
+            .reason(
+                prolog && !isNotHeld(change) ? JobReason.PROLOG : reasonWhileRunning(change, job))
             .prologNodes(prolog ? nodes : List.of())
             .launchState(batch ? LaunchState.OWED : LaunchState.NONE)
             .launchAnswerTime(batch ? unanswered(change, job) : job.launchAnswerTime())

@@ -60,7 +60,7 @@ final class GeneratorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"timers", "outages"})
+  @CsvSource({"timers", "outages", "power"})
   void onlySeparateAreasWaitForTimers(String area) throws IOException {
     Optional<String> timers = Optional.of(area);
     Grammar separate = Grammar.forArea(RULES, timers);

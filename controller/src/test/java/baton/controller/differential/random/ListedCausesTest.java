@@ -126,6 +126,8 @@ final class ListedCausesTest {
       String line = "JOBID|REASON;" + job + "|ReqNodeNotAvail";
       Results named = new Results("22.05", line, line + ", UnavailableNodes:n2");
       assertEquals(job.contains("_"), named.passAfter(steps));
+      assertEquals(
+          job.contains("_"), named.passAfter(steps.replace("silence n2 stop", "power stall n2")));
     }
   }
 

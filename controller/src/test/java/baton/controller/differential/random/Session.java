@@ -31,10 +31,11 @@ record Session(List<String> site, List<Step> steps) {
   private static final Pattern COMMAND =
       Pattern.compile("([a-z]+ = )?(root|slurm|alice|bob|coordinator|operator) .+");
 
-  /** The events of bin/comparison/side-events.sh. */
+  /** The events of bin/comparison/side-events.sh and side-power.sh. */
   private static final Pattern EVENT =
       Pattern.compile(
           "event ((wait|expire) [0-9.]+|(restart|join|kill|reboot|set|slurmdbd|database|user) .+"
+              + "|power ((stall|boot)( n\\d)+|settle \\d+)"
               + "|silence \\S+ (stop|kill|freeze|crash)|revive \\S+|reconfigure|migrate)");
 
   private static final Pattern ACCOUNTING =
@@ -165,7 +166,7 @@ record Session(List<String> site, List<Step> steps) {
    * change. Only the queries of such a session compare job states.
    */
   boolean letsTimersExpire() {
-    return steps.stream().anyMatch(step -> step.text().startsWith("event expire "));
+    return steps.stream().anyMatch(step -> step.text().matches("event (expire|power) .*"));
   }
 
   Session withSteps(List<Step> others) {
