@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.BatchScriptCompleted;
@@ -371,6 +372,23 @@ class HetJobTest {
     }
     cluster.update(Fixture.ROOT, leader, JobChanges.builder().priority(NoVal.INFINITE));
     assertAllRunAgain();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n3"})
+  void anUnansweredLaunchOnASilentNodeIsHeldWhicheverNodeGoesDown(String down) {
+    JobId leader = submitted(1, 2);
+    cluster.schedule();
+    Job job = cluster.job(leader);
+    JobRequest once = job.request().toBuilder().requeue(false).build();
+    cluster.show(state -> state.with(job.toBuilder().request(once).build()));
+    cluster.sendLaunch(leader);
+    cluster.pass(30);
+    cluster.apply(Fixture.silent(cluster.now(), cluster.now(), job.batchHost()));
+    cluster.setNode(NodeName.of(down), NodeState.DOWN.value());
+    cleanUp();
+    assertTrue(DoubtfulHolds.isOn(cluster.job(leader)));
+    cluster.state().jobs().values().forEach(one -> assertEquals(JobState.PENDING, one.state()));
   }
 
   @Test

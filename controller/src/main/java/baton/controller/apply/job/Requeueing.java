@@ -14,6 +14,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
@@ -198,22 +199,29 @@ public final class Requeueing {
   }
 
   /**
-   * Holds a --no-requeue job whose batch host has gone down without answering the launch. Ending it
-   * would lose a job that may never have run, and a requeue could run it twice (ADR 0002).
+   * Holds a --no-requeue job that loses a node while its batch host has not confirmed the launch.
+   * Ending it would lose a job that may never have run, and a requeue could run it twice (ADR
+   * 0002).
    *
    * @param job any component
    * @return false if it is no such job
    */
-  public static boolean holdIfLaunchIsUnanswered(Change change, Job job) {
+  public static boolean holdIfLaunchIsUnanswered(Change change, Job job, NodeName failed) {
     Job leader = HetGroups.isFollower(job) ? change.job(job.hetJobId()) : job;
     return change.follows(LaunchRule.UNANSWERED_LAUNCHES_OUTLIVE_THEIR_NODE)
         && leader != null
         && JobLifecycle.isActive(leader)
-        && leader.launchState() == LaunchState.SENDING
+        && (leader.mayBeUnsent() || UnsavedWork.isUnconfirmed(change, leader))
         && !leader.request().requeue()
-        && NodeLifecycle.isDown(change.node(leader.batchHost()))
+        && isSilent(change.node(leader.batchHost()))
         && UnsavedWork.holdIfUnsent(
-            change, leader.toBuilder().mayBeUnsent(true).failedNode(leader.batchHost()).build());
+            change, leader.toBuilder().mayBeUnsent(true).failedNode(failed).build());
+  }
+
+  /** Nodes that have died together go down one by one, and the batch host may be the last. */
+  private static boolean isSilent(Node host) {
+    return host != null
+        && (NodeLifecycle.isDown(host) || NodeLifecycle.has(host, NodeFlag.NO_RESPOND));
   }
 
   /** A restored job's loss is a guess, which must not overwrite its true end in slurmdbd. */

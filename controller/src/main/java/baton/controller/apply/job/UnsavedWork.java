@@ -168,6 +168,12 @@ public final class UnsavedWork {
     }
   }
 
+  /** Whether the job would run again if its script were missing, because it looks unsent. */
+  public static boolean isUnconfirmed(Change change, Job job) {
+    return job.launchState() == LaunchState.SENDING
+        || (job.unseen() && change.facts().unsavedAt() == null);
+  }
+
   /**
    * Holds a job whose node does not know its script, if nobody can tell whether that has ended or
    * was never sent. Its user can tell by its output.

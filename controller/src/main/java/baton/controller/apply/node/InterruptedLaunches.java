@@ -2,10 +2,9 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.LaunchRule;
-import baton.controller.model.Job;
+import baton.controller.apply.job.UnsavedWork;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
-import baton.controller.model.job.LaunchState;
 import java.time.Instant;
 
 /** Unconfirmed launches of --no-requeue scripts that may have died with their node (ADR 0002). */
@@ -27,7 +26,7 @@ final class InterruptedLaunches {
         change,
         said.node(),
         job -> {
-          if (!isUnconfirmed(change, job)
+          if (!UnsavedWork.isUnconfirmed(change, job)
               || job.request().requeue()
               || !said.node().equals(job.batchHost())) {
             return;
@@ -40,12 +39,6 @@ final class InterruptedLaunches {
             change.put(job.toBuilder().unseen(job.unseen() || isImported).mayBeUnsent(true));
           }
         });
-  }
-
-  /** Whether the job would run again if its script were missing, because it looks unsent. */
-  private static boolean isUnconfirmed(Change change, Job job) {
-    return job.launchState() == LaunchState.SENDING
-        || (job.unseen() && change.facts().unsavedAt() == null);
   }
 
   /** Whether this slurmd may have started after the launch. */

@@ -247,7 +247,7 @@ public final class NodeFailure {
       Resizing.lost(change, job, List.of(name));
     } else if (failsAlone(change, job)) {
       fail(change, job, name, false);
-    } else if (!Requeueing.holdIfLaunchIsUnanswered(change, job)) {
+    } else if (!Requeueing.holdIfLaunchIsUnanswered(change, job, name)) {
       boolean must = mustRequeue(change, job, name);
       failWhole(change, job, name, must ? HetGroups::hasScript : NodeFailure::mayRequeue);
     }

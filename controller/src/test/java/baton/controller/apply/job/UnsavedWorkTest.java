@@ -109,6 +109,20 @@ final class UnsavedWorkTest {
     register();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "true, true, PENDING",
+    "true, false, PENDING",
+    "false, true, NODE_FAIL",
+    "false, false, NODE_FAIL"
+  })
+  void aScriptThatMayBeUnsentIsHeldIfItsNodeGoesDown(boolean late, boolean died, JobState state) {
+    take(running(false).unseen(late), died);
+    cluster.setNode(N1, NodeState.DOWN.value());
+    assertEquals(state, cluster.job(ID).state());
+    assertEquals(late, DoubtfulHolds.isOn(cluster.job(ID)));
+  }
+
   @Test
   void whatHadBegunIsHeldAndRunsOn() {
     take(waiting(), true);
