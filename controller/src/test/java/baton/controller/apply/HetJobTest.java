@@ -374,6 +374,20 @@ class HetJobTest {
     assertAllRunAgain();
   }
 
+  @Test
+  void failedLaunchesThatHoldNoJobCountForAllComponents() {
+    Parameter noHold =
+        Parameter.builder().name("SchedulerParameters").value("nohold_on_prolog_fail").build();
+    cluster.configure(config -> config.release("26.05").parameters(List.of(noHold)));
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    RequeueJob.Builder requeue = RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT);
+    cluster.apply(requeue.jobId(leader).flags(JobFlag.LAUNCH_FAILED.bit()).build());
+    cleanUp();
+    cluster.state().jobs().values().forEach(job -> assertEquals(1, job.batchFailures()));
+    assertAllRunAgain();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n3"})
   void anUnansweredLaunchOnASilentNodeIsHeldWhicheverNodeGoesDown(String down) {

@@ -174,14 +174,15 @@ public final class HetJobs {
     // RequeueExitHold leaves no description, and MaxBatchRequeue may leave none
     boolean isHeld = Requeueing.isHeldAsAsked(leader) || (holdFlags != 0 && leader.priority() == 0);
     if (!change.follows(HetJobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
-        || !JobLifecycle.isPending(leader)
-        || !isHeld) {
+        || !JobLifecycle.isPending(leader)) {
       return component;
     }
-    Job.Builder next =
-        component.toBuilder()
-            .stateFlags(component.stateFlags() | holdFlags)
-            .batchFailures(leader.batchFailures());
+    // with the same count, a lost script brings all to MaxBatchRequeue at once
+    Job.Builder next = component.toBuilder().batchFailures(leader.batchFailures());
+    if (!isHeld) {
+      return next.build();
+    }
+    next.stateFlags(component.stateFlags() | holdFlags);
     if (component.reason() != JobReason.HELD_BY_ADMIN) {
       next.priority(0).reason(leader.reason()).stateDescription(leader.stateDescription());
     }
