@@ -10,7 +10,9 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.reservation.Reservations;
@@ -20,6 +22,7 @@ import baton.controller.scheduler.queue.ExtraFilter;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.queue.TurnPriorities;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -208,12 +211,23 @@ final class HetPlacement {
     return usable.isEmpty() ? admitting : usable;
   }
 
-  /** slurmctld's trial of a new component takes its --prefer for its constraint. */
+  /** A new component with the constraint that slurmctld's trial takes for it. */
   Job askedAtSubmission(Job job) {
-    boolean prefers =
-        job.request().prefer() != null
-            && !SchedulerParameters.IGNORE_PREFER_VALIDATION.in(config());
-    return prefers ? JobQueue.preferring(job) : job;
+    if (job.request().prefer() != null && isTriedWithPreference(job)) {
+      return JobQueue.preferring(job);
+    }
+    return Constraints.areUnchecked(config())
+        ? job.toBuilder().request(job.request().toBuilder().features(null).build()).build()
+        : job;
+  }
+
+  private boolean isTriedWithPreference(Job job) {
+    if (!SchedulerParameters.IGNORE_PREFER_VALIDATION.in(config())) {
+      return true;
+    }
+    Job preferring = JobQueue.preferring(job);
+    return Behaviour.UNCHECKED_PREFERENCES_ARE_TRIED.in(EmulatedRelease.of(config()))
+        && !partitionFilter.neverFits(preferring, triedAtSubmission(preferring));
   }
 
   /**

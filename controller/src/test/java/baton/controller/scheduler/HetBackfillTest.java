@@ -155,23 +155,34 @@ class HetBackfillTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"bf_continue, NODE_NOT_AVAILABLE", "ignore_prefer_validation, RESOURCES"})
-  void aComponentMissesTheNodesThatItPrefers(String option, JobReason reason) {
+  @CsvSource({
+    "26.05, bf_continue, a, , NODE_NOT_AVAILABLE",
+    "26.05, ignore_prefer_validation, a, , RESOURCES",
+    "24.05, ignore_prefer_validation, a, , NODE_NOT_AVAILABLE",
+    "24.05, ignore_prefer_validation, unknown, , RESOURCES",
+    "24.05, ignore_prefer_validation, unknown, a, NODE_NOT_AVAILABLE",
+    "26.05, bf_continue, , a, NODE_NOT_AVAILABLE",
+    "26.05, ignore_constraint_validation, , a, RESOURCES"
+  })
+  void aComponentMissesTheNodesThatItsSubmissionIsTriedOn(
+      String release, String option, String prefer, String constraint, JobReason reason) {
     NodeName fast = NodeName.of("n6");
     List<NodeDefinition> nodes =
         cluster.state().config().nodes().stream()
             .map(node -> node.name().equals(fast) ? node.toBuilder().features("a").build() : node)
             .toList();
     Parameter options = Parameter.builder().name("SchedulerParameters").value(option).build();
-    cluster.configure(config -> config.release("26.05").nodes(nodes).parameters(List.of(options)));
+    cluster.configure(config -> config.release(release).nodes(nodes).parameters(List.of(options)));
     JobId ahead = started(wholeNodes("main", 4, 10));
     cluster.setNode(fast, NodeState.DOWN.value());
-    List<JobId> het = submitted(wholeNodes("side", 1, 10).prefer("a"), wholeNodes("main", 1, 10));
+    JobRequest.Builder first = wholeNodes("side", 1, 10).prefer(prefer).features(constraint);
+    List<JobId> het = submitted(first, wholeNodes("main", 1, 10));
     cluster.schedule();
     assertEquals(reason, cluster.job(het.get(0)).reason());
     cluster.end(ahead, 0);
     cluster.schedule();
-    assertEquals(JobState.RUNNING, cluster.job(het.get(0)).state());
+    assertEquals(
+        constraint == null ? JobState.RUNNING : JobState.PENDING, cluster.job(het.get(0)).state());
   }
 
   @Test

@@ -431,6 +431,8 @@ public enum Behaviour {
 
   /** What is wrong with --prefer is told of --prefer. */
   PREFERENCES_HAVE_THEIR_ERROR(V23_02),
+  /** A new job is tried with a --prefer that fits, despite ignore_prefer_validation (job_mgr.c). */
+  UNCHECKED_PREFERENCES_ARE_TRIED(V22_05, V24_05),
   /** Counts outside of brackets stand alone. */
   COUNTED_FEATURES_STAND_ALONE(V23_02),
   /** Brackets may stand in parentheses. */
