@@ -1,6 +1,7 @@
 package baton.controller.apply.change;
 
 import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.rules.job.JobLifecycle;
@@ -29,12 +30,27 @@ public final class Effects {
   }
 
   /**
-   * Which of a job's nodes get its signal. One that boots has no process of the job yet. It would
-   * get the signal just after the launch, before the script has set its handlers.
+   * Owes a signal to those of a job's nodes that can take it. One that boots has no process of the
+   * job yet. It would get the signal just after the launch, before the script has set its handlers.
+   *
+   * @param signal has the signal's number, and its flags or step
+   * @return false if no node gets it
    */
-  public static List<NodeName> signalled(Change change, Job job, List<NodeName> nodes) {
-    return JobLifecycle.isConfiguring(job) && change.follows(LaunchRule.SIGNALS_SKIP_BOOTING_NODES)
-        ? nodes.stream().filter(name -> !NodeLifecycle.isOff(change.node(name))).toList()
-        : nodes;
+  public static boolean oweSignal(
+      Change change, Job job, List<NodeName> meant, Effect.Builder signal) {
+    List<NodeName> nodes =
+        JobLifecycle.isConfiguring(job) && change.follows(LaunchRule.SIGNALS_SKIP_BOOTING_NODES)
+            ? meant.stream().filter(name -> !NodeLifecycle.isOff(change.node(name))).toList()
+            : meant;
+    if (nodes.isEmpty()) {
+      return false;
+    }
+    change.owe(
+        signal
+            .kind(EffectKind.SIGNAL_JOB)
+            .jobId(job.id())
+            .restartCount(job.restartCount())
+            .nodes(nodes));
+    return true;
   }
 }

@@ -133,25 +133,14 @@ public final class Signalling {
         batchOnly
             ? List.of(job.batchHost())
             : job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
-    List<NodeName> nodes = Effects.signalled(change, job, meant);
-    if (nodes.isEmpty()) {
-      return Reply.ACCEPTED;
-    }
     boolean flow = command.signal() == SIGSTOP || command.signal() == SIGCONT;
-    if (flow) {
-      if (JobFlag.SIGNALING.isIn(job.stateFlags())) {
-        return Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
-      }
+    if (flow && JobFlag.SIGNALING.isIn(job.stateFlags())) {
+      return Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
+    }
+    Effect.Builder signal = Effect.builder().signal(command.signal()).flags(command.flags());
+    if (Effects.oweSignal(change, job, meant, signal) && flow) {
       change.put(job.toBuilder().stateFlags(job.stateFlags() | JobFlag.SIGNALING.bit()));
     }
-    change.owe(
-        Effect.builder()
-            .kind(EffectKind.SIGNAL_JOB)
-            .jobId(job.id())
-            .restartCount(job.restartCount())
-            .signal(command.signal())
-            .flags(command.flags())
-            .nodes(nodes));
     return Reply.ACCEPTED;
   }
 }

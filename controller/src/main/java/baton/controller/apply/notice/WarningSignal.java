@@ -7,7 +7,6 @@ import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.JobRule;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
-import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
@@ -89,17 +88,6 @@ public final class WarningSignal {
         KillFlag.BATCH_ONLY.isIn(flags) && job.batchHost() != null
             ? List.of(job.batchHost())
             : Holding.heldBy(job).stream().map(Holding::node).toList();
-    List<NodeName> nodes = Effects.signalled(change, job, meant);
-    if (nodes.isEmpty()) {
-      return;
-    }
-    change.owe(
-        Effect.builder()
-            .kind(EffectKind.SIGNAL_JOB)
-            .jobId(job.id())
-            .restartCount(job.restartCount())
-            .signal(signal)
-            .flags(flags)
-            .nodes(nodes));
+    Effects.oweSignal(change, job, meant, Effect.builder().signal(signal).flags(flags));
   }
 }

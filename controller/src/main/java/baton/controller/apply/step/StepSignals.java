@@ -115,18 +115,8 @@ public final class StepSignals {
     List<NodeName> all =
         job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
     boolean batch = command.stepId() == StepId.BATCH.value();
-    List<NodeName> nodes = Effects.signalled(change, job, batch ? List.of(job.batchHost()) : all);
-    if (nodes.isEmpty()) {
-      return;
-    }
-    change.owe(
-        Effect.builder()
-            .kind(EffectKind.SIGNAL_JOB)
-            .jobId(job.id())
-            .stepId(command.stepId())
-            .restartCount(job.restartCount())
-            .signal(command.signal())
-            .nodes(nodes));
+    Effect.Builder signal = Effect.builder().stepId(command.stepId()).signal(command.signal());
+    Effects.oweSignal(change, job, batch ? List.of(job.batchHost()) : all, signal);
   }
 
   /** Owes something to each node of a step. */
