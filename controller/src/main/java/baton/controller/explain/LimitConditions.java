@@ -54,7 +54,7 @@ final class LimitConditions {
       found.add(condition(JobReason.INVALID_QOS));
     }
     List<ExceededLimit> exceeded = limits.of(job, partition, free);
-    Supplier<List<Node>> suitable = () -> inquiry.suitable(job, inquiry.members(partition));
+    Supplier<List<Node>> suitable = new SuitableNodes(job, partition);
     List<ExceededLimit> onAnyNodes =
         exceeded.stream().anyMatch(one -> one.relief() == Relief.OTHER_NODES)
             ? limits.onAnyNodes(job, partition, suitable.get())
@@ -69,6 +69,26 @@ final class LimitConditions {
       found.add(explain(job, partition, limit.with(relief)));
     }
     return found;
+  }
+
+  /** Found at most once, and only if a limit depends on them: it takes a look at every node. */
+  private final class SuitableNodes implements Supplier<List<Node>> {
+    private final Job job;
+    private final Partition partition;
+    private List<Node> nodes;
+
+    SuitableNodes(Job job, Partition partition) {
+      this.job = job;
+      this.partition = partition;
+    }
+
+    @Override
+    public List<Node> get() {
+      if (nodes == null) {
+        nodes = inquiry.suitable(job, inquiry.members(partition));
+      }
+      return nodes;
+    }
   }
 
   private Condition explain(Job job, Partition partition, ExceededLimit limit) {
