@@ -10,7 +10,6 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -53,15 +52,7 @@ class AdaptingReservationTest {
   }
 
   private Reply submit(ReservationChanges.Builder changes, boolean create) {
-    return cluster
-        .apply(
-            UpdateReservation.builder()
-                .time(cluster.now())
-                .caller(ROOT)
-                .create(create)
-                .changes(changes.build())
-                .build())
-        .reply();
+    return cluster.reserve(changes.build(), create);
   }
 
   private void made(ReservationChanges.Builder changes) {

@@ -3,7 +3,6 @@ package baton.controller.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -230,13 +229,7 @@ final class CountedNodesTest {
   }
 
   private void submit(ReservationChanges.Builder changes, boolean create) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(create)
-            .changes(changes.build())
-            .build());
+    cluster.reserve(changes.build(), create);
   }
 
   private String nodes() {

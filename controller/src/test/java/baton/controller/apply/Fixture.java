@@ -10,11 +10,13 @@ import baton.controller.command.Configure;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.LaunchLost;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.UpdateJob;
@@ -51,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** A small cluster, driven command by command: nodes n1, n2 ... of four cores and 1,000 MiB. */
 public final class Fixture {
@@ -124,6 +127,13 @@ public final class Fixture {
   public static NodesSilent silent(Instant time, Instant asked, NodeName node) {
     NodeSilence silence = NodeSilence.builder().node(node).askedTime(asked).build();
     return NodesSilent.builder().time(time).nodes(List.of(silence)).build();
+  }
+
+  /** Sets MCSPlugin, and MCSParameters in place of all other parameters. */
+  public static ClusterConfig.Builder withMcs(
+      ClusterConfig.Builder config, String plugin, String options) {
+    Parameter parameter = Parameter.builder().name("MCSParameters").value(options).build();
+    return config.mcsPlugin(plugin).parameters(List.of(parameter));
   }
 
   /** The same cluster, whose jobs are told to slurmdbd. */
@@ -233,7 +243,27 @@ public final class Fixture {
   }
 
   public JobId accepted(JobRequest.Builder request) {
-    Reply reply = submit(request.build());
+    return idIn(submit(request.build()));
+  }
+
+  /** The submission of a heterogeneous job. */
+  public static SubmitHetJob together(Instant time, Caller caller, JobRequest.Builder... parts) {
+    SubmitJob.Builder one = SubmitJob.builder().time(time).caller(caller);
+    List<SubmitJob> all = Stream.of(parts).map(part -> one.request(part.build()).build()).toList();
+    return SubmitHetJob.builder().time(time).components(all).build();
+  }
+
+  /** Alice submits a heterogeneous job. */
+  public Reply submitTogether(JobRequest.Builder... components) {
+    return apply(together(now, ALICE, components)).reply();
+  }
+
+  /** The same, and returns its leader. */
+  public JobId acceptedTogether(JobRequest.Builder... components) {
+    return idIn(submitTogether(components));
+  }
+
+  private static JobId idIn(Reply reply) {
     if (reply instanceof Reply.JobAccepted job) {
       return job.jobId();
     }
@@ -263,14 +293,29 @@ public final class Fixture {
         .reply();
   }
 
+  /** An administrator's command that creates a reservation. */
+  public static UpdateReservation creation(Instant time, ReservationChanges changes) {
+    return UpdateReservation.builder()
+        .time(time)
+        .caller(ROOT)
+        .create(true)
+        .changes(changes)
+        .build();
+  }
+
   /** An administrator creates a reservation. */
   public Reply createReservation(ReservationChanges changes) {
-    return applyAsRoot(UpdateReservation.builder().create(true).changes(changes));
+    return reserve(changes, true);
   }
 
   /** An administrator changes a reservation. */
   public Reply updateReservation(ReservationChanges changes) {
-    return applyAsRoot(UpdateReservation.builder().changes(changes));
+    return reserve(changes, false);
+  }
+
+  /** An administrator creates or changes a reservation. */
+  public Reply reserve(ReservationChanges changes, boolean create) {
+    return apply(creation(now, changes).toBuilder().create(create).build()).reply();
   }
 
   /** An administrator suspends a job. */
@@ -281,10 +326,6 @@ public final class Fixture {
   /** An administrator suspends or resumes a job. */
   public Outcome setSuspended(JobId id, boolean suspended) {
     return apply(SuspendJob.builder().time(now).caller(ROOT).jobId(id).resume(!suspended).build());
-  }
-
-  private Reply applyAsRoot(UpdateReservation.Builder command) {
-    return apply(command.time(now).caller(ROOT).build()).reply();
   }
 
   /** Some nodes take the order for a job's prolog. If none is named, all that are owed it do. */
@@ -300,13 +341,20 @@ public final class Fixture {
 
   /** Marks the launch of a job as sent, if it is owed: a script that was not cannot end. */
   public void sendLaunch(JobId id) {
-    List<EffectId> launches =
-        state.effects().values().stream()
-            .filter(effect -> effect.kind() == EffectKind.LAUNCH_BATCH)
-            .filter(effect -> effect.jobId().equals(id))
-            .map(Effect::id)
-            .toList();
-    apply(LaunchesSending.builder().time(now).effects(launches).build());
+    apply(LaunchesSending.builder().time(now).effects(launches(id)).build());
+  }
+
+  /** The leader gives the launch of a job up. */
+  public void loseLaunch(JobId id) {
+    apply(LaunchLost.builder().time(now).effectId(launches(id).get(0)).build());
+  }
+
+  private List<EffectId> launches(JobId id) {
+    return state.effects().values().stream()
+        .filter(effect -> effect.kind() == EffectKind.LAUNCH_BATCH)
+        .filter(effect -> effect.jobId().equals(id))
+        .map(Effect::id)
+        .toList();
   }
 
   /** A job's script ends, and its node cleans up. */

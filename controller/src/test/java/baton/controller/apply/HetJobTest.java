@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.BatchScriptCompleted;
@@ -14,19 +13,15 @@ import baton.controller.command.CreateStep;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobAllocationCompleted;
 import baton.controller.command.JobChanges;
-import baton.controller.command.LaunchLost;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.Effect;
-import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -42,6 +37,7 @@ import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.BackedUpRuns;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -97,8 +93,7 @@ class HetJobTest {
     JobId leader = submitted(1, 2);
     cluster.schedule();
     cluster.sendLaunch(leader);
-    EffectId launch = cluster.state().effectsOf(leader).get(0).id();
-    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    cluster.loseLaunch(leader);
     cluster.pass(300);
     List<NodeSilence> rejections =
         cluster.state().nodes().values().stream()
@@ -122,8 +117,7 @@ class HetJobTest {
     cluster.apply(requeue.jobId(second).alone(true).flags(JobFlag.LAUNCH_FAILED.bit()).build());
     cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(second).node(node).build());
     assertEquals(JobState.PENDING, cluster.job(second).state());
-    EffectId launch = cluster.state().effectsOf(leader).get(0).id();
-    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    cluster.loseLaunch(leader);
     assertNull(cluster.job(second).abandonTime());
   }
 
@@ -593,8 +587,7 @@ class HetJobTest {
     cluster.sendLaunch(leader);
     cluster.pass(30);
     cluster.register(job.batchHost(), said -> said.slurmdStartTime(cluster.now()));
-    EffectId launch = cluster.state().effectsOf(leader).get(0).id();
-    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    cluster.loseLaunch(leader);
     assertBothRecordsShowANodeFailure();
     cleanUp();
     cluster.pass(200);
@@ -985,7 +978,7 @@ class HetJobTest {
   }
 
   private Reply submit(int... nodes) {
-    List<SubmitJob> components = new ArrayList<>();
+    List<JobRequest.Builder> components = new ArrayList<>();
     for (int count : nodes) {
       JobRequest.Builder request =
           Fixture.batch().minNodes(count).maxNodes(count).minCpus(count).dependency(dependency);
@@ -995,15 +988,8 @@ class HetJobTest {
       if (!components.isEmpty() || !hasScript) {
         request.batch(false).script(null).memoryMiB(memoryMiB);
       }
-      components.add(
-          SubmitJob.builder()
-              .time(cluster.now())
-              .caller(Fixture.ALICE)
-              .request(request.build())
-              .build());
+      components.add(request);
     }
-    return cluster
-        .apply(SubmitHetJob.builder().time(cluster.now()).components(components).build())
-        .reply();
+    return cluster.submitTogether(components.toArray(JobRequest.Builder[]::new));
   }
 }

@@ -8,7 +8,6 @@ import baton.controller.command.JobAllocationCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateCrontab;
@@ -157,12 +156,8 @@ class MailTest {
 
   @Test
   void ofAHeterogeneousJobAsOfItsLeader() {
-    SubmitJob component = submission(job().priorityAsked(0)).build();
-    apply(
-        SubmitHetJob.builder()
-            .time(cluster.now())
-            .components(List.of(component, component))
-            .build());
+    JobRequest.Builder component = job().priorityAsked(0);
+    apply(Fixture.together(cluster.now(), Fixture.ALICE, component, component));
     cancel(JobId.of(1));
     assertEquals(JobState.CANCELLED, cluster.job(JobId.of(2)).state());
     assertMail(CANCELLED);

@@ -2,7 +2,6 @@ package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Outcome;
@@ -13,8 +12,6 @@ import baton.controller.command.Configure;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Format;
@@ -201,21 +198,7 @@ final class OneOfManyTest {
 
   @Test
   void aComponentThatCannotEndWithItsLeaderEndsLater() {
-    SubmitJob component =
-        SubmitJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ALICE)
-            .request(Fixture.batch().minCpus(1).build())
-            .build();
-    Reply submitted =
-        cluster
-            .apply(
-                SubmitHetJob.builder()
-                    .time(cluster.now())
-                    .components(List.of(component, component))
-                    .build())
-            .reply();
-    JobId leader = assertInstanceOf(Reply.JobAccepted.class, submitted).jobId();
+    JobId leader = cluster.acceptedTogether(Fixture.batch().minCpus(1), Fixture.batch().minCpus(1));
     JobId second = JobId.of(leader.value() + 1);
     start(leader);
     plant(second);

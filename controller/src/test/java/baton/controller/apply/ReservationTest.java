@@ -100,8 +100,7 @@ class ReservationTest {
   @ParameterizedTest
   @CsvSource({"a, NODE_NOT_AVAILABLE", "b, RESOURCES"})
   void aJobThatNeedsReservedNodesCountsAnotherLabelsNodeAsBusy(String label, JobReason reason) {
-    Parameter select = Parameter.builder().name("MCSParameters").value("select").build();
-    fixture.configure(config -> config.mcsPlugin("mcs/label").parameters(List.of(select)));
+    fixture.configure(config -> Fixture.withMcs(config, "mcs/label", "select"));
     made(wish("hers", "n[2-3]"));
     JobId first = fixture.accepted(batch().mcsLabel("a").memoryMiB(1));
     assertEquals(JobState.RUNNING, scheduled(first).state());
@@ -319,12 +318,8 @@ class ReservationTest {
             .facts(now.facts().toBuilder().format(format).build())
             .build();
     UpdateReservation command =
-        UpdateReservation.builder()
-            .time(fixture.now())
-            .caller(ROOT)
-            .create(true)
-            .changes(wish("hers", "n1").flags(ReservationFlag.USER_DELETE.bit()).build())
-            .build();
+        Fixture.creation(
+            fixture.now(), wish("hers", "n1").flags(ReservationFlag.USER_DELETE.bit()).build());
     ClusterState after = StateMachine.apply(before, command).next();
     assertEquals(kept, Reservations.has(only(after), ReservationFlag.USER_DELETE));
   }

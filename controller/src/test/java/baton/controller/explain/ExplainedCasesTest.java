@@ -9,7 +9,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
@@ -986,11 +985,7 @@ class ExplainedCasesTest {
 
   private JobId components(JobRequest.Builder first, JobRequest.Builder second) {
     JobId leader = cluster.state().facts().nextJobId();
-    cluster.apply(
-        SubmitHetJob.builder()
-            .time(cluster.now())
-            .components(List.of(submission(first), submission(second)))
-            .build());
+    cluster.apply(Fixture.together(cluster.now(), Fixture.ROOT, first, second));
     return leader;
   }
 

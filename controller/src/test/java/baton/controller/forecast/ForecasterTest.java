@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.explain.Explainer;
 import baton.controller.explain.ForecastWords;
@@ -25,7 +23,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,12 +98,8 @@ class ForecasterTest {
   void onlyAScriptTakesItsOtherComponentsWithIt(boolean hasScript, long minutes) {
     List<PartitionName> both = List.of(PartitionName.of("it's"));
     JobRequest.Builder leader = hasScript ? wholeNode(10) : wholeNode(10).batch(false).script(null);
-    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
-    List<SubmitJob> components =
-        Stream.of(leader, wholeNode(60).batch(false).script(null))
-            .map(request -> one.request(request.partitions(both).build()).build())
-            .toList();
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+    cluster.submitTogether(
+        leader.partitions(both), wholeNode(60).batch(false).script(null).partitions(both));
     cluster.schedule();
     JobId wide = queued(wholeNode(10).partitions(both).minNodes(2).minCpus(8));
     assertEquals(

@@ -10,7 +10,6 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.Preemption;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateCrontab;
@@ -170,12 +169,7 @@ final class AmongManyJobs {
         "a heterogeneous job ends among others",
         size -> {
           Fixture cluster = waiting(size, 2);
-          SubmitJob component = submission(cluster, Fixture.batch().build());
-          cluster.apply(
-              SubmitHetJob.builder()
-                  .time(cluster.now())
-                  .components(List.of(component, component))
-                  .build());
+          cluster.submitTogether(Fixture.batch(), Fixture.batch());
           cluster.schedule();
           return Events.command(cluster, end(cluster, JobId.of(size + 1L)));
         });

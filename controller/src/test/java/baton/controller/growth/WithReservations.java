@@ -71,8 +71,7 @@ final class WithReservations {
             .durationMinutes(60)
             .flags(ReservationFlag.MAINTENANCE.bit())
             .build();
-    UpdateReservation.Builder create = UpdateReservation.builder().create(true);
-    cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(maintenance).build());
+    cluster.createReservation(maintenance);
     for (int i = 0; i < size; i++) {
       cluster.accepted(Fixture.batch().timeLimitMinutes(10 + i));
     }
@@ -124,18 +123,14 @@ final class WithReservations {
   }
 
   private static UpdateReservation counted(Fixture cluster, String name, int nodes) {
-    return UpdateReservation.builder()
-        .time(cluster.now())
-        .caller(Fixture.ROOT)
-        .create(true)
-        .changes(
-            ReservationChanges.builder()
-                .name(name)
-                .users("alice")
-                .nodeCount(nodes)
-                .start(cluster.now())
-                .durationMinutes(60)
-                .build())
-        .build();
+    return Fixture.creation(
+        cluster.now(),
+        ReservationChanges.builder()
+            .name(name)
+            .users("alice")
+            .nodeCount(nodes)
+            .start(cluster.now())
+            .durationMinutes(60)
+            .build());
   }
 }

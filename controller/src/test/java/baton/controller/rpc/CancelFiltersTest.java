@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -47,8 +46,8 @@ final class CancelFiltersTest {
 
   private void startPair() {
     Instant now = controller.now();
-    SubmitJob part = submission(Fixture.batch().minCpus(4));
-    controller.apply(SubmitHetJob.builder().time(now).components(List.of(part, part)).build());
+    JobRequest.Builder part = Fixture.batch().minCpus(4).memoryMiB(1);
+    controller.apply(Fixture.together(now, Fixture.ALICE, part, part));
     controller.apply(Scheduler.plan(controller.state(), now, Budget.unlimited()).toCommand(now));
   }
 
@@ -169,9 +168,8 @@ final class CancelFiltersTest {
 
   @Test
   void aPendingComponentIsRefusedWithAText() {
-    SubmitJob part = submission(Fixture.batch());
-    controller.apply(
-        SubmitHetJob.builder().time(controller.now()).components(List.of(part, part)).build());
+    JobRequest.Builder part = Fixture.batch().memoryMiB(1);
+    controller.apply(Fixture.together(controller.now(), Fixture.ALICE, part, part));
     KillJobs request =
         KillJobs.builder().jobIds(List.of("1+1")).state(ANY_STATE).signal(SIGKILL).build();
     Answer answer = controller.ask(Release.NEWEST, MessageType.REQUEST_KILL_JOBS, request, OWNER);

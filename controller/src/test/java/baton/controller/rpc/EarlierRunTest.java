@@ -13,7 +13,6 @@ import baton.controller.command.LaunchesSending;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
@@ -227,8 +226,7 @@ final class EarlierRunTest {
 
   @Test
   void aKillThatTheLeaderIsSparedEndsNoComponent() {
-    SubmitJob component = submission(batch());
-    asked.apply(SubmitHetJob.builder().time(now).components(List.of(component, component)).build());
+    asked.apply(Fixture.together(now, Fixture.ALICE, batch(), batch()));
     plan();
     requeue();
     cleanUp();

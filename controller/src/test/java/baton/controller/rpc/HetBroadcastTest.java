@@ -3,8 +3,7 @@ package baton.controller.rpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
+import baton.controller.model.JobRequest;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.error.SlurmError;
@@ -17,7 +16,6 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,13 +30,8 @@ class HetBroadcastTest {
   @BeforeEach
   void start() {
     Instant now = controller.now();
-    SubmitJob whole =
-        SubmitJob.builder()
-            .time(now)
-            .caller(Fixture.ALICE)
-            .request(Fixture.batch().minCpus(4).memoryMiB(1).build())
-            .build();
-    controller.apply(SubmitHetJob.builder().time(now).components(List.of(whole, whole)).build());
+    JobRequest.Builder whole = Fixture.batch().minCpus(4).memoryMiB(1);
+    controller.apply(Fixture.together(now, Fixture.ALICE, whole, whole));
     controller.apply(Scheduler.plan(controller.state(), now, Budget.unlimited()).toCommand(now));
   }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
@@ -110,11 +109,7 @@ final class McsLabelUpdateTest {
   }
 
   private void submitComponents(JobRequest.Builder first, JobRequest.Builder second) {
-    controller.apply(
-        SubmitHetJob.builder()
-            .time(controller.now())
-            .components(List.of(submission(first), submission(second)))
-            .build());
+    controller.apply(Fixture.together(controller.now(), Fixture.ALICE, first, second));
   }
 
   private Answer label(String job, String label, long uid) {

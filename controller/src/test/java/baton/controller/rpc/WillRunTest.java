@@ -7,7 +7,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.Configure;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Association;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Partition;
@@ -87,12 +86,7 @@ final class WillRunTest {
 
   private void create(ReservationChanges.Builder where) {
     controller.apply(
-        UpdateReservation.builder()
-            .time(controller.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(where.name("later").durationMinutes(60).build())
-            .build());
+        Fixture.creation(controller.now(), where.name("later").durationMinutes(60).build()));
   }
 
   private void reserveAlwaysIn25Minutes(String nodes) {

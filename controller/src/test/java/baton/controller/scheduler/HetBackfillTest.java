@@ -1,7 +1,6 @@
 package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
@@ -10,8 +9,6 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.fault.Failures;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Job;
@@ -805,21 +802,7 @@ class HetBackfillTest {
   }
 
   private List<JobId> submitted(JobRequest.Builder first, JobRequest.Builder second) {
-    List<SubmitJob> components =
-        Stream.of(first, second.batch(false).script(null))
-            .map(
-                one ->
-                    SubmitJob.builder()
-                        .time(cluster.now())
-                        .caller(Fixture.ALICE)
-                        .request(one.build())
-                        .build())
-            .toList();
-    Reply reply =
-        cluster
-            .apply(SubmitHetJob.builder().time(cluster.now()).components(components).build())
-            .reply();
-    JobId leader = assertInstanceOf(Reply.JobAccepted.class, reply).jobId();
+    JobId leader = cluster.acceptedTogether(first, second.batch(false).script(null));
     return List.of(leader, JobId.of(leader.value() + 1));
   }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -193,7 +192,6 @@ final class LikelyLimitsTest {
             .nodes(nodes)
             .start(cluster.now())
             .durationMinutes(6000);
-    UpdateReservation.Builder create = UpdateReservation.builder().create(true);
-    cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(one.build()).build());
+    cluster.createReservation(one.build());
   }
 }

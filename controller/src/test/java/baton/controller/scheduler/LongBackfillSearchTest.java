@@ -1,16 +1,11 @@
 package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
-import baton.controller.apply.change.Reply;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.ReservationFlag;
@@ -132,15 +127,9 @@ final class LongBackfillSearchTest {
   }
 
   private JobId heterogeneousJob(long secondMinutes) {
-    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
     JobRequest.Builder second = wholeNodes(1).batch(false).script(null);
-    List<SubmitJob> both =
-        List.of(
-            one.request(wholeNodes(3).contiguous(true).build()).build(),
-            one.request(second.timeLimitMinutes(secondMinutes).build()).build());
-    Reply reply =
-        cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(both).build()).reply();
-    return assertInstanceOf(Reply.JobAccepted.class, reply).jobId();
+    return cluster.acceptedTogether(
+        wholeNodes(3).contiguous(true), second.timeLimitMinutes(secondMinutes));
   }
 
   private void reserveAllNodes(long afterMinutes, int minutes) {
@@ -157,8 +146,7 @@ final class LongBackfillSearchTest {
             .durationMinutes(minutes)
             .flags(ReservationFlag.MAINTENANCE.bit() | ReservationFlag.IGNORE_JOBS.bit())
             .build();
-    UpdateReservation.Builder create = UpdateReservation.builder().create(true);
-    cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(maintenance).build());
+    cluster.createReservation(maintenance);
     assertEquals(1, cluster.state().reservations().size());
   }
 

@@ -15,7 +15,6 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.fault.Failures;
@@ -553,14 +552,8 @@ class PreemptionTest {
     boolean fillsMemory = need.equals("memory") || need.equals("components");
     long memoryMiB = fillsMemory ? cluster.state().config().nodes().get(0).realMemoryMiB() : 1;
     if (need.equals("components")) {
-      SubmitJob one =
-          SubmitJob.builder()
-              .time(cluster.now())
-              .caller(Fixture.ALICE)
-              .request(job("low", 4).memoryMiB(memoryMiB).build())
-              .build();
-      cluster.apply(
-          SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+      JobRequest.Builder one = job("low", 4).memoryMiB(memoryMiB);
+      cluster.submitTogether(one, one);
       cluster.schedule();
     } else {
       JobRequest.Builder low = job("low", 8).memoryMiB(memoryMiB);
@@ -652,12 +645,7 @@ class PreemptionTest {
   void aComponentThatHasEndedDoesNotSpareTheOthers() {
     configure(PreemptMode.CANCEL.bit(), 100);
     cluster.configure(config -> config.minJobAgeSeconds(10));
-    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
-    List<SubmitJob> components =
-        Stream.of(job("low", 4), job("low", 4).batch(false).script(null))
-            .map(request -> one.request(request.build()).build())
-            .toList();
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+    cluster.submitTogether(job("low", 4), job("low", 4).batch(false).script(null));
     cluster.schedule();
     planned(job("high", 8));
     JobId leader = preempted().stream().min(Comparator.naturalOrder()).orElseThrow();

@@ -5,7 +5,6 @@ import baton.controller.apply.TestTopologies;
 import baton.controller.command.Caller;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.GresLine;
@@ -28,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** A small cluster of nodes, partitions and jobs of every kind, all from one seed. */
 public final class RandomCluster {
@@ -225,17 +223,9 @@ public final class RandomCluster {
   private void submitTogether() {
     JobRequest first = request().build();
     JobRequest.Builder second = chance(5) ? first.toBuilder().minNodes(1).minCpus(1) : request();
-    List<SubmitJob> components =
-        Stream.of(first, second.batch(false).script(null).build())
-            .map(
-                one ->
-                    SubmitJob.builder()
-                        .time(fixture.now())
-                        .caller(Fixture.ROOT)
-                        .request(one)
-                        .build())
-            .toList();
-    fixture.apply(SubmitHetJob.builder().time(fixture.now()).components(components).build());
+    fixture.apply(
+        Fixture.together(
+            fixture.now(), Fixture.ROOT, first.toBuilder(), second.batch(false).script(null)));
   }
 
   private JobRequest.Builder request() {

@@ -5,7 +5,6 @@ import baton.controller.command.DeleteReservation;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodesResponded;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
@@ -139,8 +138,7 @@ public final class RandomReservations {
   }
 
   private static void send(Fixture fixture, ReservationChanges.Builder changes, boolean create) {
-    UpdateReservation.Builder update = UpdateReservation.builder().changes(changes.build());
-    fixture.apply(update.time(fixture.now()).caller(Fixture.ROOT).create(create).build());
+    fixture.reserve(changes.build(), create);
   }
 
   private List<Reservation> existing() {

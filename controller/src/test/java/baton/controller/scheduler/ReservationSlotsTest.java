@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.ShareMode;
@@ -75,7 +74,6 @@ final class ReservationSlotsTest {
             .durationMinutes(minutes)
             .flags(flags | ReservationFlag.IGNORE_JOBS.bit())
             .build();
-    UpdateReservation.Builder create = UpdateReservation.builder().create(true);
-    cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(changes).build());
+    cluster.createReservation(changes);
   }
 }

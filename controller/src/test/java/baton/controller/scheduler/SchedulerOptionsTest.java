@@ -1,7 +1,6 @@
 package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,8 +12,6 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -357,23 +354,8 @@ final class SchedulerOptionsTest {
 
   /** Submits a heterogeneous job, and returns its second component. */
   private JobId follower() {
-    SubmitJob first =
-        SubmitJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ALICE)
-            .request(nodes(1, 10).build())
-            .build();
-    SubmitJob second =
-        first.toBuilder().request(nodes(1, 10).batch(false).script(null).build()).build();
-    Reply reply =
-        cluster
-            .apply(
-                SubmitHetJob.builder()
-                    .time(cluster.now())
-                    .components(List.of(first, second))
-                    .build())
-            .reply();
-    return JobId.of(assertInstanceOf(Reply.JobAccepted.class, reply).jobId().value() + 1);
+    JobId leader = cluster.acceptedTogether(nodes(1, 10), nodes(1, 10).batch(false).script(null));
+    return JobId.of(leader.value() + 1);
   }
 
   private void prioritize(JobId id, long priority) {

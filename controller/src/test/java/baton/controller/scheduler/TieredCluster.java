@@ -2,8 +2,6 @@ package baton.controller.scheduler;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.EpilogCompleted;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -75,13 +73,7 @@ final class TieredCluster {
   }
 
   void submitTogether(JobRequest.Builder... components) {
-    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
-    cluster.apply(
-        SubmitHetJob.builder()
-            .time(cluster.now())
-            .components(
-                Stream.of(components).map(part -> one.request(part.build()).build()).toList())
-            .build());
+    cluster.submitTogether(components);
   }
 
   /** Lets a minute pass, which allows another wave of victims. Ended jobs clean up. */

@@ -1,12 +1,8 @@
 package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
-import baton.controller.apply.change.Reply;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -20,7 +16,6 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,14 +105,7 @@ final class UnfitComponentsTest {
   }
 
   private JobId components(JobRequest.Builder first, JobRequest.Builder second) {
-    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
-    List<SubmitJob> both =
-        Stream.of(first, second.batch(false).script(null))
-            .map(request -> one.request(request.build()).build())
-            .toList();
-    Reply reply =
-        cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(both).build()).reply();
-    return assertInstanceOf(Reply.JobAccepted.class, reply).jobId();
+    return cluster.acceptedTogether(first, second.batch(false).script(null));
   }
 
   private Job scheduled(JobRequest.Builder request) {

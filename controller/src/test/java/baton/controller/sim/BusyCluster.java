@@ -10,7 +10,6 @@ import baton.controller.command.Command;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateNodes;
-import baton.controller.command.UpdateReservation;
 import baton.controller.journal.JobText;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
@@ -210,13 +209,7 @@ final class BusyCluster {
               .start(now().plusSeconds(chance.between(120, LATEST_BEGIN_SECONDS)))
               .durationMinutes(chance.number(5, 10))
               .build();
-      tell(
-          UpdateReservation.builder()
-              .time(now())
-              .caller(Fixture.ROOT)
-              .create(true)
-              .changes(changes)
-              .build());
+      tell(Fixture.creation(now(), changes));
     }
   }
 

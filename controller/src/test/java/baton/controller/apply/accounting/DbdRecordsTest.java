@@ -25,7 +25,6 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Allocation;
 import baton.controller.model.Association;
 import baton.controller.model.Job;
@@ -597,13 +596,7 @@ class DbdRecordsTest {
 
   private DbdReservation reserve(boolean create, ReservationChanges.Builder changes) {
     cluster.pass(4);
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(create)
-            .changes(changes.name("rv").build())
-            .build());
+    cluster.reserve(changes.name("rv").build(), create);
     return reservationTold();
   }
 

@@ -11,7 +11,6 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobStart;
-import baton.controller.command.LaunchLost;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.ScriptEnded;
@@ -434,8 +433,7 @@ class GangSchedulingTest {
     submit("low", 4);
     JobId id = submit("low", 4);
     cluster.sendLaunch(id);
-    EffectId launch = effects(id, EffectKind.LAUNCH_BATCH).get(0).id();
-    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    cluster.loseLaunch(id);
     assertEquals("RP", states());
   }
 

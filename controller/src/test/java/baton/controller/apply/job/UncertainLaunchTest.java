@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.Command;
 import baton.controller.command.EpilogCompleted;
-import baton.controller.command.LaunchLost;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -53,10 +52,6 @@ final class UncertainLaunchTest {
     return owed.get(0);
   }
 
-  private void giveUpLaunch() {
-    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(only().id()).build());
-  }
-
   private void register(Instant madeAt, JobId id, long stepId) {
     RunningStep step = RunningStep.builder().jobId(id).stepId(stepId).build();
     cluster.register(N1, told -> told.madeAt(madeAt).runningSteps(List.of(step)));
@@ -65,7 +60,7 @@ final class UncertainLaunchTest {
   @Test
   void oneThatWasNeverSentCanBeSentByTheNextLeader() {
     JobId id = owed(Fixture.batch());
-    giveUpLaunch();
+    cluster.loseLaunch(id);
     assertEquals(JobState.RUNNING, cluster.job(id).state(), "an unsent launch is never fenced");
     assertEquals(EffectKind.LAUNCH_BATCH, only().kind());
   }
@@ -73,7 +68,7 @@ final class UncertainLaunchTest {
   @Test
   void itIsFencedAndTheJobQueuedAgain() {
     JobId id = sent(Fixture.batch());
-    giveUpLaunch();
+    cluster.loseLaunch(id);
     Job fenced = cluster.job(id);
     assertEquals(JobState.PENDING, fenced.state());
     assertEquals(1, fenced.restartCount());
@@ -90,7 +85,7 @@ final class UncertainLaunchTest {
   @Test
   void whenItsScriptDidRunTheNextRunWaitsAsAfterAnyOther() {
     JobId id = sent(Fixture.batch());
-    giveUpLaunch();
+    cluster.loseLaunch(id);
     cluster.end(id, 9);
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertEquals(cluster.now().plusSeconds(121), cluster.job(id).request().beginTime());
@@ -102,7 +97,7 @@ final class UncertainLaunchTest {
     Parameter lifetime = Parameter.builder().name("AuthInfo").value("cred_expire=5").build();
     cluster.configure(config -> config.parameters(List.of(lifetime)));
     JobId id = sent(Fixture.batch());
-    giveUpLaunch();
+    cluster.loseLaunch(id);
     cluster.end(id, 9);
     assertEquals(cluster.now().plusSeconds(31), cluster.job(id).request().beginTime());
   }
@@ -110,7 +105,7 @@ final class UncertainLaunchTest {
   @Test
   void whenItsScriptDidRunAJobThatMayNotBeRequeuedHasFailed() {
     JobId id = sent(Fixture.batch().requeue(false));
-    giveUpLaunch();
+    cluster.loseLaunch(id);
     cluster.end(id, 9);
     assertEquals(JobState.NODE_FAIL, cluster.job(id).state());
     assertTrue(cluster.schedule().starts().isEmpty());
@@ -128,7 +123,7 @@ final class UncertainLaunchTest {
       String kind, boolean requeue, long slurmdStart, long skew, boolean held) {
     JobId id = sent(Fixture.batch().requeue(requeue));
     registerAfter(slurmdStart, skew);
-    giveUpLaunch();
+    cluster.loseLaunch(id);
     Job job = cluster.job(id);
     assertEquals(JobState.PENDING, job.state());
     assertEquals(held, DoubtfulHolds.isOn(job));

@@ -9,13 +9,11 @@ import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Configure;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
-import baton.controller.command.LaunchLost;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Allocation;
 import baton.controller.model.CronSchedule;
-import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -250,8 +248,7 @@ final class UnsavedWorkTest {
   @Test
   void whatWasAboutToBeSentIsHeld() {
     take(running(true).launchState(LaunchState.SENDING), true);
-    Effect launch = cluster.state().effects().values().iterator().next();
-    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch.id()).build());
+    cluster.loseLaunch(ID);
     assertEquals(JobState.PENDING, cluster.job(ID).state());
     assertEquals(0, cluster.job(ID).priority());
   }

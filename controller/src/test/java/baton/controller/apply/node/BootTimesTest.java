@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.Configure;
-import baton.controller.command.LaunchLost;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodesResponded;
@@ -104,7 +103,7 @@ final class BootTimesTest {
     /** Gives the launch up, and returns whether the job is held for that. */
     boolean isHeldOnceLost() {
       assertEquals(JobState.RUNNING, jobState());
-      cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch()).build());
+      cluster.loseLaunch(job);
       assertEquals(JobState.PENDING, jobState());
       return DoubtfulHolds.isOn(cluster.job(job));
     }

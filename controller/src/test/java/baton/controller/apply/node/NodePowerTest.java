@@ -16,8 +16,6 @@ import baton.controller.command.EffectAnswered;
 import baton.controller.command.JobChanges;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.Effect;
@@ -366,13 +364,15 @@ class NodePowerTest {
   @CsvSource({"n1, n2", "n2, n1"})
   void aKillOfTheScriptCancelsAllComponentsWhileOneBoots(String first, String second) {
     powerDown();
-    SubmitJob.Builder one = SubmitJob.builder().time(fixture.now()).caller(ROOT);
-    List<SubmitJob> both =
-        List.of(
-            one.request(batch().requiredNodes(first).build()).build(),
-            one.request(batch().requiredNodes(second).build()).build());
     Reply reply =
-        fixture.apply(SubmitHetJob.builder().time(fixture.now()).components(both).build()).reply();
+        fixture
+            .apply(
+                Fixture.together(
+                    fixture.now(),
+                    ROOT,
+                    batch().requiredNodes(first),
+                    batch().requiredNodes(second)))
+            .reply();
     JobId leader = ((Reply.JobAccepted) reply).jobId();
     fixture.schedule();
     assertEquals(JobState.RUNNING, fixture.job(leader).state());

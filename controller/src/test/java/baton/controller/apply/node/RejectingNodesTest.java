@@ -6,12 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
-import baton.controller.command.LaunchLost;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.TimePassed;
-import baton.controller.model.EffectId;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
@@ -63,12 +61,7 @@ final class RejectingNodesTest {
 
   private void abandon(JobId id) {
     cluster.sendLaunch(id);
-    lose(id);
-  }
-
-  private void lose(JobId id) {
-    EffectId launch = cluster.state().effectsOf(id).get(0).id();
-    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    cluster.loseLaunch(id);
   }
 
   private Node node() {
@@ -137,7 +130,7 @@ final class RejectingNodesTest {
     Job imported =
         cluster.job(id).toBuilder().restartCount(1).launchAnswerTime(cluster.now()).build();
     cluster.show(state -> state.with(imported));
-    lose(id);
+    cluster.loseLaunch(id);
     ask(N1, true, 600);
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertEquals(List.of(N1), cluster.job(id).completingNodes());

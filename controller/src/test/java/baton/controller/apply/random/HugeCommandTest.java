@@ -22,7 +22,6 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SetTriggers;
 import baton.controller.command.SignalJob;
 import baton.controller.command.StepCompleted;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.TopJobs;
@@ -114,8 +113,7 @@ class HugeCommandTest {
         submission(job.overcommit(true).taskCount(8).minNodes(2).tresPerNode("gres:gpu:1")));
     playNumbers(submission(Fixture.batch().tresPerJob("gres:gpu:2").tasksPerGpu(1)));
     play(submission(Fixture.batch().arrayIndexes("0-999")), "dependency");
-    SubmitJob plain = submission(Fixture.batch());
-    play(SubmitHetJob.builder().time(now).components(List.of(plain, plain)).build());
+    play(Fixture.together(now, ALICE, Fixture.batch(), Fixture.batch()));
     CronSchedule always = CronSchedule.builder().stars(0x3e).build();
     SubmitJob line = submission(Fixture.batch().cron(List.of(always)));
     play(

@@ -3,7 +3,6 @@ package baton.controller.apply.reservation;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Format;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
@@ -46,15 +45,7 @@ final class Reserving {
   }
 
   Reply reply(ReservationChanges.Builder changes, boolean create) {
-    return cluster
-        .apply(
-            UpdateReservation.builder()
-                .time(cluster.now())
-                .caller(Fixture.ROOT)
-                .create(create)
-                .changes(changes.build())
-                .build())
-        .reply();
+    return cluster.reserve(changes.build(), create);
   }
 
   Reservation get(String name) {

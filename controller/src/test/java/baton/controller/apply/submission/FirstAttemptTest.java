@@ -271,17 +271,9 @@ final class FirstAttemptTest {
     cluster.configure(config -> config.schedulerType("sched/backfill"));
     rest.maxMemoryMiB(50).defaultMemoryMiB(100);
     configure("22.05", ALL);
-    SubmitJob component =
-        SubmitJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ALICE)
-            .request(job("one,rest").batch(false).script(null).memoryMiB(NoVal.NO_VAL64).build())
-            .build();
-    SubmitHetJob both =
-        SubmitHetJob.builder()
-            .time(cluster.now())
-            .components(List.of(component, component))
-            .build();
+    JobRequest.Builder component =
+        job("one,rest").batch(false).script(null).memoryMiB(NoVal.NO_VAL64);
+    SubmitHetJob both = Fixture.together(cluster.now(), Fixture.ALICE, component, component);
 
     assertEquals(
         SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE, error(cluster.apply(both).reply()));

@@ -16,7 +16,6 @@ import baton.controller.command.NodeRegistered;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateReservation;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
@@ -224,13 +223,7 @@ class DbdAgentTest {
             .start(time.now())
             .durationMinutes(60)
             .build();
-    log.apply(
-        UpdateReservation.builder()
-            .time(time.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(changes)
-            .build());
+    log.apply(Fixture.creation(time.now(), changes));
     submit();
     for (int i = 0; i < 10; i++) {
       work();

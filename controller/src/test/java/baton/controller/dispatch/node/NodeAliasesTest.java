@@ -6,14 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.clock.TimeSource;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.dispatch.names.LookupCache;
 import baton.controller.journal.JobText;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
@@ -173,14 +172,8 @@ class NodeAliasesTest {
   @Test
   void eachComponentHasItsOwn() {
     given("22.05", "none");
-    SubmitJob whole =
-        SubmitJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ALICE)
-            .request(Fixture.batch().minCpus(4).build())
-            .build();
-    cluster.apply(
-        SubmitHetJob.builder().time(cluster.now()).components(List.of(whole, whole)).build());
+    JobRequest.Builder whole = Fixture.batch().minCpus(4);
+    cluster.submitTogether(whole, whole);
     cluster.schedule();
     List<String> variables = launch(cluster.job(JobId.of(1)), Release.V22_05).environment();
     assertTrue(variables.contains("SLURM_NODE_ALIASES_HET_GROUP_0=" + CLOUD), variables::toString);

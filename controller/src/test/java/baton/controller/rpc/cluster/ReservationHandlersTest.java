@@ -20,12 +20,7 @@ class ReservationHandlersTest {
   private final Fixture cluster = Fixture.withNodes(1);
 
   private UpdateReservation creation(ReservationChanges.Builder changes) {
-    return UpdateReservation.builder()
-        .time(cluster.now())
-        .caller(Fixture.ROOT)
-        .create(true)
-        .changes(changes.nodes("n1").durationMinutes(60).build())
-        .build();
+    return Fixture.creation(cluster.now(), changes.nodes("n1").durationMinutes(60).build());
   }
 
   /** The second is on a Saturday in Greenwich, and on a Friday in California. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.model.ClusterConfig;
@@ -14,7 +15,6 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
-import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
@@ -176,11 +176,8 @@ final class JobInfoCacheTest {
   @Test
   void aUserWhoLeavesAnMcsGroupNoLongerSeesItsJobs() {
     ClusterConfig config =
-        ClusterConfig.builder()
+        Fixture.withMcs(ClusterConfig.builder(), "mcs/group", "privatedata:lab")
             .privateData(PRIVATE_JOBS)
-            .mcsPlugin("mcs/group")
-            .parameters(
-                List.of(Parameter.builder().name("MCSParameters").value("privatedata:lab").build()))
             .build();
     Job labelled = job().request(job().request().toBuilder().mcsLabel("lab").build()).build();
     ClusterState state = state(config, main().build()).with(labelled);

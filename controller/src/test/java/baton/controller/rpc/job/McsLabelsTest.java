@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
-import baton.controller.model.Parameter;
 import baton.controller.rules.limit.LimitedCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,12 +15,7 @@ final class McsLabelsTest {
   private static final int FOR_LABEL = 3;
 
   private static McsLabels labels(String plugin, String parameters, String... groups) {
-    ClusterConfig config =
-        ClusterConfig.builder()
-            .mcsPlugin(plugin)
-            .parameters(
-                List.of(Parameter.builder().name("MCSParameters").value(parameters).build()))
-            .build();
+    ClusterConfig config = Fixture.withMcs(ClusterConfig.builder(), plugin, parameters).build();
     return new McsLabels(
         config, new LimitedCluster().cluster.state().accounting(), List.of(groups));
   }

@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
-import baton.controller.model.Parameter;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.protocol.type.Uid;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,12 +18,9 @@ final class McsPrivacyTest {
   @CsvSource({"23.02, mcs/none, true", "23.11, mcs/none, false", "23.11, mcs/user, true"})
   void labelsShowPrivateJobsOnlyWithAPlugin(String release, String plugin, boolean applies) {
     ClusterConfig config =
-        ClusterConfig.builder()
+        Fixture.withMcs(ClusterConfig.builder(), plugin, "privatedata")
             .release(release)
-            .mcsPlugin(plugin)
             .privateData(PrivateDataFlag.JOBS.bit())
-            .parameters(
-                List.of(Parameter.builder().name("MCSParameters").value("privatedata").build()))
             .build();
     assertEquals(applies, McsPrivacy.applies(config));
   }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
@@ -51,17 +49,7 @@ final class TrialSizeTest {
   }
 
   private void submitTogether(JobRequest.Builder... requests) {
-    List<SubmitJob> components =
-        Stream.of(requests)
-            .map(
-                request ->
-                    SubmitJob.builder()
-                        .time(cluster.now())
-                        .caller(Fixture.ALICE)
-                        .request(request.build())
-                        .build())
-            .toList();
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+    cluster.submitTogether(requests);
   }
 
   @Test

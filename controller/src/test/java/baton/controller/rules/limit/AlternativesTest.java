@@ -129,9 +129,7 @@ final class AlternativesTest {
     JobRequest.Builder node = Fixture.batch().minCpus(4).timeLimitMinutes(10);
     cluster.accepted(node);
     cluster.schedule();
-    SubmitJob one =
-        SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE).request(node.build()).build();
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    cluster.submitTogether(node, node);
 
     JobId later = cluster.accepted(node.timeLimitMinutes(60));
     cluster.schedule();
@@ -145,13 +143,7 @@ final class AlternativesTest {
     JobRequest.Builder small = Fixture.batch().timeLimitMinutes(10);
     cluster.accepted(small);
     cluster.schedule();
-    SubmitJob one =
-        SubmitJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ALICE)
-            .request(small.build())
-            .build();
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    cluster.submitTogether(small, small);
     cluster.schedule();
     assertEquals(JobReason.RESOURCES, cluster.job(JobId.of(2)).reason());
     assertEquals(JobReason.ASSOC_MAX_JOBS, cluster.job(JobId.of(3)).reason());
@@ -203,14 +195,8 @@ final class AlternativesTest {
     Partition main = cluster.state().config().partitions().get(0);
     Partition free = main.toBuilder().name(PartitionName.of("free")).flags(0).qos(null).build();
     limited.configure(config -> config.partitions(List.of(main, free)));
-    SubmitJob one =
-        SubmitJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ALICE)
-            .request(request.partitions(List.of(main.name(), free.name())).build())
-            .build();
-
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    JobRequest.Builder one = request.partitions(List.of(main.name(), free.name()));
+    cluster.submitTogether(one, one);
     cluster.schedule();
 
     assertEquals(JobState.RUNNING, cluster.job(JobId.of(1)).state());
@@ -241,10 +227,7 @@ final class AlternativesTest {
     limited.alice(alice -> alice.groupTres(TresAmounts.of("4=1")));
     cluster.accepted(half);
     cluster.schedule();
-    JobRequest node = Fixture.batch().minCpus(4).build();
-    SubmitJob one =
-        SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE).request(node).build();
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    cluster.submitTogether(Fixture.batch().minCpus(4), Fixture.batch().minCpus(4));
     JobId later = cluster.accepted(half);
     Plan plan = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
     assertEquals(List.of(later), plan.starts().stream().map(JobStart::jobId).toList());
@@ -252,15 +235,7 @@ final class AlternativesTest {
 
   private Reply pair(String release, JobRequest.Builder request) {
     limited.configure(config -> config.release(release));
-    SubmitJob one =
-        SubmitJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ALICE)
-            .request(request.build())
-            .build();
-    return cluster
-        .apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build())
-        .reply();
+    return cluster.submitTogether(request, request);
   }
 
   @Test

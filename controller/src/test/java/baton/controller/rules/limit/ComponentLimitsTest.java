@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -153,12 +151,7 @@ final class ComponentLimitsTest {
   }
 
   private List<JobReason> reasons(int leader, JobRequest.Builder first, JobRequest.Builder second) {
-    SubmitJob.Builder one = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
-    List<SubmitJob> components =
-        Stream.of(first, second.batch(false).script(null))
-            .map(part -> one.request(part.build()).build())
-            .toList();
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(components).build());
+    cluster.submitTogether(first, second.batch(false).script(null));
     cluster.schedule();
     return reasons(leader);
   }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -112,9 +110,8 @@ final class LimitsAfterSelectionTest {
   }
 
   private void submitTogether(JobRequest... requests) {
-    SubmitJob.Builder submit = SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE);
-    List<SubmitJob> all = Stream.of(requests).map(one -> submit.request(one).build()).toList();
-    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(all).build());
+    cluster.submitTogether(
+        Stream.of(requests).map(JobRequest::toBuilder).toArray(JobRequest.Builder[]::new));
   }
 
   @ParameterizedTest

@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.EnforceFlag;
@@ -114,17 +113,8 @@ class SpentLimitsTest {
   }
 
   private JobId runningWithComponent() {
-    SubmitJob component =
-        SubmitJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ALICE)
-            .request(Fixture.batch().minCpus(2).build())
-            .build();
-    cluster.apply(
-        SubmitHetJob.builder()
-            .time(cluster.now())
-            .components(List.of(component, component))
-            .build());
+    JobRequest.Builder component = Fixture.batch().minCpus(2);
+    cluster.submitTogether(component, component);
     cluster.schedule();
     return JobId.of(1);
   }

@@ -20,7 +20,6 @@ import baton.controller.command.TimePassed;
 import baton.controller.command.TopJobs;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdatePartition;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.Association;
 import baton.controller.model.CountedFor;
 import baton.controller.model.GresLine;
@@ -258,8 +257,7 @@ class StartLimitsTest {
             .flags(ReservationFlag.MAGNETIC.bit())
             .start(cluster.now().plusSeconds(600))
             .durationMinutes(600);
-    UpdateReservation.Builder create = UpdateReservation.builder().create(true);
-    cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(later.build()).build());
+    cluster.createReservation(later.build());
   }
 
   @Test

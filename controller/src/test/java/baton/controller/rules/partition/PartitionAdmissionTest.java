@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
-import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -99,13 +98,7 @@ final class PartitionAdmissionTest {
     SubmitJob found = StartNow.with(cluster.state(), allocation(cluster));
     check(cluster, reason, cluster.apply(found).reply());
 
-    SubmitJob leader = allocation(cluster).toBuilder().request(request().build()).build();
-    SubmitHetJob both =
-        SubmitHetJob.builder()
-            .time(cluster.now())
-            .components(List.of(leader, allocation(cluster)))
-            .build();
-    Reply reply = cluster.apply(both).reply();
+    Reply reply = cluster.submitTogether(request(), request().batch(false).script(null));
     check(cluster, reason, reply);
     assertEquals(
         cluster.job(batch).stateDescription(),

@@ -9,7 +9,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ReservationChanges;
-import baton.controller.command.UpdateReservation;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -198,13 +197,7 @@ class EnlargedTasksTest {
   }
 
   private void updateReservation(boolean create, ReservationChanges.Builder changes) {
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(create)
-            .changes(changes.name("r").build())
-            .build());
+    cluster.reserve(changes.name("r").build(), create);
   }
 
   @Test

@@ -6,7 +6,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.Holding;
 import baton.controller.model.NodeName;
-import baton.controller.model.Parameter;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.type.Uid;
@@ -35,12 +34,7 @@ final class ExclusivityTest extends SelectionScene {
   })
   void labels(
       String option, String first, int firstMode, String second, int secondMode, String node) {
-    cluster.configure(
-        config ->
-            config
-                .mcsPlugin("mcs/label")
-                .parameters(
-                    List.of(Parameter.builder().name("MCSParameters").value(option).build())));
+    cluster.configure(config -> Fixture.withMcs(config, "mcs/label", option));
     assertEquals("n1", nodesOf(in("main").mcsLabel(first).shareMode(firstMode)));
     assertEquals(node, nodesOf(in("main").mcsLabel(second).shareMode(secondMode)));
   }

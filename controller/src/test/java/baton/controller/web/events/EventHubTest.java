@@ -11,9 +11,8 @@ import baton.controller.command.Configure;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
-import baton.controller.command.SubmitHetJob;
-import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
+import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -196,17 +195,8 @@ class EventHubTest {
 
   @Test
   void theLeadersIdSelectsAllComponents() {
-    SubmitJob component =
-        SubmitJob.builder()
-            .time(cluster.now())
-            .caller(Fixture.ALICE)
-            .request(Fixture.batch().build())
-            .build();
-    cluster.apply(
-        SubmitHetJob.builder()
-            .time(cluster.now())
-            .components(List.of(component, component))
-            .build());
+    JobRequest.Builder component = Fixture.batch();
+    cluster.submitTogether(component, component);
 
     assertEquals(List.of("1+0 PENDING", "1+1 PENDING"), first.watch(ALICE, "id=1").jobs());
     assertEquals(List.of("1+1 PENDING"), first.watch(ALICE, "id=1+1").jobs());
