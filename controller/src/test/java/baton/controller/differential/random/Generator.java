@@ -65,6 +65,7 @@ final class Generator {
         onlyArea
             .map(List::of)
             .orElseGet(() -> List.of(pick(grammar.areas()), pick(grammar.areas())));
+    favoured.forEach(area -> facts.add(Grammar.favouring(area)));
     List<Step> steps = new ArrayList<>(steps("opening"));
     while (steps.size() < length) {
       steps.addAll(steps("step"));

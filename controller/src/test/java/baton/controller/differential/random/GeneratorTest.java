@@ -83,6 +83,15 @@ final class GeneratorTest {
   }
 
   @Test
+  void everySessionThatFavoursMigrationMigrates() throws IOException {
+    Generator generator = new Generator(Grammar.read(RULES), 1, "24.11", Optional.of("migration"));
+    for (int i = 0; i < 20; i++) {
+      assertTrue(
+          generator.next(30).steps().stream().anyMatch(one -> one.text().equals("event migrate")));
+    }
+  }
+
+  @Test
   void anAreaIsFavoured() throws IOException {
     Grammar grammar = Grammar.read(RULES);
     assertTrue(linesWithArrays(grammar, "arrays") > 3 * linesWithArrays(grammar, "memory"));

@@ -111,6 +111,11 @@ final class Grammar {
     return grammar;
   }
 
+  /** The fact that holds in a session that favours this area. */
+  static String favouring(String area) {
+    return "favours-" + area;
+  }
+
   List<Alternative> alternatives(String rule) {
     return rules.get(rule);
   }
@@ -167,6 +172,7 @@ final class Grammar {
       throw new IllegalArgumentException(place + ": two releases never hold at once; use !RELEASE");
     }
     words(line, "needs").forEach(need -> firstNeeds.putIfAbsent(need.replace("!", ""), place));
+    words(line, "areas").forEach(area -> facts.add(favouring(area)));
     Matcher symbol = SYMBOL.matcher(text);
     while (symbol.find()) {
       if (symbol.group("rule") != null) {
