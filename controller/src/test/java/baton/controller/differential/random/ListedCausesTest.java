@@ -59,6 +59,18 @@ final class ListedCausesTest {
   }
 
   @Test
+  void anEarlierRunUnderForceExcusesOnlyARestartedJob() throws IOException {
+    String job = "JobId={a};   Restarts=%d;   OverSubscribe=%s";
+    String steps =
+        "conf PartitionName=main OverSubscribe=FORCE:2;a = alice sbatch x;event reboot n3;"
+            + "alice scontrol update JobId={a} Partition=short;root scontrol show job {a}";
+    assertTrue(
+        new Results("24.11", job.formatted(1, "YES"), job.formatted(1, "OK")).passAfter(steps));
+    assertFalse(
+        new Results("24.11", job.formatted(0, "YES"), job.formatted(0, "OK")).passAfter(steps));
+  }
+
+  @Test
   void aThawExcusesOnlyTheSignalOfAJobThatHasEndedOnBothSides() throws IOException {
     String job = "JOBID|STATE|EXIT_CODE;{a}|";
     String steps = "a = alice sbatch x;event silence n2 %s;event revive n2;root squeue";
