@@ -62,6 +62,9 @@ public enum JobRule implements FormatRule {
   /** A job's time does not pass while its nodes boot or PrologSlurmctld runs. */
   TIME_WAITS_FOR_NODES(Format.V5),
 
+  /** A suspension while a job's nodes boot does not make the boot count as its run time. */
+  BOOTS_ARE_NO_RUN_TIME(Format.V5),
+
   /** After 65,535 restarts of a job its count begins anew; no snapshot had room for more. */
   RESTARTS_ARE_COUNTED_ANEW(Format.V5),
 

@@ -46,9 +46,12 @@ public final class JobLaunch {
       launch(change, job);
       return;
     }
+    Job.Builder next = job.toBuilder();
+    if (booted && job.suspendTime() != null && change.follows(JobRule.BOOTS_ARE_NO_RUN_TIME)) {
+      next.suspendTime(change.now()).beforeSuspendSeconds(0);
+    }
     change.put(
-        job.toBuilder()
-            .stateFlags(job.stateFlags() & ~JobFlag.POWER_UP_NODE.bit())
+        next.stateFlags(job.stateFlags() & ~JobFlag.POWER_UP_NODE.bit())
             .startTime(booted ? change.now() : job.startTime())
             .clientSeen(seenAnew(change, job))
             .endTime(endFromNow(change, job)));

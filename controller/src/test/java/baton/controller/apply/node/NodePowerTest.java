@@ -415,6 +415,22 @@ class NodePowerTest {
     assertEquals(JobReason.HELD_BY_USER, fixture.job(id).reason());
   }
 
+  @Test
+  void aSuspensionDuringTheBootCostsNoTimeAtTheNextOne() {
+    powerDown();
+    JobId id = fixture.accepted(batch().requiredNodes("n1").timeLimitMinutes(1));
+    fixture.schedule();
+    fixture.pass(20);
+    fixture.suspend(id);
+    fixture.setSuspended(id, false);
+    fixture.pass(20);
+    boots("n1");
+    fixture.pass(10);
+    fixture.suspend(id);
+    fixture.setSuspended(id, false);
+    assertEquals(fixture.now().plusSeconds(50), fixture.job(id).endTime());
+  }
+
   /** A cloud reclaims a machine under its job, so the node cannot answer before it is woken. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
