@@ -11,6 +11,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.license.ClusterLicenses;
 import baton.controller.snapshot.LogPosition;
@@ -42,6 +43,7 @@ public final class Auditor {
 
   private final Tiers tiers;
   private final PreemptionAudit preemption;
+  private final PowerAudit power = new PowerAudit(this::found);
   private final LongSupplier now;
   private final long startSeconds;
   private final long memoryOfNode;
@@ -82,6 +84,10 @@ public final class Auditor {
     if (violation == null) {
       violation = new Violation(invariant, what);
     }
+  }
+
+  public PowerAudit power() {
+    return power;
   }
 
   /** Scripts that were started. */
@@ -163,7 +169,11 @@ public final class Auditor {
 
   /** A controller has applied one command of an entry. */
   public void commandApplied(LogPosition position, ClusterState before, ClusterState after) {
-    if (tiers.preempts() && position.index() > states.newest()) {
+    if (position.index() <= states.newest()) {
+      return;
+    }
+    power.check(before, after);
+    if (tiers.preempts()) {
       preemption.check(before, after);
     }
   }
@@ -282,6 +292,7 @@ public final class Auditor {
       book.runningSinceNanos = nanosOf(job.startTime());
       book.nodeFailed = false;
     }
+    takeBoot(book, job);
     if (suspended && book.state != JobState.SUSPENDED) {
       book.suspendedSinceNanos = now.getAsLong();
     } else if (job.state() == JobState.RUNNING && book.state == JobState.SUSPENDED) {
@@ -304,6 +315,17 @@ public final class Auditor {
     book.hasStarted &= !DoubtfulHolds.isOn(job);
     book.state = job.state();
     book.restartCount = job.restartCount();
+  }
+
+  /** A job's time begins when its nodes are up. */
+  private void takeBoot(JobBook book, Job job) {
+    if (book.awaitsBoot && job.state() == JobState.TIMEOUT && !isInteractive(book)) {
+      found("kill", book + " times out while its nodes boot");
+    } else if (book.awaitsBoot && job.state() == JobState.RUNNING) {
+      book.runningSinceNanos = nanosOf(job.startTime());
+    }
+    book.awaitsBoot =
+        job.state() == JobState.RUNNING && JobFlag.POWER_UP_NODE.isIn(job.stateFlags());
   }
 
   /** An entry may be committed long after it was made, when all controllers were away. */

@@ -20,6 +20,9 @@ final class JobBook {
   /** A node of its present run was down while it ran. */
   boolean nodeFailed;
 
+  /** It has got nodes that are not up yet. */
+  boolean awaitsBoot;
+
   /** False with {@code --no-requeue}. */
   boolean mayRunAgain;
 

@@ -5,6 +5,7 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.preemption.PreemptMode;
 import java.time.Instant;
 import java.util.HashMap;
@@ -88,7 +89,7 @@ final class PreemptionAudit {
   }
 
   private void checkOverlap(ClusterState before, Job job, Job rival) {
-    if (tiers.hasGang() && job.state() == JobState.RUNNING && rival.state() == JobState.RUNNING) {
+    if (tiers.hasGang() && usesCores(job) && usesCores(rival)) {
       found.accept("I3", "jobs " + job.id() + " and " + rival.id() + " run on the same cores");
     }
     Job earlier = before.jobs().get(rival.id()).filter(PreemptionAudit::isActive).orElse(null);
@@ -217,6 +218,11 @@ final class PreemptionAudit {
         || state.effects().values().stream()
             .anyMatch(
                 kill -> kill.kind() == EffectKind.KILL_PREEMPTED && kill.jobId().equals(job.id()));
+  }
+
+  /** A job that waits for its nodes has no processes, and takes no turns yet. */
+  private static boolean usesCores(Job job) {
+    return job.state() == JobState.RUNNING && !JobFlag.CONFIGURING.isIn(job.stateFlags());
   }
 
   private static boolean isActive(Job job) {

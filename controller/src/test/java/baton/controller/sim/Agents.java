@@ -72,9 +72,7 @@ final class Agents {
                       .build();
                 }),
             world.clientChannel(life),
-            (command, environment, limit, told) -> {
-              throw new IllegalStateException("nothing is configured to run: " + command);
-            },
+            world.programs(life),
             dispatchBell,
             watch::ask);
     WakeSignal scheduleBell = new WakeSignal();

@@ -128,7 +128,8 @@ final class BusyCluster {
         chance.pick(List.of(0, 2)),
         chance.number(1, 2),
         Integer.MAX_VALUE,
-        seed % 5 == 4 ? new Tiers(tiers, 0) : Tiers.NONE);
+        seed % 5 == 4 ? new Tiers(tiers, 0) : Tiers.NONE,
+        null);
   }
 
   private ClusterConfig config(ClusterConfig plain, Chance settings) {

@@ -6,6 +6,7 @@ import baton.controller.check.Auditor;
 import baton.controller.clock.TimeSource;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.node.NodeChannel;
+import baton.controller.dispatch.script.ScriptRunner;
 import baton.controller.journal.ReplicatedCluster;
 import baton.controller.model.ClusterState;
 import baton.controller.replication.state.ReplicatedState;
@@ -32,6 +33,7 @@ final class Cluster implements ControllerMachine.World {
   private final Users users;
   private final Trouble trouble;
   private final Moments moments;
+  private final PowerSwitches switches;
 
   Cluster(ClusterShape shape, Plant plant, Trace trace, Chance chance) {
     this.shape = shape;
@@ -52,6 +54,7 @@ final class Cluster implements ControllerMachine.World {
       nodes.add(
           new Slurmd(ClusterShape.nodeName(node), shape, timeline, clock(own), own, auditor, link));
     }
+    switches = new PowerSwitches(this, chance.of("switches"));
     users = new Users(this, chance.of("users"), hosts() - 1);
     controllers.forEach(ControllerMachine::start);
   }
@@ -74,6 +77,15 @@ final class Cluster implements ControllerMachine.World {
 
   List<Slurmd> nodes() {
     return nodes;
+  }
+
+  PowerSwitches switches() {
+    return switches;
+  }
+
+  @Override
+  public ScriptRunner programs(ControllerLife from) {
+    return plant.programs(switches.runnerOf(from), from);
   }
 
   Trouble trouble() {

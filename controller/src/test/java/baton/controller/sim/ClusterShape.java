@@ -31,6 +31,7 @@ import java.util.List;
  * @param licenses of the one kind that there is
  * @param snapshotEvery how many entries after which a controller takes a snapshot
  * @param tiers the partitions that preempt each other
+ * @param power null where no power is saved
  */
 record ClusterShape(
     int controllers,
@@ -46,10 +47,11 @@ record ClusterShape(
     int gpus,
     int licenses,
     int snapshotEvery,
-    Tiers tiers) {
+    Tiers tiers,
+    PowerShape power) {
   static final String LICENSE = "matlab";
 
-  static ClusterShape of(Chance chance, boolean preempts) {
+  static ClusterShape of(Chance chance, boolean preempts, boolean savesPower) {
     return new ClusterShape(
         chance.perMille(250) ? 1 : 3,
         chance.pick(List.of(1, 1, 2, 3, 4)),
@@ -64,7 +66,8 @@ record ClusterShape(
         chance.of("gpus").pick(List.of(0, 1, 2, 3)),
         chance.of("licenses").number(1, 3),
         chance.number(40, 200),
-        preempts ? randomTiers(chance.of("tiers")) : Tiers.NONE);
+        preempts ? randomTiers(chance.of("tiers")) : Tiers.NONE,
+        savesPower ? PowerShape.of(chance.of("power"), preempts) : null);
   }
 
   private static Tiers randomTiers(Chance chance) {
@@ -140,7 +143,25 @@ record ClusterShape(
                     parameter("GresTypes", "gpu"),
                     parameter("Licenses", LICENSE + ":" + licenses)))
             .build();
-    return tiers.preempts() ? withTiers(plain, names) : plain;
+    ClusterConfig tiered = tiers.preempts() ? withTiers(plain, names) : plain;
+    return savesPower() ? withPower(tiered) : tiered;
+  }
+
+  boolean savesPower() {
+    return power != null;
+  }
+
+  private ClusterConfig withPower(ClusterConfig plain) {
+    List<Parameter> parameters = new ArrayList<>(plain.parameters());
+    for (String line : power.lines()) {
+      String[] pair = line.split("=", 2);
+      parameters.add(parameter(pair[0], pair[1]));
+    }
+    return plain.toBuilder()
+        .release(power.release())
+        .returnToService(power.returnToService())
+        .parameters(parameters)
+        .build();
   }
 
   private ClusterConfig withTiers(ClusterConfig plain, List<NodeName> names) {

@@ -353,6 +353,9 @@ final class ControllerLife
       quarantine.failed(applied.passedOver());
       machine.blobs().putAll(applied.blobs());
       world.auditor().commandApplied(position, state, applied.next());
+      if (world.shape().savesPower() && position.index() > world.auditor().newestIndex()) {
+        NodeTrace.sayChanges(world.trace(), state, applied.next());
+      }
       state = applied.next();
       replies.add(applied.reply());
       deltas.add(applied.delta());

@@ -6,6 +6,7 @@ import baton.controller.check.Auditor;
 import baton.controller.clock.TimeSource;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.node.NodeChannel;
+import baton.controller.dispatch.script.ScriptRunner;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.replication.state.ReplicatedState;
@@ -45,6 +46,9 @@ final class ControllerMachine {
 
     /** The way from a controller to nodes. */
     NodeChannel nodeChannel(ControllerLife from);
+
+    /** What runs the site's programs for a controller. */
+    ScriptRunner programs(ControllerLife from);
 
     /** The way from a controller to waiting clients. */
     ClientChannel clientChannel(ControllerLife from);

@@ -24,10 +24,12 @@ final class Moments {
   private final Chance chance;
   private final Chance power;
   private final Chance credentials;
+  private final Chance programs;
   private final int perMille;
   private final Moment chosen;
   private int left;
   private int rejectionsLeft;
+  private int failoversLeft;
 
   Moments(Cluster cluster, Chance chance) {
     this.cluster = cluster;
@@ -37,6 +39,8 @@ final class Moments {
     this.perMille = chance.pick(List.of(100, 300, 900));
     this.chosen = chance.pick(List.of(Moment.values()));
     this.left = chance.pick(List.of(0, 1, 1, 2, 4));
+    this.programs = chance.of("programs");
+    this.failoversLeft = programs.pick(List.of(0, 1, 2));
     this.credentials = chance.of("credentials");
     // planted bugs keep the seeds that find them
     this.rejectionsLeft =
@@ -166,6 +170,25 @@ final class Moments {
     } else {
       comeBackByHalves(node, silence(), chance.between(0, 60));
     }
+  }
+
+  /** A controller has started a power program, and may be lost before that has done anything. */
+  void switching(ControllerMachine machine) {
+    if (failoversLeft == 0 || !programs.perMille(300)) {
+      return;
+    }
+    failoversLeft--;
+    long seconds = programs.between(1, 60);
+    trouble.later(
+        programs.between(0, 2 * Timeline.SECOND),
+        () -> {
+          switch (programs.number(0, 3)) {
+            case 0 -> trouble.kill(machine, programs.perMille(500), seconds);
+            case 1 -> cluster.controllers().forEach(each -> trouble.kill(each, true, seconds));
+            case 2 -> trouble.depose(machine, seconds);
+            default -> stallOrStop(machine);
+          }
+        });
   }
 
   /** A script has ended, and its node is about to say so. */

@@ -7,6 +7,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.dispatch.dbd.Slurmdbd;
 import baton.controller.dispatch.node.NodeChannel;
+import baton.controller.dispatch.script.ScriptRunner;
 import baton.controller.journal.ClusterLog;
 import baton.controller.leader.SchedulerWorker.Planner;
 import baton.controller.model.ClusterConfig;
@@ -29,6 +30,16 @@ interface Plant {
   /** Whether the bug shows only in a cluster that preempts. */
   default boolean needsPreemption() {
     return false;
+  }
+
+  /** Whether the bug shows only in a cluster that saves power. */
+  default boolean needsPowerSaving() {
+    return false;
+  }
+
+  /** What runs the site's programs. */
+  default ScriptRunner programs(ScriptRunner sound, ControllerLife from) {
+    return sound;
   }
 
   /** The cluster's configuration. */

@@ -57,6 +57,12 @@ enum Plants {
   TIERS_REVERSED(1, TierPlant::reversed),
   /** A victim is killed without its grace time. */
   GRACE_SKIPPED(8, TierPlant::withoutGrace),
+  /** Only the first leader runs SuspendProgram. */
+  SUSPEND_PROGRAM_LOST(8, () -> new PowerPlants.ProgramLost(PowerShape.SUSPEND)),
+  /** Only the first leader runs ResumeProgram. */
+  RESUME_PROGRAM_LOST(5, () -> new PowerPlants.ProgramLost(PowerShape.RESUME)),
+  /** SuspendProgram gets all nodes, whichever are due. */
+  ALL_NODES_SUSPENDED(1, PowerPlants.AllNodesSuspended::new),
   /** Entries for another term are applied too. */
   STAMP_NOT_CHECKED(
       891,

@@ -3,8 +3,11 @@ package baton.controller.sim;
 import baton.controller.check.Auditor;
 import baton.controller.check.Violation;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import java.io.PrintWriter;
@@ -38,6 +41,7 @@ final class Simulation {
       int preemptions,
       int suspensions,
       int borrowings,
+      int wakes,
       long seconds,
       List<String> trace) {
     String summary() {
@@ -57,23 +61,43 @@ final class Simulation {
   private final long seed;
   private final Trace trace;
   private final Cluster cluster;
+  private final PowerAdministrator administrator;
   private final long troubled;
 
-  private Simulation(long seed, Plant plant, boolean traced, boolean preempts) {
+  private Simulation(long seed, Plant plant, boolean traced, boolean preempts, boolean savesPower) {
     this.seed = seed;
     this.trace = new Trace(traced);
     Chance chance = new Chance(seed);
     Chance scale = chance.of("scale");
-    this.cluster = new Cluster(ClusterShape.of(chance.of("shape"), preempts), plant, trace, chance);
+    ClusterShape shape = ClusterShape.of(chance.of("shape"), preempts, savesPower);
+    this.cluster = new Cluster(shape, plant, trace, chance);
     this.troubled = scale.between(60, 300) * Timeline.SECOND;
     new Disturbances(cluster, chance.of("disturbances")).plan(troubled);
-    cluster.users().plan(scale.number(5, 14), troubled / 3);
+    // nodes must be idle between jobs to go down
+    cluster.users().plan(scale.number(5, 14), savesPower ? troubled * 3 / 4 : troubled / 3);
+    this.administrator = new PowerAdministrator(cluster, chance.of("administrator"));
+    if (savesPower) {
+      administrator.plan(troubled);
+    }
   }
 
-  /** Every fifth seed preempts. With a planted bug, all seeds do or none. */
   static Result run(long seed, Plant plant, boolean traced) {
-    boolean preempts = plant.equals(Plant.NONE) ? seed % 5 == 4 : plant.needsPreemption();
-    return run(new Simulation(seed, plant, traced, preempts));
+    return run(seed, plant, traced, false, false);
+  }
+
+  /**
+   * Every fifth seed preempts, and every seventh saves power. With a planted bug, all seeds do or
+   * none. {@code preempts} and {@code savesPower} make any seed do so.
+   */
+  static Result run(long seed, Plant plant, boolean traced, boolean preempts, boolean savesPower) {
+    boolean sound = plant.equals(Plant.NONE);
+    return run(
+        new Simulation(
+            seed,
+            plant,
+            traced,
+            preempts || (sound ? seed % 5 == 4 : plant.needsPreemption()),
+            savesPower || (sound ? seed % 7 == 3 : plant.needsPowerSaving())));
   }
 
   private static Result run(Simulation simulation) {
@@ -96,12 +120,9 @@ final class Simulation {
         auditor.preemptions(),
         auditor.suspensions(),
         auditor.borrowings(),
+        auditor.power().wakes(),
         timeline.now() / Timeline.SECOND,
         simulation.trace.lines());
-  }
-
-  static Result runPreempting(long seed, Plant plant, boolean traced) {
-    return run(new Simulation(seed, plant, traced, true));
   }
 
   private void live() {
@@ -115,7 +136,7 @@ final class Simulation {
     }
     cluster.plant().judge(cluster.auditor());
     cluster.plant().mend();
-    if (!comesToRest()) {
+    if (!comesToRest() || (cluster.shape().savesPower() && !wakesAllNodes())) {
       return;
     }
     for (ControllerMachine machine : cluster.controllers()) {
@@ -129,12 +150,23 @@ final class Simulation {
     cluster.auditor().judge();
   }
 
+  /** No node may have left the pool for good, or be on or off unknown to the state. */
+  private boolean wakesAllNodes() {
+    if (state().nodes().isEmpty()) {
+      return true; // the first leader was lost before it had read slurm.conf
+    }
+    for (Slurmd node : cluster.nodes()) {
+      cluster.auditor().power().judge(node.name(), node.isSwitchedOff());
+    }
+    cluster.users().submitForAllNodes();
+    return passes(cluster.timeline().now() + LOOK) && comesToRest();
+  }
+
   /** Waits until all have come to their end but those that a planted bug holds up. */
   private boolean comesToRest() {
     long end = cluster.timeline().now() + PATIENCE;
     while (!isAtRest()) {
       if (cluster.timeline().now() > end) {
-        cluster.auditor().judge();
         cluster.auditor().found("live", "no rest: " + unrest());
         return false;
       }
@@ -176,7 +208,10 @@ final class Simulation {
     if (isHeldUp) {
       return true;
     }
-    if (!state.effects().isEmpty() || !state.dbdMessages().isEmpty()) {
+    if (!state.effects().values().stream().allMatch(this::awaitsWaking)
+        || !state.dbdMessages().isEmpty()
+        || !inPassingStates().isEmpty()
+        || !cluster.switches().isIdle()) {
       return false;
     }
     for (ControllerMachine machine : cluster.controllers()) {
@@ -185,6 +220,20 @@ final class Simulation {
       }
     }
     return cluster.nodes().stream().allMatch(Slurmd::isIdle);
+  }
+
+  /** A node that is off answers its fence when the next job wakes it. */
+  private boolean awaitsWaking(Effect effect) {
+    return effect.kind() == EffectKind.ABORT_JOB
+        && effect.nodes().stream()
+            .allMatch(
+                name -> NodeLifecycle.has(state().nodes().require(name), NodeFlag.POWERED_DOWN));
+  }
+
+  private List<Node> inPassingStates() {
+    return state().nodes().values().stream()
+        .filter(node -> NodeLifecycle.hasAny(node, PowerAdministrator.PASSING))
+        .toList();
   }
 
   private String unrest() {
@@ -209,6 +258,7 @@ final class Simulation {
     cluster.nodes().stream()
         .filter(node -> !node.isIdle())
         .forEach(node -> text.append(' ').append(node.name()).append(" is busy"));
+    inPassingStates().forEach(node -> text.append(' ').append(NodeTrace.describe(node)));
     text.append(" newest: ").append(cluster.auditor().newestIndex());
     for (ControllerMachine machine : cluster.controllers()) {
       text.append(' ').append(machine.name()).append(' ').append(machine.life().raft());
@@ -233,7 +283,8 @@ final class Simulation {
     }
     List<String> out = new ArrayList<>();
     for (Node node : state().nodes().values()) {
-      if (!NodeLifecycle.isAvailable(node)) {
+      if (!NodeLifecycle.isAvailable(node)
+          && (!cluster.shape().savesPower() || administrator.prepareResume(node))) {
         out.add(node.name().value());
       }
     }

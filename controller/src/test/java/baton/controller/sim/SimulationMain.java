@@ -14,6 +14,7 @@ public final class SimulationMain {
   private boolean listed;
   private boolean goOn;
   private boolean preempts;
+  private boolean savesPower;
   private String word;
   private Supplier<Plant> plant = () -> Plant.NONE;
 
@@ -40,6 +41,7 @@ public final class SimulationMain {
                     .orElseThrow(() -> new IllegalArgumentException("no such plant"));
           }
           case "--preempt" -> preempts = true;
+          case "--power" -> savesPower = true;
           case "--trace" -> traced = true;
           case "--list" -> listed = true;
           case "--go-on" -> goOn = true;
@@ -62,10 +64,7 @@ public final class SimulationMain {
     long failed = 0;
     long runs = 0;
     for (long each = seed; each < seed + count; each++) {
-      Simulation.Result result =
-          preempts
-              ? Simulation.runPreempting(each, plant.get(), traced)
-              : Simulation.run(each, plant.get(), traced);
+      Simulation.Result result = Simulation.run(each, plant.get(), traced, preempts, savesPower);
       runs++;
       events += result.events();
       scripts += result.scripts();
@@ -105,6 +104,7 @@ public final class SimulationMain {
         + each
         + (word == null ? "" : " --plant " + word)
         + (preempts ? " --preempt" : "")
+        + (savesPower ? " --power" : "")
         + " --trace";
   }
 }

@@ -25,7 +25,7 @@ final class SimulationTest {
 
   @Test
   void theSameSeedIsTheSameRun() {
-    for (long seed : List.of(3L, 14L, 159L)) {
+    for (long seed : List.of(3L, 5L, 14L, 159L)) {
       Simulation.Result first = Simulation.run(seed, Plant.NONE, false);
       assertEquals(first.digest(), Simulation.run(seed, Plant.NONE, true).digest(), "seed " + seed);
       assertNotEquals(first.digest(), Simulation.run(seed + 1, Plant.NONE, false).digest());
@@ -46,6 +46,11 @@ final class SimulationTest {
   void someSeedsPreemptAndSuspend() {
     assertTrue(firstRuns().anyMatch(result -> result.preemptions() > 0));
     assertTrue(firstRuns().anyMatch(result -> result.suspensions() > 0));
+  }
+
+  @Test
+  void someSeedsWakeNodes() {
+    assertTrue(firstRuns().anyMatch(result -> result.wakes() > 0));
   }
 
   @Test

@@ -94,6 +94,7 @@ final class Slurmd {
   private long startSeconds;
   private boolean on = true;
   private boolean rejecting;
+  private boolean switchedOff;
 
   Slurmd(
       String name,
@@ -133,7 +134,7 @@ final class Slurmd {
 
   /** Starts slurmd where it does not run. */
   void start() {
-    if (process != null && !process.isDead()) {
+    if (switchedOff || (process != null && !process.isDead())) {
       return;
     }
     on = true;
@@ -171,6 +172,28 @@ final class Slurmd {
     }
   }
 
+  /** A power program turns the machine off. Only {@link #switchOn} brings it back. */
+  void switchOff() {
+    powerOff();
+    switchedOff = true;
+  }
+
+  void switchOn() {
+    switchedOff = false;
+    boot();
+  }
+
+  boolean isSwitchedOff() {
+    return switchedOff;
+  }
+
+  /** RebootProgram. */
+  private void reboot() {
+    around.say("reboots");
+    powerOff();
+    timeline.after(chance.between(5, 25) * Timeline.SECOND, new Actor(name + "/boot"), this::boot);
+  }
+
   /** Its munged, key or clock is wrong: no credential is valid, in either direction. */
   void setRejecting(boolean rejecting) {
     this.rejecting = rejecting;
@@ -201,6 +224,10 @@ final class Slurmd {
       }
       case REQUEST_ABORT_JOB -> abort((KillJob) message.body(), answer);
       case REQUEST_SIGNAL_TASKS -> code(answer, signal((SignalTasks) message.body()));
+      case REQUEST_REBOOT_NODES -> {
+        code(answer, SlurmError.SLURM_SUCCESS);
+        timeline.after(chance.between(1, 3) * Timeline.SECOND, process, this::reboot);
+      }
       case REQUEST_PING -> answer.accept(ping());
       case REQUEST_NODE_REGISTRATION_STATUS -> {
         answer.accept(ping());

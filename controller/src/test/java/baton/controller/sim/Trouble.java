@@ -162,7 +162,9 @@ final class Trouble {
       node.setRejecting(false);
       node.boot();
       node.start();
-      goOn(node.listener());
+      if (!node.isSwitchedOff()) {
+        goOn(node.listener());
+      }
     }
   }
 

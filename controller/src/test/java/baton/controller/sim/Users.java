@@ -41,7 +41,7 @@ import java.util.function.Function;
 /** Those who submit, cancel, hold and change jobs, and remember what they were told. */
 final class Users {
   private static final Caller ALICE = Caller.builder().uid(Uid.of(2001)).gid(Gid.of(2001)).build();
-  private static final Caller ROOT =
+  static final Caller ROOT =
       Caller.builder().uid(Uid.ROOT).gid(Gid.of(0)).operator(true).superUser(true).build();
   private static final String HOST = "10.0.1.1";
   private static final int FIRST_PORT = 40000;
@@ -108,11 +108,7 @@ final class Users {
     byte[] script = JobText.ofScript(Script.text(seconds, chance.perMille(150) ? 1 : 0));
     byte[] environment = JobText.ofEnvironment(List.of("TOKEN=" + token));
     JobRequest.Builder request =
-        JobRequest.builder()
-            .name(token)
-            .userId(Uid.of(2001))
-            .groupId(Gid.of(2001))
-            .workDir("/tmp")
+        request(token)
             .minCpus(chance.number(1, world.shape().cores()))
             .memoryMiB(chance.between(50, 600))
             .timeLimitMinutes(chance.pick(List.of(1, 2, 10, 10)))
@@ -152,6 +148,48 @@ final class Users {
         },
         1,
         reply -> accepted(token, interactive ? FIRST_PORT + submittedOf(token) : 0, reply));
+  }
+
+  /** Submits a short job that needs every node. */
+  void submitForAllNodes() {
+    String token = "job" + ++submitted;
+    byte[] script = JobText.ofScript(Script.text(1, 0));
+    byte[] environment = JobText.ofEnvironment(List.of("TOKEN=" + token));
+    int nodes = world.shape().nodes();
+    JobRequest.Builder request =
+        request(token)
+            .minNodes(nodes)
+            .maxNodes(nodes)
+            .minCpus(nodes)
+            .memoryMiB(50)
+            .timeLimitMinutes(10)
+            .requeue(true)
+            .batch(true)
+            .script(BlobStore.idOf(script))
+            .environment(BlobStore.idOf(environment));
+    if (preempts()) {
+      request.partitions(List.of(world.shape().tiers().partitions().get(0).name()));
+    }
+    auditor.submitting(token, 1);
+    ask(
+        controller ->
+            SubmitJob.builder()
+                .time(controller.now())
+                .caller(ALICE)
+                .request(request.build())
+                .script(Bytes.of(script))
+                .environment(Bytes.of(environment))
+                .build(),
+        1,
+        reply -> accepted(token, 0, reply));
+  }
+
+  private static JobRequest.Builder request(String token) {
+    return JobRequest.builder()
+        .name(token)
+        .userId(ALICE.uid())
+        .groupId(ALICE.gid())
+        .workDir("/tmp");
   }
 
   private void addWishes(JobRequest.Builder request) {
@@ -360,6 +398,10 @@ final class Users {
           1,
           reply -> {});
     }
+  }
+
+  void askOnce(Function<ControllerLife, Command> command) {
+    ask(command, 1, reply -> {});
   }
 
   /** Asks a controller; when it does not answer, asks again, perhaps another. */
