@@ -30,10 +30,10 @@ enum Plants {
   /** A leader acts without a proof that it still leads (ADR 0035). */
   LEAD_NOT_PROVEN(54, LogPlants.LeadNotProven::new),
   /** A leader takes the one before it for ended, which lives and has a launch under way. */
-  SENDER_TAKEN_FOR_ENDED(3032, LogPlants.SenderTakenForEnded::new),
+  SENDER_TAKEN_FOR_ENDED(4664, LogPlants.SenderTakenForEnded::new),
   /** What is under way of a launch comes to its node though its sender has ended. */
   LAUNCH_OUTLIVES_SENDER(
-      641,
+      736,
       () ->
           new Plant() {
             @Override
