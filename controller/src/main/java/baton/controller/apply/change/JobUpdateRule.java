@@ -100,6 +100,9 @@ public enum JobUpdateRule implements FormatRule {
   /** A job with specialized cores is not resumed while such a job runs on one of its nodes. */
   SPECIALIZED_JOBS_RESUME_ALONE(Format.V5),
 
+  /** A job starts once it has given up the nodes that boot; it awaited a registration. */
+  SHRUNK_JOBS_AWAIT_ONLY_THEIR_NODES(Format.V5),
+
   /** With 22.05, helpers.conf judges an update's features before the job's state and fields. */
   CHANGEABLE_FEATURES_ARE_CHECKED_FIRST(Format.V5),
 

@@ -7,6 +7,7 @@ import baton.controller.apply.change.JobUpdateRule;
 import baton.controller.apply.change.PriorityRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.BadConstraintsHold;
+import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Priorities;
 import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
@@ -148,7 +149,19 @@ final class JobUpdates {
     endKeptReason(change, next);
     AgeAccrual.resetIfMoved(change, job, next);
     change.put(Priorities.updated(change, job, updated, next));
+    launchIfShrunk(change, job);
     return bar == null ? Reply.ACCEPTED : new Reply.Accepted(errorOf(bar));
+  }
+
+  /** A job may have given up the last node that boots, whose registration then starts nothing. */
+  private static void launchIfShrunk(Change change, Job before) {
+    Job job = change.job(before.id());
+    if (JobLifecycle.isRunning(job)
+        && JobLifecycle.isConfiguring(job)
+        && job.allocation().get(0).nodes().size() < before.allocation().get(0).nodes().size()
+        && change.follows(JobUpdateRule.SHRUNK_JOBS_AWAIT_ONLY_THEIR_NODES)) {
+      JobLaunch.configured(change, job);
+    }
   }
 
   private static SlurmError errorOf(JobReason bar) {

@@ -431,6 +431,19 @@ class NodePowerTest {
     assertEquals(fixture.now().plusSeconds(50), fixture.job(id).endTime());
   }
 
+  @Test
+  void aJobThatGivesUpItsBootingNodeStarts() {
+    set("SuspendExcNodes=n1");
+    pass(IDLE_SECONDS + 1);
+    pass(DOWN_SECONDS + 1);
+    JobId id = fixture.accepted(batch().requiredNodes("n[1-2]"));
+    fixture.schedule();
+    assertTrue(JobLifecycle.isConfiguring(fixture.job(id)));
+    assertEquals(Reply.ACCEPTED, fixture.update(id, JobChanges.builder().requiredNodes("n1")));
+    assertFalse(JobLifecycle.isConfiguring(fixture.job(id)));
+    assertEquals(LaunchState.OWED, fixture.job(id).launchState());
+  }
+
   /** A cloud reclaims a machine under its job, so the node cannot answer before it is woken. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
