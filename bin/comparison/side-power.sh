@@ -45,26 +45,28 @@ switch_node() {
   fi
 }
 
-# event_power stall|boot NODE..., or event_power settle SECONDS
+# event_power stall|boot NODE..., or event_power settle SECONDS [stalled]
 event_power() {
   local node
   has_power_switches || die -2 "event power needs SuspendProgram={DIR}/programs/power-suspend"
   case $1 in
     stall) for node in "${@:2}"; do : >"$dir/run/$node.stalled"; done ;;
     boot) for node in "${@:2}"; do rm -f "$dir/run/$node.stalled"; done ;;
-    settle) await_steady_power "$2" ;;
-    *) die -2 "usage: event power stall|boot NODE..., or event power settle SECONDS" ;;
+    settle) await_steady_power "${@:2}" ;;
+    *) die -2 "usage: event power stall|boot NODE..., or event power settle SECONDS [stalled]" ;;
   esac
 }
 
-# await_steady_power SECONDS: until nothing is in progress, and each node without jobs has stayed up for that long.
+# await_steady_power SECONDS [stalled]: until nothing is in progress, except for stalled boots if so asked,
+# and each node without jobs has stayed up for that long.
 # What is still in progress after two minutes is for the session's queries to find.
 await_steady_power() {
   local shown unused last_shown='' last_unused='' shown_at unused_at ends=$((SECONDS + 120))
-  local in_progress='CONFIGURING|COMPLETING|BeginTime|Cleaning|Prolog|PENDING (None|Resources|Priority)|POWERING_'
+  local in_progress='COMPLETING|BeginTime|Cleaning|Prolog|PENDING None|POWERING_DOWN'
+  [ $# = 2 ] || in_progress+='|CONFIGURING|POWERING_UP'
   while ((SECONDS < ends)); do
     shown=$(as_root sh -c 'squeue -a -h -o "%i %T %r"; scontrol -a -o show node | grep -oE "(^NodeName| State)=\S+" | paste - -') || true
-    unused=$(grep -E 'State=(IDLE|DOWN)' <<<"$shown" | grep -v POWERED_DOWN) || true
+    unused=$(grep -E 'State=(IDLE|DOWN)' <<<"$shown" | grep -vE 'POWERED_DOWN|POWERING_UP') || true
     [[ $shown = "$last_shown" && ! $shown =~ $in_progress ]] || last_shown=$shown shown_at=$SECONDS
     [[ $unused = "$last_unused" && -n $unused ]] || last_unused=$unused unused_at=$SECONDS
     if ((SECONDS - shown_at > 5)) && { [ -z "$unused" ] || ((SECONDS - unused_at > $1)); }; then return 0; fi
@@ -72,9 +74,11 @@ await_steady_power() {
   done
 }
 
-# Each session begins with all nodes off and in service. A node that is powering up must first boot or time out.
+# Each session begins with all nodes off and in service.
 reset_power() {
   local file
+  # A node that was resumed while off counts as silent for slurmctld, until it is powered down again.
+  quietly 'scontrol update NodeName=ALL State=RESUME; scontrol update NodeName=ALL State=POWER_DOWN_FORCE; sleep 4'
   within 150 power_off_all || die "nodes do not power down with ${controller##*/}: $(as_root sinfo -a -N)"
   # Without this, slurmctld's backfill ignores the nodes after POWER_DOWN_FORCE (differences.md).
   quietly 'scontrol update NodeName=ALL State=IDLE'

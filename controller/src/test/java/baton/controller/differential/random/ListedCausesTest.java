@@ -132,6 +132,17 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAVictimThatHasEndedOnBothSidesMayShowAsCancelled() throws IOException {
+    String steps = "conf PreemptType=x;%s;a = alice sbatch --partition=urgent x;root squeue";
+    String stalled = steps.formatted("event power stall n2");
+    String job = "JOBID|STATE;{a}|";
+    Results ended = new Results("22.05", job + "CANCELLED", job + "PREEMPTED");
+    assertTrue(ended.passAfter(stalled));
+    assertFalse(ended.passAfter(steps.formatted("event wait 1")));
+    assertFalse(new Results("22.05", job + "RUNNING", job + "PREEMPTED").passAfter(stalled));
+  }
+
+  @Test
   void onlyATaskMayLackTheNameOfItsDownNode() throws IOException {
     String steps = "a = alice sbatch --array=0-1 x;event silence n2 stop;root squeue";
     for (String job : List.of("{a}_1", "{a}")) {

@@ -35,7 +35,7 @@ record Session(List<String> site, List<Step> steps) {
   private static final Pattern EVENT =
       Pattern.compile(
           "event ((wait|expire) [0-9.]+|(restart|join|kill|reboot|set|slurmdbd|database|user) .+"
-              + "|power ((stall|boot)( n\\d)+|settle \\d+)"
+              + "|power ((stall|boot)( n\\d)+|settle \\d+( stalled)?)"
               + "|silence \\S+ (stop|kill|freeze|crash)|revive \\S+|reconfigure|migrate)");
 
   private static final Pattern ACCOUNTING =
