@@ -142,6 +142,23 @@ final class LikelyLimitsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, QOS_MAX_CPU_PER_NODE, RUNNING", "4, RESOURCES, PENDING"})
+  void tasksThatMaySpreadStillTakeAtLeastTheSmallestWholeNode(
+      int cpus, JobReason reason, JobState next) {
+    cluster.configure(config -> config.schedulerType("sched/builtin"));
+    enlargeFirstNode(0);
+    occupy(10, 20);
+    JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE).taskCount(2).minCpus(2));
+    limited.qos(one -> one.maxTresPerNode(TresAmounts.of("1=" + cpus)));
+    JobId later = cluster.accepted(job());
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(whole).reason());
+      assertEquals(next, cluster.job(later).state());
+    }
+  }
+
   /** Takes one CPU of each node for so many minutes. */
   private void occupy(long first, long second) {
     cluster.accepted(job().requiredNodes("n1").timeLimitMinutes(first));

@@ -101,7 +101,8 @@ public final class ExceededLimits {
     if (likely == null || !likely.nodes().stream().allMatch(one -> names.contains(one.node()))) {
       return List.of();
     }
-    JobTres least = new LeastTres(state, job, partition, likely, suitable).amounts();
+    List<List<Node>> singly = suitable.stream().map(node -> List.of(node)).toList();
+    JobTres least = new LeastTres(state, job, partition, likely, singly).amounts();
     BitSet nodes = further((int) least.tres().nodes());
     // a lower bound of the sums says nothing about these two
     return check(unused, shortest(job, partition), least, nodes).stream()

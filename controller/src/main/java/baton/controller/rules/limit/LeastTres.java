@@ -13,40 +13,48 @@ import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.OtherTres;
 import baton.controller.rules.tres.TresId;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
+import java.util.function.LongUnaryOperator;
 
 /**
  * What a job counts for at least, whichever nodes it gets: as few as the largest allow, and only
  * the smallest. No selection need reach this bound.
  */
 final class LeastTres {
+  /** So many nodes that offer the same. */
+  private record Offer(Amounts each, int nodes) {}
+
   private final ClusterState state;
   private final Partition partition;
   private final JobRequest request;
   private final Allocation likely;
   private final JobTres asked;
   private final JobTres given;
-  private final List<Amounts> offers;
+  private final List<Offer> offers;
 
   /**
    * For a job in a partition.
    *
    * @param likely one selection for it, which shows how its request is counted
-   * @param suitable all nodes that could be among the job's, or as many of each kind as {@code
-   *     likely} has nodes
+   * @param kinds all nodes that could be among the job's, in groups of equal ones
    */
   LeastTres(
-      ClusterState state, Job job, Partition partition, Allocation likely, List<Node> suitable) {
+      ClusterState state,
+      Job job,
+      Partition partition,
+      Allocation likely,
+      Collection<List<Node>> kinds) {
     this.state = state;
     this.partition = partition;
     this.request = job.request();
     this.likely = likely;
     this.asked = JobTres.asked(state, request, partition);
     this.given = JobTres.judged(state, job, partition, likely);
-    this.offers = suitable.stream().map(this::offer).toList();
+    this.offers = kinds.stream().map(kind -> new Offer(offer(kind.get(0)), kind.size())).toList();
   }
 
   JobTres amounts() {
@@ -57,18 +65,30 @@ final class LeastTres {
     for (TresKind kind : asked.others().amounts().keySet()) {
       nodes = Math.max(nodes, nodesFor(kind.id()));
     }
-    nodes = Math.min(nodes, given.tres().nodes());
+    long fewest = Math.min(nodes, given.tres().nodes());
+    return on(fewest, tres -> least(tres, fewest));
+  }
+
+  /**
+   * The bound for limits per node. More nodes would each hold less of the request, but no less than
+   * a whole node.
+   */
+  JobTres mostSpread() {
+    JobTres least = amounts();
+    return getsAtMost(least.tres().nodes()) ? least : on(1, tres -> ofWholeNodes(tres, 1));
+  }
+
+  private JobTres on(long nodes, LongUnaryOperator amount) {
     Map<TresKind, Long> others = new LinkedHashMap<>();
     for (TresKind kind : given.others().amounts().keySet()) {
-      others.put(kind, least(kind.id(), nodes));
+      others.put(kind, amount.applyAsLong(kind.id()));
     }
-    long cpus = least(TresId.CPU, nodes);
+    long cpus = amount.applyAsLong(TresId.CPU);
     return JobTres.billed(
         state, partition, new Tres(nodes, cpus, memoryMiB(nodes, cpus)), new OtherTres(others));
   }
 
-  /** True if the job cannot spread over more nodes, so that the bound holds per node too. */
-  boolean getsAtMost(long nodes) {
+  private boolean getsAtMost(long nodes) {
     boolean isSingle = likely.nodes().size() == 1 && takesOneNode();
     return nodes == request.maxNodes()
         || nodes == partition.members().size()
@@ -83,13 +103,17 @@ final class LeastTres {
 
   /** Zero for what nodes do not have, such as a license. */
   private long nodesFor(long tres) {
-    long most = offered(tres).max().orElse(0);
+    long most = offers.stream().mapToLong(offer -> offer.each().of(tres)).max().orElse(0);
     return most <= 0 ? 0 : ((long) asked.of(tres) + most - 1) / most;
   }
 
   private long least(long tres, long nodes) {
-    long ofNodes = getsAll(tres) ? ofSmallest(tres, nodes) : 0;
+    long ofNodes = ofWholeNodes(tres, nodes);
     return Math.min((long) given.of(tres), Math.max((long) asked.of(tres), ofNodes));
+  }
+
+  private long ofWholeNodes(long tres, long nodes) {
+    return getsAll(tres) ? ofSmallest(tres, nodes) : 0;
   }
 
   private boolean getsAll(long tres) {
@@ -120,11 +144,15 @@ final class LeastTres {
   }
 
   private long ofSmallest(long tres, long nodes) {
-    return offered(tres).sorted().limit(nodes).sum();
-  }
-
-  private LongStream offered(long tres) {
-    return offers.stream().mapToLong(offer -> offer.of(tres));
+    Comparator<Offer> bySize = Comparator.comparingLong(offer -> offer.each().of(tres));
+    long sum = 0;
+    long left = nodes;
+    for (Offer offer : offers.stream().sorted(bySize).toList()) {
+      long taken = Math.min(left, offer.nodes());
+      sum += taken * offer.each().of(tres);
+      left -= taken;
+    }
+    return sum;
   }
 
   private Amounts offer(Node node) {

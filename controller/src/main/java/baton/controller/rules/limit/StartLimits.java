@@ -255,9 +255,7 @@ public final class StartLimits {
     Collection<List<Node>> kinds =
         kindsOfNodes.computeIfAbsent(partition.name(), any -> byKind(partition));
     Allocation likely = prospect.of(job, partition).orElseThrow();
-    List<Node> nodes =
-        kinds.stream().flatMap(kind -> kind.stream().limit(likely.nodes().size())).toList();
-    LeastTres bound = new LeastTres(state, job, partition, likely, nodes);
+    LeastTres bound = new LeastTres(state, job, partition, likely, kinds);
     JobTres least = bound.amounts();
     // An idle cluster may give more nodes than a busy one, as for a range or under LLN. Fewer
     // nodes lower the sums, but help with no minimum and no limit per node.
@@ -267,12 +265,11 @@ public final class StartLimits {
       return true;
     }
     JobReason reason = met(job, partition, least);
-    if (reason == null) {
-      return false;
+    if (reason != null && TresLimits.isPerNode(reason)) {
+      reason = met(job, partition, bound.mostSpread());
     }
-    // a lower bound says nothing about minimums, and more nodes would each hold less
-    return !TresLimits.dependsOnNodes(reason)
-        || (TresLimits.isPerNode(reason) && bound.getsAtMost(least.tres().nodes()));
+    // a lower bound says nothing about minimums
+    return reason != null && (TresLimits.isPerNode(reason) || !TresLimits.dependsOnNodes(reason));
   }
 
   private Collection<List<Node>> byKind(Partition partition) {
