@@ -27,12 +27,14 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.KillFlag;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.job.LaunchState;
@@ -366,6 +368,30 @@ class HetJobTest {
     }
     cluster.update(Fixture.ROOT, leader, JobChanges.builder().priority(NoVal.INFINITE));
     assertAllRunAgain();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1, false", "n2, true"})
+  void theScriptsNodeDecidesForAllComponentsWhetherALostRunCounts(String inCloud, boolean held) {
+    cluster.configure(config -> config.maxBatchRequeue(1));
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.sendLaunch(leader);
+    Node node = cluster.state().nodes().require(NodeName.of(inCloud));
+    cluster.show(state -> state.with(node.toBuilder().flags(NodeFlag.CLOUD.bit()).build()));
+    cluster.apply(
+        BatchScriptCompleted.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(leader)
+            .node(NodeName.of("n1"))
+            .waitStatus(1 << 8)
+            .slurmReturnCode(SlurmError.ESLURMD_FORK_FAILED.number())
+            .build());
+    for (Job job : cluster.state().jobs().values()) {
+      assertEquals(JobState.PENDING, job.state());
+      assertEquals(held, job.priority() == 0, "hold of " + job.id());
+    }
   }
 
   @Test

@@ -139,7 +139,7 @@ public final class Preempting {
     for (Job job : jobs) {
       Job.Builder next =
           requeue
-              ? Requeueing.withLostRun(change, NextRun.again(change, job).build())
+              ? Requeueing.withLostRun(change, NextRun.again(change, job).build(), ended)
               : job.toBuilder();
       if (job.id().equals(ended.id())) {
         next.launchState(LaunchState.ENDED);

@@ -140,11 +140,12 @@ public final class Requeueing {
 
   /** The same for a script that was lost or could not end; held when that happens too often. */
   static void afterScriptFault(Change change, Job job) {
-    afterNodeFault(change, withLostRun(change, job).build());
+    afterNodeFault(change, withLostRun(change, job, job).build());
     failComponents(
         change,
         job,
-        one -> afterNodeFault(change, withLostRun(change, one).exitCode(job.exitCode()).build()));
+        one ->
+            afterNodeFault(change, withLostRun(change, one, job).exitCode(job.exitCode()).build()));
   }
 
   /** A leader whose node has not failed would take its components along as in a plain requeue. */
@@ -160,9 +161,14 @@ public final class Requeueing {
     }
   }
 
-  /** As {@link #withFailure}, but cloud nodes may vanish any number of times under a sound job. */
-  static Job.Builder withLostRun(Change change, Job job) {
-    Node first = change.node(job.allocation().get(0).nodes().get(0).node());
+  /**
+   * As {@link #withFailure}, but cloud nodes may vanish any number of times under a sound job.
+   *
+   * @param leader the job that has the script. All components count alike, or one would be held
+   *     alone.
+   */
+  static Job.Builder withLostRun(Change change, Job job, Job leader) {
+    Node first = change.node(leader.allocation().get(0).nodes().get(0).node());
     boolean isInCloud =
         first != null
             && NodeLifecycle.has(first, NodeFlag.CLOUD)
