@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public final class OwnSession {
   /** The kernel takes a carriage return for part of the name. */
-  private static final Pattern INTERPRETER = Pattern.compile("#![ \t]*(/[^ \t\n]*)");
+  private static final Pattern INTERPRETER = Pattern.compile("#![ \t]*([^ \t\n]+)");
 
   /** The kernel looks no further for the interpreter. */
   private static final int FIRST_LINE_BYTES = 256;
@@ -34,7 +34,7 @@ public final class OwnSession {
     if (!isProgram(path)) {
       return program;
     }
-    requireInterpreter(Path.of(path));
+    requireInterpreter(Path.of(path), program.directory());
     List<String> command = new ArrayList<>(program.command());
     Stream.of("/usr/bin/setsid", "/bin/setsid")
         .filter(OwnSession::isProgram)
@@ -43,7 +43,8 @@ public final class OwnSession {
     return program.command(command);
   }
 
-  private static void requireInterpreter(Path program) throws IOException {
+  /** A relative interpreter is sought in the program's working directory; null for ours. */
+  private static void requireInterpreter(Path program, File directory) throws IOException {
     if (!Files.isReadable(program)) {
       return; // a binary needs only the right to execute
     }
@@ -52,11 +53,16 @@ public final class OwnSession {
       line =
           INTERPRETER.matcher(new String(in.readNBytes(FIRST_LINE_BYTES), StandardCharsets.UTF_8));
     }
-    if (line.lookingAt() && !isProgram(line.group(1))) {
+    if (!line.lookingAt()) {
+      return;
+    }
+    String name = line.group(1);
+    File interpreter = name.startsWith("/") ? new File(name) : new File(directory, name);
+    if (!isProgram(interpreter.getAbsolutePath())) {
       throw new IOException(
-          line.group(1).endsWith("\r")
+          name.endsWith("\r")
               ? program + " has DOS line ends. Convert them with dos2unix"
-              : program + " needs " + line.group(1) + ", which is not an executable file");
+              : program + " needs " + name + ", which is not an executable file");
     }
   }
 

@@ -36,6 +36,8 @@ final class OwnSessionTest {
         script + " needs /no/such/shell, which is not an executable file",
         failureOf(script, "#! /no/such/shell -e\n"));
     assertEquals(
+        script + " needs bin/sh, which is not an executable file", failureOf(script, "#!bin/sh\n"));
+    assertEquals(
         script + " has DOS line ends. Convert them with dos2unix",
         failureOf(script, "#!/bin/sh\r\ntrue\r\n"));
   }
