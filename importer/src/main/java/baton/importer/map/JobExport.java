@@ -346,7 +346,7 @@ final class JobExport {
         || hasOwnSpelling
         || JobQos.isList(qos)
         || JobQos.isList(named)
-        || (named != null && qosId != was.qosId())) {
+        || (named != null && (qosId != was.qosId() || named.equalsIgnoreCase(qos)))) {
       inDetails(saved, details -> details.qosRequested(qos));
     }
     saved

@@ -163,6 +163,11 @@ class AnyJobTest {
         fixture.export(state.toBuilder().accounting(state.accounting().with(normal)).build());
     export.note(unnamed);
     assertEquals("Normal", export.of(unnamed).get(0).details().qosRequested());
+
+    // Updates to another QOS and back may leave the plain name.
+    export = fixture.export(imported(fixture, unnamed));
+    export.note(spelled);
+    assertEquals("normal", export.of(spelled).get(0).details().qosRequested());
   }
 
   @ParameterizedTest
