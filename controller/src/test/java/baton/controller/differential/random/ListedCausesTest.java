@@ -2252,6 +2252,21 @@ final class ListedCausesTest {
     assertFalse(moved.passAfter(steps.replace("MaxCPUsPerNode", "MaxNodes")));
   }
 
+  @Test
+  void anUnmetPreferenceExcusesOnlyTheReasonOfAWaitingComponent() throws IOException {
+    String second = "JOBID|STATE|NODELIST|REASON;{a}+1|";
+    String theirs = second + "PENDING||BadConstraints";
+    Results waits = new Results("22.05", theirs, second + "PENDING||Resources");
+    String steps =
+        "conf SchedulerParameters=bf_interval=1,ignore_prefer_validation;"
+            + "a = alice sbatch --prefer=unknown --ntasks=1 : --ntasks=1 x";
+    assertTrue(waits.passAfter(steps));
+    assertFalse(waits.passAfter(steps.replace(",ignore_prefer_validation", "")));
+    assertFalse(waits.passAfter(steps.replace("--prefer", "--constraint")));
+    assertFalse(new Results("22.05", theirs, second + "PENDING||JobHeldAdmin").passAfter(steps));
+    assertFalse(new Results("22.05", theirs, second + "CANCELLED||Resources").passAfter(steps));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
