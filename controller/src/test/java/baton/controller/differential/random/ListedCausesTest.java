@@ -2122,6 +2122,40 @@ final class ListedCausesTest {
   }
 
   @Test
+  void newPrioritiesExcuseAnotherFirstJobOnlyIfTwoJobsWait() throws IOException {
+    String steps =
+        "conf PriorityWeightJobSize=1000;conf PartitionName=long OverSubscribe=EXCLUSIVE;"
+            + "a = bob sbatch x;b = bob sbatch x;c = bob sbatch --partition=long x;event migrate";
+    String queue = STATES + "RUNNING|n2|None;{b}|PENDING||%s;{c}|PENDING||%s";
+    String both = queue.formatted("Resources", "Nodes required for job are DOWN");
+    String job = "JobId=%s;   JobState=PENDING Reason=%s";
+    String first = job.formatted("{b}", "Resources");
+    Results overtaken =
+        new Results("24.11", first, job.formatted("{b}", "ReqNodeNotAvail,_May_be_reserved"));
+    assertTrue(overtaken.passAfter(steps, both));
+    assertTrue(overtaken.passAfter(steps.replace("migrate", "restart controller"), both));
+    assertFalse(overtaken.passAfter(steps.replace(";event migrate", ""), both));
+    assertFalse(overtaken.passAfter(steps, queue.formatted("Resources", "JobHeldUser")));
+    assertFalse(
+        new Results("24.11", first, job.formatted("{b}", "JobHeldAdmin")).passAfter(steps, both));
+    Results ahead =
+        new Results(
+            "24.11", job.formatted("{c}", "Nodes_required"), job.formatted("{c}", "Resources"));
+    assertTrue(ahead.passAfter(steps, both));
+    assertFalse(ahead.passAfter(steps, queue.formatted("JobHeldUser", "Nodes required")));
+  }
+
+  @Test
+  void onlyComponentsInTheQueueExcuseAMissingReason() throws IOException {
+    String steps = "a = bob sbatch --ntasks=1 : --ntasks=2 x;b = bob sbatch x";
+    for (String reason : List.of("ReqNodeNotAvail, May be reserved", "JobHeldUser")) {
+      String jobs = BEHIND_COMPONENTS.replace("Resources", reason) + "PENDING||";
+      Results missing = new Results("24.11", jobs + "None", jobs + "Priority");
+      assertEquals(reason.startsWith("ReqNodeNotAvail"), missing.passAfter(steps));
+    }
+  }
+
+  @Test
   void newGpusPerTaskExcuseADeniedUpdateOnlyForTheOwner() throws IOException {
     Results denied =
         new Results(
