@@ -4,6 +4,7 @@ import baton.controller.apply.health.FeatureReboots;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
+import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
@@ -103,7 +104,12 @@ final class PowerCall {
   private static boolean isInUseAgain(ClusterState state, NodeName name) {
     return hasJobsAgain(state, name)
         || (!isOffAgain(state, name)
-            && state.nodes().get(name).filter(node -> !NodeLifecycle.isDown(node)).isPresent());
+            && state.nodes().get(name).filter(PowerCall::mayGetJobs).isPresent());
+  }
+
+  /** A down node that is powered up may return to service when it registers. */
+  private static boolean mayGetJobs(Node node) {
+    return !NodeLifecycle.isDown(node) || NodeLifecycle.has(node, NodeFlag.POWERING_UP);
   }
 
   private static boolean hasJobsAgain(ClusterState state, NodeName name) {

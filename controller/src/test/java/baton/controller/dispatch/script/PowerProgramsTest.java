@@ -156,15 +156,31 @@ final class PowerProgramsTest {
   /** A node has booted too late, and a new leader finds ResumeFailProgram pending. */
   @Test
   void aRepeatedResumeFailProgramSparesNodesThatAreBackInService() {
+    missResumeTimeout();
+    cluster.register(NodeName.of("n1"));
+    work();
+    assertEquals(List.of("/failed", "n2"), runs.get(runs.size() - 1).command());
+  }
+
+  /** The node is DOWN until it registers, and may then get a job at once. */
+  @Test
+  void aRepeatedResumeFailProgramSparesNodesThatArePoweredUpAgain() {
+    missResumeTimeout();
+    cluster.setNode(NodeName.of("n1"), NodeFlag.POWER_UP.bit());
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    work();
+    assertEquals(
+        List.of(List.of("/resume", "n1"), List.of("/failed", "n2")),
+        runs.stream().map(Run::command).toList());
+  }
+
+  private void missResumeTimeout() {
     cluster.configure(config -> config.returnToService(2));
     cluster.setNode(NodeName.of("n1"), NodeFlag.POWER_UP.bit());
     cluster.setNode(NodeName.of("n2"), NodeFlag.POWER_UP.bit());
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     cluster.pass(301);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
-    cluster.register(NodeName.of("n1"));
-    work();
-    assertEquals(List.of("/failed", "n2"), runs.get(runs.size() - 1).command());
   }
 
   /** Many sites' ResumeProgram reboots a node that is on. */
