@@ -26,8 +26,10 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.Reservation;
 import baton.controller.model.StepKey;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.MinutesWatch;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.share.UsagePeriod;
 import baton.protocol.type.JobId;
@@ -137,7 +139,9 @@ public final class TimerWorker implements Worker {
       return done;
     }
     Instant instant = log.now();
-    if (now - roundNanos > STALL_NANOS) {
+    long lateNanos = now - roundNanos;
+    if (lateNanos > STALL_NANOS
+        && restartsTimeouts(log.state(), instant.minusNanos(lateNanos + STALL_NANOS))) {
       listeningSince = instant;
     }
     roundNanos = now + ROUND_NANOS;
@@ -149,6 +153,22 @@ public final class TimerWorker implements Worker {
     attempt("reservations", () -> repeatReservations(log.state(), instant));
     attempt("the usage reset", () -> resetUsage(log.state(), instant));
     return done + underWay - before;
+  }
+
+  /**
+   * Whether a stall restarts the timeouts of boots and power-downs. If each did, stalls that recur
+   * would let none of them end. So the nodes of the last restart finish first, unless this stall
+   * may have delayed a SuspendProgram.
+   *
+   * @param began a time shortly before the stall
+   */
+  private boolean restartsTimeouts(ClusterState state, Instant began) {
+    List<Node> waiting =
+        state.nodes().values().stream().filter(node -> node.powerTime() != null).toList();
+    return waiting.stream().noneMatch(node -> node.powerTime().isBefore(listeningSince))
+        || waiting.stream()
+            .filter(node -> NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
+            .anyMatch(node -> node.powerTime().isAfter(began));
   }
 
   /** Without a leader, nobody pinged silent nodes or the clients that InactiveLimit is about. */

@@ -7,16 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.clock.WakeSignal;
 import baton.controller.command.Command;
+import baton.controller.command.Configure;
 import baton.controller.command.CronStarts;
+import baton.controller.command.NodeRegistered;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.RebootNodes;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateNodes;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CronSchedule;
 import baton.controller.model.Crontab;
@@ -25,6 +29,8 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
+import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.limit.LimitedCluster;
@@ -166,6 +172,82 @@ final class TimerWorkerTest {
     reboot();
     time.pass(Duration.ofSeconds(20));
     assertBootTimesOutAfter(180);
+  }
+
+  @Test
+  void recurringStallsDoNotKeepABootFromTimingOut() {
+    reboot();
+    stallOften();
+    assertFalse(isBooting());
+  }
+
+  @Test
+  void recurringStallsKeepNoNodePoweringDown() {
+    savePower(60);
+    powerDown("n1");
+    stallOften();
+    assertFalse(isPoweringDown("n1"));
+  }
+
+  @Test
+  void aSecondStallRestartsSuspendTimeoutIfItMayHaveDelayedTheProgram() {
+    savePower(20);
+    powerDown("n1");
+    time.pass(Duration.ofSeconds(10));
+    after(5);
+    powerDown("n2");
+    time.pass(Duration.ofSeconds(25));
+    after(20);
+    assertTrue(isPoweringDown("n2"));
+    after(5);
+    assertFalse(isPoweringDown("n2"));
+  }
+
+  private void stallOften() {
+    for (int i = 0; i < 10; i++) {
+      time.pass(Duration.ofSeconds(10));
+      after(30);
+    }
+  }
+
+  private void savePower(int suspendTimeout) {
+    List<Parameter> settings =
+        Stream.of(
+                "SuspendProgram=/suspend",
+                "ResumeProgram=/resume",
+                "SuspendTime=10000",
+                "SuspendTimeout=" + suspendTimeout)
+            .map(text -> text.split("=", 2))
+            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
+            .toList();
+    Node first = log.state().nodes().require(OneNode.N1);
+    NodeName second = NodeName.of("n2");
+    ClusterConfig config =
+        log.state().config().toBuilder()
+            .nodes(List.of(first.definition(), first.definition().toBuilder().name(second).build()))
+            .parameters(settings)
+            .build();
+    log.apply(Configure.builder().time(time.now()).config(config).start(true).build());
+    NodeRegistration said = first.registration().get(0).toBuilder().node(second).build();
+    log.apply(NodeRegistered.builder().time(time.now()).registration(said).build());
+    after(1);
+  }
+
+  private void powerDown(String name) {
+    log.apply(
+        UpdateNodes.builder()
+            .time(time.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of(name)))
+            .state(NodeFlag.POWER_DOWN.bit())
+            .build());
+    after(1);
+    assertTrue(isPoweringDown(name));
+  }
+
+  private boolean isPoweringDown(String name) {
+    Node node = log.state().nodes().require(NodeName.of(name));
+    return NodeLifecycle.has(node, NodeFlag.POWERING_DOWN);
   }
 
   @Test
