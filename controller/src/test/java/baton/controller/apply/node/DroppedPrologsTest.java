@@ -10,6 +10,7 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.PrologCompleted;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.PrologFlag;
@@ -60,6 +61,16 @@ final class DroppedPrologsTest {
     restart(NodeName.of(node));
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertEquals(1, cluster.job(id).restartCount());
+  }
+
+  /** As in slurmctld, although the script was never sent. */
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void aNodeThatGoesDownEndsAJobThatMayNotBeRequeued(String node) {
+    JobId id = started(DEFERRED);
+    cluster.takePrologOrder(id, N1, N2);
+    cluster.setNode(NodeName.of(node), NodeState.DOWN.value());
+    assertEquals(JobState.NODE_FAIL, cluster.job(id).state());
   }
 
   @Test
