@@ -64,14 +64,13 @@ final class RequestFacts {
               SavedJob.Builder::wckey,
               JobRequest::wckey,
               JobRequest.Builder::wckey)
+          // scontrol shows an empty comment, but not a missing one
           .add(
-              Conversion.TEXT,
               SavedJob::comment,
               SavedJob.Builder::comment,
               JobRequest::comment,
               JobRequest.Builder::comment)
           .add(
-              Conversion.TEXT,
               SavedJob::adminComment,
               SavedJob.Builder::adminComment,
               JobRequest::adminComment,

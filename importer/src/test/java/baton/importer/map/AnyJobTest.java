@@ -170,6 +170,16 @@ class AnyJobTest {
     assertEquals("normal", export.of(spelled).get(0).details().qosRequested());
   }
 
+  @Test
+  void emptiedCommentsStayEmpty() {
+    ImportedFixture fixture = ImportedFixture.of("22.05");
+    SavedJob saved =
+        fixture.saved(fixture.job("held")).toBuilder().comment("").adminComment("").build();
+    JobRequest request = imported(fixture, saved).jobs().require(saved.jobId()).request();
+    assertEquals("", request.comment());
+    assertEquals("", request.adminComment());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
   void whatSlurmctldSavedGoesBackAsItWas(String label) {
