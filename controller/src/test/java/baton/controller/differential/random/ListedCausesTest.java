@@ -71,6 +71,18 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aHandbackExcusesTheLostTrialOfADeferredJobOnly() throws IOException {
+    String job = "JobId={a};   Reason=%s;   OverSubscribe=%s";
+    String steps =
+        "conf SelectType=select/linear;a = alice sbatch x;event migrate;root scontrol show job {a}";
+    for (String reason : List.of("BeginTime", "None")) {
+      Results sharing =
+          new Results("22.05", job.formatted(reason, "NO"), job.formatted(reason, "OK"));
+      assertEquals(reason.equals("BeginTime"), sharing.passAfter(steps));
+    }
+  }
+
+  @Test
   void aThawExcusesOnlyTheSignalOfAJobThatHasEndedOnBothSides() throws IOException {
     String job = "JOBID|STATE|EXIT_CODE;{a}|";
     String steps = "a = alice sbatch x;event silence n2 %s;event revive n2;root squeue";
