@@ -412,12 +412,7 @@ class HetJobTest {
   @ValueSource(strings = {"n1", "n3"})
   void anUnansweredLaunchOnASilentNodeIsHeldWhicheverNodeGoesDown(String down) {
     JobId leader = submitted(1, 2);
-    cluster.schedule();
-    Job job = cluster.job(leader);
-    JobRequest once = job.request().toBuilder().requeue(false).build();
-    cluster.show(state -> state.with(job.toBuilder().request(once).build()));
-    cluster.sendLaunch(leader);
-    cluster.pass(30);
+    Job job = sentWithoutRequeue(leader);
     cluster.apply(Fixture.silent(cluster.now(), cluster.now(), job.batchHost()));
     cluster.setNode(NodeName.of(down), NodeState.DOWN.value());
     cleanUp();
@@ -606,12 +601,7 @@ class HetJobTest {
   void allWaitForTheReleaseOfAScriptThatMayHaveDiedWithItsNode() {
     cluster.accounted();
     JobId leader = submitted(1, 1);
-    cluster.schedule();
-    Job job = cluster.job(leader);
-    JobRequest once = job.request().toBuilder().requeue(false).build();
-    cluster.show(state -> state.with(job.toBuilder().request(once).build()));
-    cluster.sendLaunch(leader);
-    cluster.pass(30);
+    Job job = sentWithoutRequeue(leader);
     cluster.register(job.batchHost(), said -> said.slurmdStartTime(cluster.now()));
     cluster.loseLaunch(leader);
     assertBothRecordsShowANodeFailure();
@@ -1017,5 +1007,16 @@ class HetJobTest {
       components.add(request);
     }
     return cluster.submitTogether(components.toArray(JobRequest.Builder[]::new));
+  }
+
+  /** Starts the job under --no-requeue, and leaves its launch unanswered. */
+  private Job sentWithoutRequeue(JobId leader) {
+    cluster.schedule();
+    Job job = cluster.job(leader);
+    JobRequest once = job.request().toBuilder().requeue(false).build();
+    cluster.show(state -> state.with(job.toBuilder().request(once).build()));
+    cluster.sendLaunch(leader);
+    cluster.pass(30);
+    return job;
   }
 }

@@ -81,12 +81,7 @@ final class LikelyLimitsTest {
     occupy(10, 20);
     limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=" + cpus)));
     JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE));
-    JobId later = cluster.accepted(job());
-    for (int plan = 0; plan < 2; plan++) {
-      cluster.schedule();
-      assertEquals(reason, cluster.job(whole).reason());
-      assertEquals(next, cluster.job(later).state());
-    }
+    assertTwoPlansLeave(whole, reason, next);
   }
 
   @ParameterizedTest
@@ -134,12 +129,7 @@ final class LikelyLimitsTest {
     JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE).minNodes(nodes).minCpus(nodes));
     TresAmounts most = TresAmounts.of("1=" + cpus);
     limited.qos(one -> perNode ? one.maxTresPerNode(most) : one.maxTresPerJob(most));
-    JobId later = cluster.accepted(job());
-    for (int plan = 0; plan < 2; plan++) {
-      cluster.schedule();
-      assertEquals(reason, cluster.job(whole).reason());
-      assertEquals(next, cluster.job(later).state());
-    }
+    assertTwoPlansLeave(whole, reason, next);
   }
 
   @ParameterizedTest
@@ -151,12 +141,7 @@ final class LikelyLimitsTest {
     occupy(10, 20);
     JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE).taskCount(2).minCpus(2));
     limited.qos(one -> one.maxTresPerNode(TresAmounts.of("1=" + cpus)));
-    JobId later = cluster.accepted(job());
-    for (int plan = 0; plan < 2; plan++) {
-      cluster.schedule();
-      assertEquals(reason, cluster.job(whole).reason());
-      assertEquals(next, cluster.job(later).state());
-    }
+    assertTwoPlansLeave(whole, reason, next);
   }
 
   /** Takes one CPU of each node for so many minutes. */
@@ -210,5 +195,15 @@ final class LikelyLimitsTest {
             .start(cluster.now())
             .durationMinutes(6000);
     cluster.createReservation(one.build());
+  }
+
+  /** Submits a small job behind {@code whole}; {@code next} is the state that it must have. */
+  private void assertTwoPlansLeave(JobId whole, JobReason reason, JobState next) {
+    JobId later = cluster.accepted(job());
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(whole).reason());
+      assertEquals(next, cluster.job(later).state());
+    }
   }
 }
