@@ -83,6 +83,16 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAMinimumAboveMaxWallExcusesTheOtherRefusal() throws IOException {
+    String steps =
+        "conf AccountingStorageEnforce=limits;root sacctmgr -i modify account physics set MaxWall=30;"
+            + "alice salloc --immediate --time-min=%d x";
+    Results refusal = new Results("22.05", NEVER_FITS, BEYOND_LIMIT);
+    assertTrue(refusal.passAfter(steps.formatted(40)));
+    assertFalse(refusal.passAfter(steps.formatted(10)));
+  }
+
+  @Test
   void aThawExcusesOnlyTheSignalOfAJobThatHasEndedOnBothSides() throws IOException {
     String job = "JOBID|STATE|EXIT_CODE;{a}|";
     String steps = "a = alice sbatch x;event silence n2 %s;event revive n2;root squeue";
