@@ -129,6 +129,14 @@ public final class Fixture {
     return NodesSilent.builder().time(time).nodes(List.of(silence)).build();
   }
 
+  /** Lines of slurm.conf, each as {@code Key=Value}. */
+  public static List<Parameter> parameters(String... lines) {
+    return Stream.of(lines)
+        .map(line -> line.split("=", 2))
+        .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
+        .toList();
+  }
+
   /** Sets MCSPlugin, and MCSParameters in place of all other parameters. */
   public static ClusterConfig.Builder withMcs(
       ClusterConfig.Builder config, String plugin, String options) {

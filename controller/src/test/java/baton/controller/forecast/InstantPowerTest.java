@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,15 +24,12 @@ class InstantPowerTest {
   @BeforeEach
   void savesPower() {
     List<Parameter> parameters =
-        Stream.of(
-                "SuspendProgram=/sbin/suspend",
-                "ResumeProgram=/sbin/resume",
-                "SuspendTime=100",
-                "SuspendTimeout=10",
-                "ResumeTimeout=60")
-            .map(text -> text.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters(
+            "SuspendProgram=/sbin/suspend",
+            "ResumeProgram=/sbin/resume",
+            "SuspendTime=100",
+            "SuspendTimeout=10",
+            "ResumeTimeout=60");
     cluster.configure(config -> config.parameters(parameters));
   }
 

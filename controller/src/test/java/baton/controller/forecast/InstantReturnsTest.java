@@ -20,7 +20,6 @@ import baton.protocol.type.JobId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,10 +84,7 @@ class InstantReturnsTest {
   @ValueSource(booleans = {false, true})
   void aNodeThatIsToPowerDownIsWokenAgain(boolean asap) {
     List<Parameter> parameters =
-        Stream.of("SuspendProgram=/sbin/off", "ResumeProgram=/sbin/on", "SuspendTime=100")
-            .map(text -> text.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters("SuspendProgram=/sbin/off", "ResumeProgram=/sbin/on", "SuspendTime=100");
     cluster.configure(config -> config.parameters(parameters));
     cluster.setNode(N1, NodeFlag.POWER_DOWN.bit() | (asap ? NodeFlag.POWER_DRAIN.bit() : 0));
     assertComesBack(waiting, TEN_MINUTES);

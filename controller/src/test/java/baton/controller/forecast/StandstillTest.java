@@ -30,7 +30,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -86,14 +85,11 @@ class StandstillTest {
   @Test
   void anIdleNodeMayPowerDownAndMakeRoom() {
     List<Parameter> settings =
-        Stream.of(
-                "SuspendTime=600",
-                "SlurmctldParameters=max_powered_nodes=1",
-                "SuspendProgram=/down",
-                "ResumeProgram=/up")
-            .map(line -> line.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters(
+            "SuspendTime=600",
+            "SlurmctldParameters=max_powered_nodes=1",
+            "SuspendProgram=/down",
+            "ResumeProgram=/up");
     cluster.configure(config -> config.release("26.05").parameters(settings));
     cluster.setNode(NodeName.of("n2"), NodeFlag.POWER_DOWN.bit());
     pass(40);

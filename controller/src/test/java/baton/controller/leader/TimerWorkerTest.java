@@ -212,14 +212,11 @@ final class TimerWorkerTest {
 
   private void savePower(int suspendTimeout) {
     List<Parameter> settings =
-        Stream.of(
-                "SuspendProgram=/suspend",
-                "ResumeProgram=/resume",
-                "SuspendTime=10000",
-                "SuspendTimeout=" + suspendTimeout)
-            .map(text -> text.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters(
+            "SuspendProgram=/suspend",
+            "ResumeProgram=/resume",
+            "SuspendTime=10000",
+            "SuspendTimeout=" + suspendTimeout);
     Node first = log.state().nodes().require(OneNode.N1);
     NodeName second = NodeName.of("n2");
     ClusterConfig config =

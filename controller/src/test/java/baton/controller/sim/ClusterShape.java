@@ -1,5 +1,6 @@
 package baton.controller.sim;
 
+import baton.controller.apply.Fixture;
 import baton.controller.check.Tiers;
 import baton.controller.check.Tiers.Tier;
 import baton.controller.model.ClusterConfig;
@@ -153,10 +154,7 @@ record ClusterShape(
 
   private ClusterConfig withPower(ClusterConfig plain) {
     List<Parameter> parameters = new ArrayList<>(plain.parameters());
-    for (String line : power.lines()) {
-      String[] pair = line.split("=", 2);
-      parameters.add(parameter(pair[0], pair[1]));
-    }
+    parameters.addAll(Fixture.parameters(power.lines().toArray(String[]::new)));
     return plain.toBuilder()
         .release(power.release())
         .returnToService(power.returnToService())

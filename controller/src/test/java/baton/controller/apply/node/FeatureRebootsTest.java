@@ -29,7 +29,6 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -220,10 +219,8 @@ class FeatureRebootsTest {
     cluster.configure(
         config ->
             config.parameters(
-                Stream.of("ResumeProgram=/up", "SuspendProgram=/down", "SuspendTime=999")
-                    .map(line -> line.split("=", 2))
-                    .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-                    .toList()));
+                Fixture.parameters(
+                    "ResumeProgram=/up", "SuspendProgram=/down", "SuspendTime=999")));
   }
 
   private void pass(long seconds) {

@@ -20,7 +20,6 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,15 +39,12 @@ class NodeAddressesTest {
   /** n1 is of that kind, and scontrol has said where it is. */
   private void given(String release, String option, String kind) {
     List<Parameter> parameters =
-        Stream.of(
-                "SuspendProgram=/sbin/suspend",
-                "ResumeProgram=/sbin/resume",
-                "SuspendTime=1000",
-                "SuspendTimeout=10",
-                "SlurmctldParameters=" + option)
-            .map(text -> text.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters(
+            "SuspendProgram=/sbin/suspend",
+            "ResumeProgram=/sbin/resume",
+            "SuspendTime=1000",
+            "SuspendTimeout=10",
+            "SlurmctldParameters=" + option);
     cluster.configure(config -> config.release(release).parameters(parameters));
     Node marked = node().toBuilder().flags(node().flags() | KINDS.get(kind)).build();
     cluster.show(state -> state.toBuilder().nodes(state.nodes().with(N1, marked)).build());

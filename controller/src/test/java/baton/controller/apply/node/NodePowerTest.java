@@ -69,17 +69,14 @@ class NodePowerTest {
     fixture.configure(
         config ->
             config.parameters(
-                Stream.of(
-                        "SuspendProgram=/sbin/suspend",
-                        "ResumeProgram=/sbin/resume",
-                        "ResumeFailProgram=/sbin/failed",
-                        "SuspendTime=" + IDLE_SECONDS,
-                        "SuspendTimeout=" + DOWN_SECONDS,
-                        "ResumeTimeout=" + UP_SECONDS,
-                        more)
-                    .map(text -> text.split("=", 2))
-                    .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-                    .toList()));
+                Fixture.parameters(
+                    "SuspendProgram=/sbin/suspend",
+                    "ResumeProgram=/sbin/resume",
+                    "ResumeFailProgram=/sbin/failed",
+                    "SuspendTime=" + IDLE_SECONDS,
+                    "SuspendTimeout=" + DOWN_SECONDS,
+                    "ResumeTimeout=" + UP_SECONDS,
+                    more)));
   }
 
   private Node node(String name) {

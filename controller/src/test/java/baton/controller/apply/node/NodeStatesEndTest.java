@@ -28,7 +28,6 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,14 +44,11 @@ final class NodeStatesEndTest {
   @BeforeEach
   void savePower() {
     List<Parameter> parameters =
-        Stream.of(
-                "SuspendProgram=/sbin/suspend",
-                "ResumeProgram=/sbin/resume",
-                "SuspendTime=1000",
-                "SuspendTimeout=10")
-            .map(text -> text.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters(
+            "SuspendProgram=/sbin/suspend",
+            "ResumeProgram=/sbin/resume",
+            "SuspendTime=1000",
+            "SuspendTimeout=10");
     cluster.configure(config -> config.release("24.11").parameters(parameters));
   }
 

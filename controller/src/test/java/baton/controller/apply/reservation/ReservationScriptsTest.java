@@ -9,10 +9,8 @@ import baton.controller.command.RepeatReservations;
 import baton.controller.command.TimePassed;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Format;
-import baton.controller.model.Parameter;
 import baton.controller.model.flag.ReservationFlag;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,11 +25,7 @@ class ReservationScriptsTest {
   void dailyReservation() {
     cluster.configure(
         config ->
-            config.parameters(
-                Stream.of("ResvProlog=/prolog", "ResvEpilog=/epilog")
-                    .map(line -> line.split("=", 2))
-                    .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-                    .toList()));
+            config.parameters(Fixture.parameters("ResvProlog=/prolog", "ResvEpilog=/epilog")));
     assertNull(
         reserving.make(reserving.wish("r").users("root").flags(ReservationFlag.DAILY.bit())));
   }

@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -54,15 +53,12 @@ final class PowerProgramsTest {
   @BeforeEach
   void allNodesSleep() {
     List<Parameter> settings =
-        Stream.of(
-                "SuspendProgram=/suspend",
-                "ResumeProgram=/resume",
-                "ResumeFailProgram=/failed",
-                "SuspendTime=60",
-                "ResumeTimeout=300")
-            .map(text -> text.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters(
+            "SuspendProgram=/suspend",
+            "ResumeProgram=/resume",
+            "ResumeFailProgram=/failed",
+            "SuspendTime=60",
+            "ResumeTimeout=300");
     cluster.configure(config -> config.parameters(settings).release("24.11"));
     for (Node node : List.copyOf(cluster.state().nodes().values())) {
       cluster.show(

@@ -25,7 +25,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,10 +131,7 @@ final class ScriptEffectsTest {
   void aScriptHasTheTimeoutOfItsKindAndZeroIsNone(EffectKind kind, String keys, Duration limit) {
     ScriptEffects effects = running();
     List<Parameter> settings =
-        Stream.of((keys + " PrologSlurmctld=/it EpilogSlurmctld=/it").split(" ", -1))
-            .map(text -> text.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters((keys + " PrologSlurmctld=/it EpilogSlurmctld=/it").split(" ", -1));
     cluster.configure(config -> config.parameters(settings));
     Effect script =
         Effect.builder().id(EffectId.of(99)).kind(kind).jobId(JobId.of(0)).text("/it").build();
