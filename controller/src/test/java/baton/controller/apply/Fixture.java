@@ -131,7 +131,11 @@ public final class Fixture {
 
   /** Lines of slurm.conf, each as {@code Key=Value}. */
   public static List<Parameter> parameters(String... lines) {
-    return Stream.of(lines)
+    return parameters(Stream.of(lines));
+  }
+
+  public static List<Parameter> parameters(Stream<String> lines) {
+    return lines
         .map(line -> line.split("=", 2))
         .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
         .toList();

@@ -45,9 +45,7 @@ final class RandomPolicy {
   ClusterConfig.Builder configure(ClusterConfig.Builder config) {
     List<Partition> partitions = config.partitions().stream().map(this::ranked).toList();
     List<Parameter> parameters = new ArrayList<>(config.parameters());
-    lines().stream()
-        .map(line -> line.split("=", 2))
-        .forEach(pair -> parameters.add(Parameter.builder().name(pair[0]).value(pair[1]).build()));
+    parameters.addAll(Fixture.parameters(lines().stream()));
     return (has(Feature.LINEAR) ? RandomSite.LINEAR : RandomSite.DEFAULT)
         .configure(config)
         .schedulerType(has(Feature.BUILTIN) ? "sched/builtin" : "sched/backfill")

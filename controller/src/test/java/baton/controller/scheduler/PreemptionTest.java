@@ -64,10 +64,8 @@ class PreemptionTest {
 
   private void configure(int mode, int graceSeconds, String... lines) {
     List<Parameter> parameters =
-        Stream.concat(Stream.of(lines), Stream.of("PreemptType=preempt/partition_prio"))
-            .map(line -> line.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters(
+            Stream.concat(Stream.of(lines), Stream.of("PreemptType=preempt/partition_prio")));
     List<Partition> partitions = new ArrayList<>();
     for (String name : List.of("low", "mid", "high")) {
       partitions.add(

@@ -26,10 +26,8 @@ final class TieredCluster {
   TieredCluster(int nodes, String... lines) {
     cluster = Fixture.withNodes(nodes);
     List<Parameter> parameters =
-        Stream.concat(Stream.of(lines), Stream.of("PreemptType=preempt/partition_prio"))
-            .map(line -> line.split("=", 2))
-            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-            .toList();
+        Fixture.parameters(
+            Stream.concat(Stream.of(lines), Stream.of("PreemptType=preempt/partition_prio")));
     Partition.Builder all = Partition.builder().members(cluster.state().order().names());
     List<Partition> partitions =
         List.of(

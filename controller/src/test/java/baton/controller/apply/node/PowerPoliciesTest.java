@@ -14,7 +14,6 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
-import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
@@ -40,15 +39,7 @@ class PowerPoliciesTest {
   private void set(String... more) {
     Stream<String> lines =
         Stream.concat(Stream.of(more), Stream.of("SuspendProgram=/down", "ResumeProgram=/up"));
-    cluster.configure(
-        config ->
-            config
-                .release("26.05")
-                .parameters(
-                    lines
-                        .map(line -> line.split("=", 2))
-                        .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
-                        .toList()));
+    cluster.configure(config -> config.release("26.05").parameters(Fixture.parameters(lines)));
   }
 
   private void pass(long seconds) {

@@ -42,10 +42,7 @@ class MysqlTest {
 
   private ClusterConfig configure(String... lines) {
     List<Parameter> parameters =
-        Stream.concat(Stream.of("JobCompType=jobcomp/mysql"), Stream.of(lines))
-            .map(line -> line.split("=", 2))
-            .map(parts -> Parameter.builder().name(parts[0]).value(parts[1]).build())
-            .toList();
+        Fixture.parameters(Stream.concat(Stream.of("JobCompType=jobcomp/mysql"), Stream.of(lines)));
     cluster.configure(config -> config.parameters(parameters));
     return cluster.state().config();
   }
