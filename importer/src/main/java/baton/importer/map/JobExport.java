@@ -328,7 +328,6 @@ final class JobExport {
 
   private void associate(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
     String qos = now.request().qos();
-    String named = was.details().qosRequested();
     // without enforcement, a job may name a QOS that has no record, and so no number
     boolean isOnlyNamed =
         now.qosId().equals(QosId.NONE)
@@ -339,14 +338,7 @@ final class JobExport {
         now.qosId().equals(QosId.NONE) && !isOnlyNamed
             ? qosIds.getOrDefault(qos, was.qosId())
             : now.qosId().value();
-    String name = JobQos.name(state, now);
-    boolean hasOwnSpelling = qos != null && qos.equalsIgnoreCase(name) && !qos.equals(name);
-    // slurmctld takes the first QOS that has either this name or this number
-    if (isOnlyNamed
-        || hasOwnSpelling
-        || JobQos.isList(qos)
-        || JobQos.isList(named)
-        || (named != null && (qosId != was.qosId() || named.equalsIgnoreCase(qos)))) {
+    if (isOnlyNamed || saysMoreThanQosId(now) || replacesSavedQosName(was, qos, qosId)) {
       inDetails(saved, details -> details.qosRequested(qos));
     }
     saved
@@ -360,6 +352,20 @@ final class JobExport {
                     && !Objects.equals(now.heldLicenses(), JobImport.heldLicenses(was))
                 ? now.heldLicenses()
                 : was.licensesAllocated());
+  }
+
+  /** Whether the job's request is a list of QOS, or spells its QOS in another way. */
+  private boolean saysMoreThanQosId(Job job) {
+    String qos = job.request().qos();
+    String name = JobQos.name(state, job);
+    return JobQos.isList(qos) || (qos != null && qos.equalsIgnoreCase(name) && !qos.equals(name));
+  }
+
+  /** slurmctld takes the first QOS that has the saved name or number, so no old name may stay. */
+  private static boolean replacesSavedQosName(SavedJob was, String qos, long qosId) {
+    String named = was.details().qosRequested();
+    return named != null
+        && (JobQos.isList(named) || qosId != was.qosId() || named.equalsIgnoreCase(qos));
   }
 
   private void steps(Job now, SavedJob was, SavedJob.Builder saved) {
