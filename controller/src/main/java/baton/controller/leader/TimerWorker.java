@@ -62,6 +62,12 @@ public final class TimerWorker implements Worker {
   /** A round that is so late shows a stall, which has also delayed the power programs. */
   private static final long STALL_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** A stall that is longer may have used up most of a timeout, so it always counts. */
+  private static final long LONG_STALL_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private static final long IN_MOTION =
+      NodeFlag.POWERING_UP.bit() | NodeFlag.POWERING_DOWN.bit() | NodeFlag.REBOOT_ISSUED.bit();
+
   /** Of one command. */
   private static final int MAX_STARTS = 1000;
 
@@ -84,6 +90,9 @@ public final class TimerWorker implements Worker {
 
   /** The end of the last election, takeover, pause, stall or time without munged. */
   private Instant listeningSince;
+
+  /** When this leader began, and repeated the power programs that were pending. */
+  private Instant ledSince;
 
   /** {@code zone} is whose wall clock crontabs mean. */
   public TimerWorker(
@@ -129,6 +138,9 @@ public final class TimerWorker implements Worker {
     boolean recovering = pauses.isRecovering();
     boolean led = leading;
     leading = log.isLeader();
+    if (leading && !led) {
+      ledSince = log.now();
+    }
     if (leading && (!led || cutOff || recovering)) {
       listeningSince = log.now();
     }
@@ -140,8 +152,9 @@ public final class TimerWorker implements Worker {
     }
     Instant instant = log.now();
     long lateNanos = now - roundNanos;
-    if (lateNanos > STALL_NANOS
-        && restartsTimeouts(log.state(), instant.minusNanos(lateNanos + STALL_NANOS))) {
+    if (lateNanos > LONG_STALL_NANOS
+        || (lateNanos > STALL_NANOS
+            && restartsTimeouts(log.state(), instant.minusNanos(lateNanos + STALL_NANOS)))) {
       listeningSince = instant;
     }
     roundNanos = now + ROUND_NANOS;
@@ -156,7 +169,7 @@ public final class TimerWorker implements Worker {
   }
 
   /**
-   * Whether a stall restarts the timeouts of boots and power-downs. If each did, stalls that recur
+   * Whether a short stall restarts the timeouts of boots and power-downs. If each did, stalls that recur
    * would let none of them end. So the nodes of the last restart finish first, unless this stall
    * may have delayed a SuspendProgram.
    *
@@ -164,11 +177,13 @@ public final class TimerWorker implements Worker {
    */
   private boolean restartsTimeouts(ClusterState state, Instant began) {
     List<Node> waiting =
-        state.nodes().values().stream().filter(node -> node.powerTime() != null).toList();
+        state.nodes().values().stream()
+            .filter(node -> node.powerTime() != null && NodeLifecycle.hasAny(node, IN_MOTION))
+            .toList();
     return waiting.stream().noneMatch(node -> node.powerTime().isBefore(listeningSince))
         || waiting.stream()
             .filter(node -> NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
-            .anyMatch(node -> node.powerTime().isAfter(began));
+            .anyMatch(node -> node.powerTime().isAfter(began) || ledSince.isAfter(began));
   }
 
   /** Without a leader, nobody pinged silent nodes or the clients that InactiveLimit is about. */

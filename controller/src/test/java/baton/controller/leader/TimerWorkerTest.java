@@ -203,6 +203,44 @@ final class TimerWorkerTest {
     assertFalse(isPoweringDown("n2"));
   }
 
+  @Test
+  void aStallRestartsSuspendTimeoutIfItMayHaveDelayedANewLeadersRepeat() {
+    savePower(20);
+    powerDown("n1");
+    log.lead(false);
+    after(10);
+    log.lead(true);
+    after(1);
+    time.pass(Duration.ofSeconds(25));
+    after(20);
+    assertTrue(isPoweringDown("n1"));
+    after(5);
+    assertFalse(isPoweringDown("n1"));
+  }
+
+  /** The process runs on, as when a command waits for the disk. */
+  @Test
+  void aBootOutlastsALongStallThatFollowsAShortOne() {
+    reboot();
+    time.pass(Duration.ofSeconds(10));
+    after(30);
+    for (int i = 0; i < 60; i++) {
+      time.pass(Duration.ofSeconds(10));
+      assertFalse(agent.isRecoveringFromPause());
+    }
+    assertBootTimesOutAfter(180);
+  }
+
+  @Test
+  void aNodeWhoseBootWasGivenUpKeepsNoStallFromCounting() {
+    savePower(60);
+    Node second = log.state().nodes().require(NodeName.of("n2"));
+    log.show(state -> state.with(second.toBuilder().powerTime(Instant.EPOCH).build()));
+    reboot();
+    time.pass(Duration.ofSeconds(20));
+    assertBootTimesOutAfter(180);
+  }
+
   private void stallOften() {
     for (int i = 0; i < 10; i++) {
       time.pass(Duration.ofSeconds(10));
