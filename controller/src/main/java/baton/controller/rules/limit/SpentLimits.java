@@ -179,24 +179,29 @@ public final class SpentLimits {
   /** When it would have started, had it run without a pause. */
   private Instant unsuspendedStart(Job job) {
     Instant since = job.suspendTime() == null ? job.startTime() : job.suspendTime();
-    return since.minusSeconds(job.beforeSuspendSeconds()).plus(waitForOthers(job));
+    return since.minusSeconds(job.beforeSuspendSeconds()).plus(waitForLaunch(job));
   }
 
-  /** A boot resets only its own component's start time, but the script waits for the last one. */
-  private Duration waitForOthers(Job job) {
-    if (!HetGroups.isComponent(job) || !books.state().facts().format().atLeast(Format.V5)) {
+  /**
+   * A boot resets only its own component's start time, and PrologSlurmctld resets none. The script
+   * waits for all of them, or for a takeover if slurmctld has lost a booting component.
+   */
+  private Duration waitForLaunch(Job job) {
+    if (!books.state().facts().format().atLeast(Format.V5)) {
       return Duration.ZERO;
     }
     Instant last = job.startTime();
     for (Job other : HetGroups.withOthers(books.state(), job)) {
       // one that ended while it booted has kept the others waiting until then
       boolean wasNeverReady = JobLifecycle.isFinished(other) && other.launchTime() == null;
-      Instant awaited = wasNeverReady ? other.endTime() : other.startTime();
-      if (awaited != null && awaited.isAfter(last)) {
-        last = awaited;
-      }
+      last = later(last, wasNeverReady ? other.endTime() : other.startTime());
+      last = later(last, other.launchTime());
     }
     return Duration.between(job.startTime(), last);
+  }
+
+  private static Instant later(Instant time, Instant other) {
+    return other != null && other.isAfter(time) ? other : time;
   }
 
   private Amounts held(Job job) {

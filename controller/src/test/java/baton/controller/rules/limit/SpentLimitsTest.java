@@ -3,6 +3,8 @@ package baton.controller.rules.limit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.ImportState;
+import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterState;
@@ -11,11 +13,14 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Parameter;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.EnforceFlag;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.job.LaunchState;
 import baton.controller.model.job.SignalNumbers;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,10 +131,7 @@ class SpentLimitsTest {
     Job booted = cluster.job(JobId.of(2)).toBuilder().startTime(cluster.now()).build();
     cluster.show(state -> state.with(booted));
     limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
-    pass(119);
-    assertEquals(JobState.RUNNING, state(leader));
-    pass(1);
-    assertEquals(JobState.TIMEOUT, state(leader));
+    assertTimesOutAfter(120, leader);
   }
 
   @ParameterizedTest
@@ -151,10 +153,54 @@ class SpentLimitsTest {
     SignalJob.Builder kill = SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE);
     cluster.apply(kill.jobId(second.id()).signal(SignalNumbers.SIGKILL).build());
     assertEquals(JobState.CANCELLED, state(second.id()));
-    pass(secondsLeft - 1);
-    assertEquals(JobState.RUNNING, state(leader));
+    assertTimesOutAfter(secondsLeft, leader);
+  }
+
+  /** slurmctld saves no sign of the boot, but it has not sent the script. */
+  @Test
+  void theMinutesOfAScriptThatATakeoverReleasesCountFromThen() {
+    JobId id = runningWithComponent();
+    Job leader = cluster.job(id).toBuilder().launchState(LaunchState.NONE).build();
+    cluster.pass(100);
+    Job cancelled =
+        cluster.job(JobId.of(2)).toBuilder()
+            .state(JobState.CANCELLED)
+            .endTime(cluster.now())
+            .build();
+    cluster.pass(100);
+    ClusterState empty = new LimitedCluster().cluster.state();
+    cluster.show(state -> empty);
+    cluster.apply(
+        ImportState.builder()
+            .time(cluster.now())
+            .jobs(List.of(leader, cancelled))
+            .nextJobId(JobId.of(3))
+            .last(true)
+            .build());
+    assertEquals(LaunchState.OWED, cluster.job(id).launchState());
+    limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
+    assertTimesOutAfter(120, id);
+  }
+
+  @Test
+  void theMinutesOfAJobCountFromTheEndOfPrologSlurmctld() {
+    List<Parameter> settings = new ArrayList<>(cluster.state().config().parameters());
+    settings.addAll(Fixture.parameters("PrologSlurmctld=/bin/true"));
+    cluster.configure(config -> config.parameters(settings));
+    JobId id = cluster.accepted(Fixture.batch().minCpus(2));
+    cluster.schedule();
+    limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
+    pass(200);
+    Effect prolog = cluster.state().effectsOf(id).iterator().next();
+    cluster.apply(ScriptEnded.builder().time(cluster.now()).effectId(prolog.id()).build());
+    assertTimesOutAfter(120, id);
+  }
+
+  private void assertTimesOutAfter(int seconds, JobId id) {
+    pass(seconds - 1);
+    assertEquals(JobState.RUNNING, state(id));
     pass(1);
-    assertEquals(JobState.TIMEOUT, state(leader));
+    assertEquals(JobState.TIMEOUT, state(id));
   }
 
   private void suspend(JobId id, boolean stop) {
