@@ -169,9 +169,9 @@ public final class TimerWorker implements Worker {
   }
 
   /**
-   * Whether a short stall restarts the timeouts of boots and power-downs. If each did, stalls that recur
-   * would let none of them end. So the nodes of the last restart finish first, unless this stall
-   * may have delayed a SuspendProgram.
+   * Whether a short stall restarts the timeouts of boots and power-downs. If each did, stalls that
+   * recur would let none of them end. So the nodes of the last restart finish first, unless this
+   * stall may have delayed a SuspendProgram.
    *
    * @param began a time shortly before the stall
    */

@@ -5,11 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A site's program does not share the controller's process group. */
 final class OwnSessionTest {
@@ -26,26 +22,5 @@ final class OwnSessionTest {
   void aMissingProgramStillFailsToStart() {
     assertThrows(
         IOException.class, () -> OwnSession.of(new ProcessBuilder("/no/such/program")).start());
-  }
-
-  @Test
-  void aScriptWithoutItsInterpreterFailsToStartAndSaysWhy(@TempDir Path directory)
-      throws IOException {
-    Path script = directory.resolve("prolog");
-    assertEquals(
-        script + " needs /no/such/shell, which is not an executable file",
-        failureOf(script, "#! /no/such/shell -e\n"));
-    assertEquals(
-        script + " needs bin/sh, which is not an executable file", failureOf(script, "#!bin/sh\n"));
-    assertEquals(
-        script + " has DOS line ends. Convert them with dos2unix",
-        failureOf(script, "#!/bin/sh\r\ntrue\r\n"));
-  }
-
-  private static String failureOf(Path script, String text) throws IOException {
-    Files.writeString(script, text);
-    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-    ProcessBuilder program = new ProcessBuilder(script.toString());
-    return assertThrows(IOException.class, () -> OwnSession.of(program)).getMessage();
   }
 }

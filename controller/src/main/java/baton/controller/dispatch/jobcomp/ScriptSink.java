@@ -67,7 +67,8 @@ final class ScriptSink implements JobCompSink {
     if (ended.take()) {
       return 0;
     }
-    // a host that cannot fork, or lacks the interpreter, must not use up the records either
+    // a host that cannot fork, or lacks an interpreter or a library, must not use up the records
+    // either
     IOException unstarted = run.startFailure().orElse(null);
     if (unstarted != null && !TOO_LARGE.matcher(String.valueOf(unstarted.getMessage())).find()) {
       throw unstarted;

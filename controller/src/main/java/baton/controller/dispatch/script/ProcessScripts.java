@@ -2,6 +2,7 @@ package baton.controller.dispatch.script;
 
 import baton.controller.process.ProcessStarter;
 import baton.controller.process.ProcessTree;
+import baton.controller.process.StartObstacle;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,8 +81,9 @@ public final class ProcessScripts implements ScriptRunner {
     public void run() {
       boolean well = false;
       try {
-        Process started = start();
-        well = started != null && endsWell(started);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        Process started = start(builder);
+        well = started != null && endsWell(started, builder);
       } catch (IOException cannotStart) {
         startFailure = cannotStart;
         LOG.error("{}: {}", command.get(0), cannotStart.getMessage());
@@ -97,11 +99,10 @@ public final class ProcessScripts implements ScriptRunner {
       }
     }
 
-    private synchronized Process start() throws IOException {
+    private synchronized Process start(ProcessBuilder builder) throws IOException {
       if (killed) {
         return null;
       }
-      ProcessBuilder builder = new ProcessBuilder(command);
       Map<String, String> variables = builder.environment();
       variables.clear();
       for (String variable : environment) {
@@ -131,7 +132,8 @@ public final class ProcessScripts implements ScriptRunner {
       }
     }
 
-    private boolean endsWell(Process started) throws InterruptedException {
+    private boolean endsWell(Process started, ProcessBuilder builder)
+        throws IOException, InterruptedException {
       if (limit == null) {
         started.waitFor();
       } else if (!started.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -140,6 +142,10 @@ public final class ProcessScripts implements ScriptRunner {
         return false;
       }
       if (started.exitValue() != 0) {
+        Optional<String> obstacle = StartObstacle.of(command.get(0), builder);
+        if (obstacle.isPresent()) {
+          throw new IOException(obstacle.get());
+        }
         LOG.error("{} exited with code {}", command.get(0), started.exitValue());
       }
       return started.exitValue() == 0;

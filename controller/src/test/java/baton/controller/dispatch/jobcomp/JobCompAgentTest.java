@@ -54,6 +54,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Records reach an Elasticsearch server of the test's own, in order and once, whatever fails. */
 class JobCompAgentTest {
@@ -293,6 +295,34 @@ class JobCompAgentTest {
     agent.doWork();
     assertDelivered();
     assertEquals(1, log.state().facts().jobCompRefused(), "one environment is too large");
+  }
+
+  /** Each is a working binary with one name changed. */
+  @ParameterizedTest
+  @CsvSource({"/ld-, /no-", "libc.so, libq.so", "GLIBC_2., GLIBC_9."})
+  void aBinaryThatCannotBeLoadedCostsNoRecord(String name, String missing, @TempDir Path directory)
+      throws IOException {
+    String binary = Files.readString(Path.of("/bin/true"), StandardCharsets.ISO_8859_1);
+    assertRecordsAfterARunOf(binary.replace(name, missing), directory, 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'#!/usr/bin/env no-such-shell', 1", "'#!/usr/bin/env sh', 0", "'#!/bin/sh', 0"})
+  void onlyAScriptThatRanUsesItsRecord(String line, int left, @TempDir Path directory)
+      throws IOException {
+    assertRecordsAfterARunOf(line + "\nno-such-command\n", directory, left);
+  }
+
+  private void assertRecordsAfterARunOf(String content, Path directory, int left)
+      throws IOException {
+    Path program =
+        Files.writeString(directory.resolve("record"), content, StandardCharsets.ISO_8859_1);
+    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    url = program.toString();
+    configure("jobcomp/script");
+    cancel("a");
+    newLeader().doWork();
+    assertEquals(left, log.state().jobCompRecords().size());
   }
 
   @Test

@@ -2,6 +2,7 @@ package baton.controller.dispatch.jobcomp.mysql;
 
 import baton.controller.process.ProcessStarter;
 import baton.controller.process.ProcessTree;
+import baton.controller.process.StartObstacle;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +37,9 @@ public final class PasswordScript {
         throw new IOException(script + " ran for more than " + LIMIT_SECONDS + " s");
       }
       if (process.exitValue() != 0) {
-        throw new IOException(script + " exited with code " + process.exitValue());
+        throw new IOException(
+            StartObstacle.of(script.toString(), program)
+                .orElse(script + " exited with code " + process.exitValue()));
       }
       // No more than is there: a child of the script may keep the pipe open.
       String text = new String(output.readNBytes(output.available()), StandardCharsets.UTF_8);
