@@ -111,10 +111,7 @@ final class BackfillScheduler {
       } else {
         behind.reserve(place);
       }
-      more =
-          more
-              && JobArrays.isUnsplit(job)
-              && behind.reserved() < SlotPolicy.arraySlots(config, job);
+      more = more && wantsMoreSlots(behind);
     }
     if (preempts && !starts.has(job) && places.allows(job, entry.partition())) {
       settlePreemptor(entry, reserves);
@@ -126,6 +123,12 @@ final class BackfillScheduler {
         && SlotPolicy.plansHeldJobs(config)) {
       keepSlotIfHeld(entry, behind);
     }
+  }
+
+  private boolean wantsMoreSlots(PendingJob behind) {
+    Job job = behind.job();
+    return JobArrays.isUnsplit(job)
+        && behind.reserved() < SlotPolicy.arraySlots(config, job, arrays);
   }
 
   /** The most minutes for which a job can start now, if that is between --time-min and --time. */
@@ -208,7 +211,7 @@ final class BackfillScheduler {
         return;
       }
       behind.reserve(place);
-      more = JobArrays.isUnsplit(job) && behind.reserved() < SlotPolicy.arraySlots(config, job);
+      more = wantsMoreSlots(behind);
     }
   }
 

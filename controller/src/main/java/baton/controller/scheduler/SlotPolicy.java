@@ -7,6 +7,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.scheduler.queue.ArrayRun;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.type.Behaviour;
 
@@ -51,12 +52,18 @@ final class SlotPolicy {
         : limit.limit() != null && SchedulerParameters.ASSOC_LIMIT_STOP.in(config);
   }
 
-  /** The maximum slots of an array. As with slurmctld, the first task always gets one. */
-  static long arraySlots(ClusterConfig config, Job job) {
+  /**
+   * The maximum slots of an array. As with slurmctld, the first task always gets one.
+   *
+   * @param arrays knows the tasks that run, including those that this plan has started
+   */
+  static long arraySlots(ClusterConfig config, Job job, ArrayRun arrays) {
     long tasks =
         Math.min(
             Math.max(1, SchedulerParameters.BF_MAX_JOB_ARRAY_RESV.in(config)),
             JobArrays.jobCount(job));
-    return job.arrayThrottle() == 0 ? tasks : Math.min(tasks, job.arrayThrottle());
+    return Behaviour.ARRAY_SLOTS_OBEY_THE_THROTTLE.in(EmulatedRelease.of(config))
+        ? Math.min(tasks, Math.max(1, arrays.allowedStarts(job)))
+        : tasks;
   }
 }

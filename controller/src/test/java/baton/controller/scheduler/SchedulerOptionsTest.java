@@ -121,6 +121,16 @@ final class SchedulerOptionsTest {
     assertEquals(minutes, minutesUntil(scheduled(nodes(2, 10))));
   }
 
+  /** The first task runs until minute 10, and each slot of another takes 10 more. */
+  @ParameterizedTest
+  @CsvSource({"22.05, 2, 50", "23.02, 2, 20", "26.05, 3, 30", "26.05, 9, 50"})
+  void runningTasksLeaveAThrottledArrayFewerSlots(String release, int throttle, long minutes) {
+    configure("");
+    cluster.configure(config -> config.release(release));
+    scheduled(nodes(2, 10).arrayIndexes("1-5%" + throttle));
+    assertEquals(minutes, minutesUntil(scheduled(nodes(2, 10))));
+  }
+
   @ParameterizedTest
   @CsvSource({"'', false", "bf_one_resv_per_job, true"})
   void aJobMayKeepNodesInOnePartitionOnly(String options, boolean starts) {

@@ -24,11 +24,16 @@ public final class ArrayRun {
 
   /** True if the array that the job belongs to runs as many tasks as it may. */
   public boolean isFull(Job job) {
+    return allowedStarts(job) <= 0;
+  }
+
+  /** How many more tasks the throttle of the job's array allows; negative if it is exceeded. */
+  public long allowedStarts(Job job) {
     if (!JobArrays.isPart(job) || job.arrayThrottle() == 0) {
-      return false;
+      return Long.MAX_VALUE;
     }
-    int more = started.getOrDefault(job.arrayJobId(), 0);
-    return snapshot.arrays().running(job.arrayJobId()) + more >= job.arrayThrottle();
+    long more = started.getOrDefault(job.arrayJobId(), 0);
+    return job.arrayThrottle() - more - snapshot.arrays().running(job.arrayJobId());
   }
 
   /** True if the record stands for another task to start. */

@@ -351,6 +351,8 @@ public enum Behaviour {
   KNOWS_DEFER_BATCH(V23_02),
   /** With bf_licenses, a job whose licenses are planned for another shows Licenses. */
   BACKFILL_BLAMES_LICENSES(V24_05),
+  /** An array's backfill slots and running tasks stay within its throttle. From 23.02.4. */
+  ARRAY_SLOTS_OBEY_THE_THROTTLE(V23_02),
   /** SchedulerParameters=extra_constraints. */
   KNOWS_EXTRA_CONSTRAINTS(V23_11),
   /** SchedulerParameters=time_min_as_soft_limit. */
