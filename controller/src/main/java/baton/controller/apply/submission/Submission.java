@@ -140,8 +140,12 @@ public final class Submission {
       return refuse.apply(refusal);
     }
     JobRequest request = RequestedNodeCounts.kept(change, shaped);
-    if (request == null) {
-      return refuse.apply(SlurmError.ESLURM_INVALID_NODE_COUNT);
+    refusal =
+        request == null
+            ? SlurmError.ESLURM_INVALID_NODE_COUNT
+            : SubmissionCheck.arbitraryList(change, request);
+    if (refusal != null) {
+      return refuse.apply(refusal);
     }
     Dependencies.Parsed dependency =
         Dependents.parse(change, null, choice.names().get(0), request.dependency());

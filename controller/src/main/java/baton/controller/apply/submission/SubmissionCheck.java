@@ -131,11 +131,15 @@ public final class SubmissionCheck {
     if (unknown != null) {
       return unknown;
     }
-    if (asked.maxNodes() != 0 && asked.minNodes() > asked.maxNodes()) {
-      return SlurmError.ESLURM_INVALID_NODE_COUNT;
-    }
+    return asked.maxNodes() != 0 && asked.minNodes() > asked.maxNodes()
+        ? SlurmError.ESLURM_INVALID_NODE_COUNT
+        : null;
+  }
+
+  /** Needs the final request, because a partition's MinNodes may exceed the listed nodes. */
+  static SlurmError arbitraryList(Change change, JobRequest request) {
     return change.follows(FitRule.ARBITRARY_LISTS_ARE_KEPT)
-        ? ArbitraryLayout.refusal(asked, change.state())
+        ? ArbitraryLayout.refusal(request, change.state())
         : null;
   }
 

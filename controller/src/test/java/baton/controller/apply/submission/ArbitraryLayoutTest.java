@@ -9,6 +9,8 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.error.SlurmError;
@@ -69,6 +71,31 @@ final class ArbitraryLayoutTest {
     assertEquals(
         new Reply.JobFailed(JobId.of(1), SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, null),
         cluster.submit(job("n1,n1,n1,n1,n1,n2", 2, 6).build()));
+  }
+
+  @Test
+  void aListThatDoesNotFitIsBlamedAfterPartitionsAndExclusions() {
+    standInFor("26.05");
+    assertEquals(
+        SlurmError.ESLURM_INVALID_PARTITION_NAME,
+        refusal(job("n2,n1,n2", 1, 1).partitions(List.of(PartitionName.of("none")))));
+    assertEquals(
+        SlurmError.ESLURM_INVALID_NODE_NAME, refusal(job("n2,n1,n2", 1, 1).excludedNodes("n9")));
+    assertEquals(
+        SlurmError.ESLURM_INVALID_NODE_COUNT, refusal(job("n2,n1,n2", 1, 1).dependency("x")));
+  }
+
+  /** slurmctld would not start on a state that holds such a job. */
+  @Test
+  void aListMustCoverThePartitionsMinNodes() {
+    standInFor("26.05");
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(config -> config.partitions(List.of(main.toBuilder().minNodes(2).build())));
+    assertEquals(SlurmError.ESLURM_INVALID_NODE_COUNT, refusal(job("n1,n1", 1, 2)));
+  }
+
+  private SlurmError refusal(JobRequest.Builder job) {
+    return assertInstanceOf(Reply.Rejected.class, cluster.submit(job.build())).error();
   }
 
   @Test
