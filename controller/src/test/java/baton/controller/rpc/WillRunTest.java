@@ -9,6 +9,8 @@ import baton.controller.command.Configure;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Association;
 import baton.controller.model.FeatureHelpers;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
@@ -22,6 +24,7 @@ import baton.protocol.message.JobWillRunResponse;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Gid;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
@@ -71,6 +74,28 @@ final class WillRunTest {
   void aLimitOfItsPartitionKeepsNoJobFromAStart() {
     starts(ask(job().timeLimit(61)));
     starts(ask(job().priority(0)));
+  }
+
+  @Test
+  void aJobThatItsDependencyWouldCancelAtOnceGetsNoEstimate() {
+    JobId other = JobId.of(99);
+    controller.put(
+        Job.builder()
+            .id(other)
+            .request(Fixture.batch().build())
+            .partition(PartitionName.of("main"))
+            .state(JobState.CANCELLED)
+            .submitTime(controller.now())
+            .endTime(controller.now())
+            .build());
+    JobDescription.Builder job = job().dependency("afterok:" + other.value());
+    starts(ask(job));
+    job.bitFlags(RequestFlag.KILL_INVALID_DEPENDENCY.bit());
+    assertEquals(Message.returnCode(SlurmError.ESLURM_DISABLED), ask(job));
+    // slurmctld judges neither a held job nor an array at its submission
+    starts(ask(job.build().toBuilder().priority(0)));
+    starts(ask(job.build().toBuilder().script("#!/bin/sh").arrayIndexes("1-2")));
+    starts(ask(job.dependency("afterany:" + other.value())));
   }
 
   private Instant reserveTomorrow() {

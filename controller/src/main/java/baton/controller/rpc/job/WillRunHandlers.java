@@ -17,6 +17,8 @@ import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.job.SubmissionScreening.Screened;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.partition.UnrestrictedCluster;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.Reservations;
@@ -83,6 +85,9 @@ public final class WillRunHandlers {
     if (limited.reply() instanceof Reply.Rejected) {
       return Replies.submitted(limited.reply(), submission.request(), state);
     }
+    if (isCancelledAtOnce(limited, submission.time())) {
+      return Answer.returnCode(SlurmError.ESLURM_DISABLED);
+    }
     ClusterState open = UnrestrictedCluster.of(state);
     JobRequest timed = withTimeFromLimits(submission.request(), limited);
     SubmitJob free = submission.toBuilder().request(UnrestrictedCluster.freed(timed)).build();
@@ -102,6 +107,20 @@ public final class WillRunHandlers {
                     .map(start -> Answer.of(MessageType.RESPONSE_JOB_WILL_RUN, start))
                     .orElseGet(() -> Answer.returnCode(WillRun.refusal(open, job, free.time()))))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
+  }
+
+  /**
+   * slurmctld cancels a job for its failed dependency before the estimate, which needs a pending
+   * job. It does not yet judge a held job or an array.
+   */
+  private static boolean isCancelledAtOnce(Outcome limited, Instant now) {
+    ClusterState tried = limited.next();
+    return recorded(limited.reply())
+        .flatMap(tried.jobs()::get)
+        .filter(job -> job.request().priorityAsked() != 0 && !JobArrays.isPart(job))
+        .filter(job -> Dependencies.killsOnFailure(tried.config(), job.request()))
+        .filter(job -> Dependencies.judge(Dependencies.Known.of(tried), job, now).never())
+        .isPresent();
   }
 
   /** The estimate ignores limits, but the time that they give a job decides what it overlaps. */
