@@ -53,10 +53,14 @@ public final class NodeFailure {
   /** A job whose node does not boot has not begun, so a site may overrule its --no-requeue. */
   private static boolean mustRequeue(Change change, Job job, NodeName name) {
     Node node = change.node(name);
+    Behaviour requeues =
+        NodeLifecycle.has(node, NodeFlag.POWERING_UP)
+            ? Behaviour.INTERRUPTED_RESUMES_MAY_REQUEUE
+            : Behaviour.FAILED_RESUMES_MAY_REQUEUE;
     return change.follows(NodeRule.FAILED_RESUMES_MAY_REQUEUE)
         && JobLifecycle.isConfiguring(job)
-        && (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)
-            || NodeLifecycle.has(node, NodeFlag.POWERING_UP))
+        && NodeLifecycle.isOff(node)
+        && requeues.in(EmulatedRelease.of(change.config()))
         && SchedulerParameters.REQUEUE_ON_RESUME_FAILURE.in(change.config());
   }
 

@@ -493,19 +493,33 @@ class NodePowerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"defer, NODE_FAIL", "requeue_on_resume_failure, PENDING"})
-  void aSiteMayQueueEachJobAgainWhoseNodeDoesNotBoot(String word, JobState expected) {
+  @CsvSource({
+    "26.05, defer, false, NODE_FAIL",
+    "24.11, requeue_on_resume_failure, false, NODE_FAIL",
+    "24.11, requeue_on_resume_failure, true, NODE_FAIL",
+    "25.05, requeue_on_resume_failure, false, PENDING",
+    "25.05, requeue_on_resume_failure, true, NODE_FAIL",
+    "25.11, requeue_on_resume_failure, true, PENDING"
+  })
+  void aSiteMayQueueEachJobAgainWhoseNodeDoesNotBoot(
+      String release, String word, boolean drained, JobState expected) {
     set("SchedulerParameters=" + word);
+    fixture.configure(config -> config.release(release));
     powerDown();
     JobId id = fixture.accepted(batch().requiredNodes("n1").requeue(false));
     fixture.schedule();
-    pass(UP_SECONDS + 1);
+    if (drained) {
+      update(NodeFlag.DRAIN.bit());
+    } else {
+      pass(UP_SECONDS + 1);
+    }
     assertEquals(expected, fixture.job(id).state());
   }
 
   @Test
   void aJobThatHasBegunKeepsItsNoRequeue() {
     set("SchedulerParameters=requeue_on_resume_failure");
+    fixture.configure(config -> config.release("26.05"));
     JobId id = fixture.accepted(batch().requiredNodes("n1").requeue(false));
     fixture.schedule();
     fixture.setNode(NodeName.of("n1"), NodeState.DOWN.value());
