@@ -45,12 +45,14 @@ final class PowerCall {
    * Returns one effect with the nodes of all; empty if no node is left.
    *
    * @param owed at least one, all for the same program
+   * @param repeated whether another leader may have run the program for them
    */
-  static Optional<Effect> merged(ClusterState state, List<Effect> owed) {
+  static Optional<Effect> merged(ClusterState state, List<Effect> owed, boolean repeated) {
     List<String> hosts = new ArrayList<>();
     owed.forEach(one -> hosts.addAll(hosts(one)));
     if (powersDown(owed.get(0))) {
       hosts.removeIf(host -> isInUseAgain(state, NodeName.of(host)));
+      hosts.removeIf(host -> repeated && mayBeWoken(state, NodeName.of(host)));
     } else if (resumes(owed.get(0))) {
       hosts.removeIf(host -> isOffAgain(state, NodeName.of(host)));
       hosts.removeIf(host -> isUpAndBusy(state, NodeName.of(host)));
@@ -95,9 +97,26 @@ final class PowerCall {
   }
 
   /** ResumeFailProgram counts, because it usually destroys the machine. */
-  private static boolean powersDown(Effect owed) {
+  static boolean powersDown(Effect owed) {
     return owed.text().startsWith(PowerSettings.SUSPEND_PROGRAM.name())
         || owed.text().startsWith(PowerSettings.RESUME_FAIL_PROGRAM.name());
+  }
+
+  /** True if a run that powers nodes down has one that is in use again. */
+  static boolean isOvertaken(ClusterState state, Effect call) {
+    return hosts(call).stream().anyMatch(host -> isInUseAgain(state, NodeName.of(host)));
+  }
+
+  /**
+   * Nothing keeps jobs from such a node while a program runs. Its SuspendTimeout is over, or
+   * somebody has resumed it, so the first run has done its work.
+   */
+  private static boolean mayBeWoken(ClusterState state, NodeName name) {
+    return state
+        .nodes()
+        .get(name)
+        .filter(node -> mayGetJobs(node) && !NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
+        .isPresent();
   }
 
   /** A new leader repeats a program. By then the node may have jobs, or get one at any moment. */

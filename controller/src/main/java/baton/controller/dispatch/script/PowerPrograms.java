@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -41,11 +42,26 @@ final class PowerPrograms {
   private final Set<EffectId> waiting = new LinkedHashSet<>();
 
   /** By the effects that each pays. */
-  private final Map<EffectId, ScriptRunner.Script> running = new HashMap<>();
+  private final Map<EffectId, Run> running = new HashMap<>();
+
+  /** The effects that power nodes down, and whose program another leader may have run. */
+  private final Set<EffectId> repeated = new LinkedHashSet<>();
 
   private int processes;
   private long roundNanos;
   private long nextPowerUpNanos;
+
+  /** One process, and the effects that it pays. */
+  private static final class Run {
+    private final List<Effect> owed;
+    private final Effect call;
+    private ScriptRunner.Script program;
+
+    Run(List<Effect> owed, Effect call) {
+      this.owed = owed;
+      this.call = call;
+    }
+  }
 
   /**
    * @param ended is told of each effect whose program has ended, and whether that went well
@@ -68,9 +84,13 @@ final class PowerPrograms {
     return effect.kind() == EffectKind.RUN_POWER_PROGRAM;
   }
 
-  void see(EffectId id) {
-    if (!running.containsKey(id)) {
-      waiting.add(id);
+  /**
+   * @param old whether another leader may have run its program
+   */
+  void see(Effect effect, boolean old) {
+    EffectId id = effect.id();
+    if (!running.containsKey(id) && waiting.add(id) && old && PowerCall.powersDown(effect)) {
+      repeated.add(id);
     }
   }
 
@@ -78,6 +98,7 @@ final class PowerPrograms {
   void forget(EffectId id) {
     waiting.remove(id);
     running.remove(id);
+    repeated.remove(id);
   }
 
   List<EffectId> known() {
@@ -91,10 +112,14 @@ final class PowerPrograms {
   }
 
   int work(ClusterState state, long now) {
-    if (waiting.isEmpty() || processes >= MOST_AT_ONCE || roundNanos - now > 0) {
+    if ((waiting.isEmpty() && repeated.isEmpty()) || roundNanos - now > 0) {
       return 0;
     }
     roundNanos = now + ROUND_NANOS;
+    stopOvertakenRepeats(state);
+    if (waiting.isEmpty() || processes >= MOST_AT_ONCE) {
+      return 0;
+    }
     Predicate<EffectId> powersUp =
         id -> state.effects().get(id).filter(PowerCall::powersUp).isPresent();
     if (nextPowerUpNanos - now > 0) {
@@ -111,17 +136,32 @@ final class PowerPrograms {
     return 1;
   }
 
+  /**
+   * The first run may outlive its leader, and resume a node before the second has reached it. The
+   * second must end before ResumeProgram starts. It begins again for its other nodes.
+   */
+  private void stopOvertakenRepeats(ClusterState state) {
+    for (Run run : repeated.stream().map(running::get).distinct().toList()) {
+      if (run != null && PowerCall.isOvertaken(state, run.call)) {
+        run.program.kill();
+        release(run, waiting::add);
+      }
+    }
+  }
+
   /** Starts what waits, and forgets all; the programs run to their end. */
   void startAllAndLeave(ClusterState state) {
     while (!waiting.isEmpty()) {
       startOldest(state, any -> true);
     }
     running.clear();
+    repeated.clear();
   }
 
   void killAll() {
-    running.values().forEach(ScriptRunner.Script::kill);
+    running.values().forEach(run -> run.program.kill());
     running.clear();
+    repeated.clear();
     waiting.clear();
   }
 
@@ -136,7 +176,8 @@ final class PowerPrograms {
           .ifPresent(
               one ->
                   byProgram
-                      .computeIfAbsent(PowerCall.mergeKey(one), any -> new ArrayList<>())
+                      .computeIfAbsent(
+                          PowerCall.mergeKey(one) + repeated.contains(id), any -> new ArrayList<>())
                       .add(one));
     }
     for (List<Effect> owed : byProgram.values()) {
@@ -150,27 +191,33 @@ final class PowerPrograms {
   }
 
   private void start(ClusterState state, List<Effect> owed) {
-    Effect call = PowerCall.merged(state, owed).orElse(null);
+    Effect call = PowerCall.merged(state, owed, repeated.contains(owed.get(0).id())).orElse(null);
     List<String> command = call == null ? List.of() : PowerActions.command(state, call);
     if (command.isEmpty()) {
       owed.forEach(one -> ended.accept(one.id(), true));
       return;
     }
-    ScriptRunner.Script program =
+    Run run = new Run(owed, call);
+    run.program =
         runner.run(
             Stream.concat(command.stream(), call.arguments().stream()).toList(),
             call.environment(),
             PowerSaving.of(state).flatMap(PowerSaving::programLimit).orElse(null),
-            well -> submitter.post(() -> ends(owed, well)));
+            well -> submitter.post(() -> ends(run, well)));
     processes++;
-    owed.forEach(one -> running.put(one.id(), program));
+    owed.forEach(one -> running.put(one.id(), run));
   }
 
-  private void ends(List<Effect> owed, boolean well) {
+  private void ends(Run run, boolean well) {
     processes--;
-    for (Effect one : owed) {
-      if (running.remove(one.id()) != null) {
-        ended.accept(one.id(), well);
+    release(run, id -> ended.accept(id, well));
+  }
+
+  /** Passes on the effects that still depend on this run. */
+  private void release(Run run, Consumer<EffectId> next) {
+    for (Effect one : run.owed) {
+      if (running.remove(one.id(), run)) {
+        next.accept(one.id());
       }
     }
   }

@@ -116,17 +116,21 @@ public final class ScriptEffects {
     if (old && reboots && !power.known().contains(effect.id())) {
       ends(effect.id(), true);
     } else {
-      see(effect);
+      queue(effect, old);
     }
   }
 
   public void see(Effect effect) {
+    queue(effect, false);
+  }
+
+  private void queue(Effect effect, boolean old) {
     EffectId id = effect.id();
     if (running.containsKey(id) || ended.containsKey(id)) {
       return;
     }
     if (PowerPrograms.pays(effect)) {
-      power.see(id);
+      power.see(effect, old);
     } else {
       (isTrigger(effect) ? waitingTriggers : waiting).add(id);
     }

@@ -23,28 +23,35 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** ResumeProgram, when many jobs wake nodes. */
 final class PowerProgramsTest {
   private static final int NODES = 100;
 
-  private record Run(List<String> command, List<String> environment, Duration limit) {}
+  private record Run(
+      List<String> command, List<String> environment, Duration limit, Consumer<Boolean> told) {}
 
   private final Fixture cluster = Fixture.withNodes(NODES);
   private final List<Run> runs = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
   private final HandTime time = new HandTime();
   private final LocalLog log = new LocalLog(time);
   private final Quarantine quarantine =
       new Quarantine(new RecordingFaultHandler(), time::monotonicNanos);
+  private final Submitter submitter = new Submitter(log, new WakeSignal());
   private final ScriptEffects effects =
       new ScriptEffects(
           log,
-          new Submitter(log, new WakeSignal()),
+          submitter,
           (command, environment, limit, told) -> {
-            runs.add(new Run(command, environment, limit));
-            return () -> {};
+            runs.add(new Run(command, environment, limit, told));
+            events.add(String.join(" ", command));
+            return () -> events.add("kill " + String.join(" ", command));
           },
           time,
           new EffectGuard(quarantine, cluster::state, id -> {}),
@@ -168,6 +175,66 @@ final class PowerProgramsTest {
     assertEquals(
         List.of(List.of("/resume", "n1"), List.of("/failed", "n2")),
         runs.stream().map(Run::command).toList());
+  }
+
+  private void workAsNewLeader() {
+    cluster.state().effects().values().forEach(effect -> effects.see(effect, true));
+    work();
+  }
+
+  /** Leaves a program pending for n1 and n2. No job can wake them until they are resumed. */
+  private void owe(String program) {
+    if (program.equals("/failed")) {
+      missResumeTimeout();
+    } else {
+      cluster.setNode(NodeName.of("n1"), NodeFlag.POWER_DOWN.bit());
+      cluster.setNode(NodeName.of("n2"), NodeFlag.POWER_DOWN.bit());
+      cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/suspend", "/failed"})
+  void aRepeatSparesNodesThatAJobMayWake(String program) {
+    owe(program);
+    cluster.setNode(NodeName.of("n1"), NodeFlag.RESUME.bit());
+    workAsNewLeader();
+    assertEquals(List.of(program + " n2"), events);
+  }
+
+  /** The first run has outlived its leader, and resumes n1. */
+  @ParameterizedTest
+  @ValueSource(strings = {"/suspend", "/failed"})
+  void aRepeatIsKilledBeforeOneOfItsNodesIsWoken(String program) {
+    owe(program);
+    workAsNewLeader();
+    cluster.setNode(NodeName.of("n1"), NodeFlag.RESUME.bit());
+    time.pass(Duration.ofSeconds(1));
+    work();
+    assertEquals(List.of(program + " n[1-2]"), events);
+    wake(1);
+    time.pass(Duration.ofSeconds(1));
+    work();
+    assertEquals(
+        List.of(program + " n[1-2]", "kill " + program + " n[1-2]", "/resume n1", program + " n2"),
+        events);
+    int reports = log.commands().size();
+    runs.get(0).told().accept(false);
+    submitter.takeUp();
+    assertEquals(reports, log.commands().size(), "the run for n2 has not ended");
+  }
+
+  /** As with slurmctld, a program that resumes its nodes early may finish its other work. */
+  @ParameterizedTest
+  @ValueSource(strings = {"/suspend", "/failed"})
+  void aFirstRunGetsAllItsNodesAndIsNotKilled(String program) {
+    owe(program);
+    cluster.setNode(NodeName.of("n1"), NodeFlag.RESUME.bit());
+    work();
+    wake(1);
+    time.pass(Duration.ofSeconds(1));
+    workAsNewLeader();
+    assertEquals(List.of(program + " n[1-2]", "/resume n1"), events);
   }
 
   private void missResumeTimeout() {
