@@ -101,10 +101,7 @@ public final class FeatureReboots {
     if (NodeLifecycle.has(node, NodeFlag.CLOUD)) {
       change.put(node); // It is woken as usual, with the job's features in the resume file.
     } else if (usesResumeProgram(change, node)) {
-      change.put(booting);
-      change.owe(
-          PowerActions.effect(
-              PowerSettings.RESUME_PROGRAM, null, List.of(node.name().value(), features)));
+      resume(change, booting, features);
     } else {
       order(
           change,
@@ -122,6 +119,13 @@ public final class FeatureReboots {
         && !Behaviour.JOB_REBOOTS_ARE_ISSUED.in(EmulatedRelease.of(change.config()));
   }
 
+  private static void resume(Change change, Node node, String features) {
+    change.put(node.toBuilder().rebootInDoubt(false).build());
+    change.owe(
+        PowerActions.effect(
+            PowerSettings.RESUME_PROGRAM, null, List.of(node.name().value(), features)));
+  }
+
   private static void order(Change change, Node node, String features) {
     change.put(node.toBuilder().registrationOwed(false).rebootInDoubt(false).build());
     change.owe(PowerActions.reboot(change.state(), node.name(), null, features));
@@ -135,8 +139,14 @@ public final class FeatureReboots {
 
   /** Orders the reboot again, with the features of the first order. */
   static void repeat(Change change, Node node) {
-    String features = ChangeableFeatures.changeableOf(change.config(), node.featuresActive());
-    order(change, node, Objects.requireNonNullElse(features, NO_FEATURES));
+    String features =
+        Objects.requireNonNullElse(
+            ChangeableFeatures.changeableOf(change.config(), node.featuresActive()), NO_FEATURES);
+    if (ChangeableFeatures.isRebooting(change.state(), node)) {
+      order(change, node, features);
+    } else {
+      resume(change, node, features);
+    }
   }
 
   /** Ends the reboot of a node that is back or timed out, if it has one, and returns the node. */

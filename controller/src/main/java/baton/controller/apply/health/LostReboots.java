@@ -8,7 +8,6 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerActions;
 
@@ -43,19 +42,33 @@ public final class LostReboots {
     change.put(next.build());
   }
 
+  /** The same for a program on the controller, which dies with its leader. */
+  public static void doubtProgram(Change change, Effect order) {
+    boolean reboots = FeatureReboots.isOrder(order) || PowerActions.isReboot(order);
+    Node node = reboots ? change.node(NodeName.of(order.arguments().get(0))) : null;
+    if (node != null && change.follows(NodeRule.REBOOTS_ARE_SENT_ONCE) && awaitsBoot(node)) {
+      Node.Builder next = node.toBuilder().rebootInDoubt(true);
+      PowerActions.requested(order).ifPresent(next::powerAction);
+      change.put(next.build());
+    }
+  }
+
   /** True if a node's order may be lost, and nobody has put the node into service since. */
-  public static boolean isInDoubt(ClusterState state, Node node) {
-    return node.rebootInDoubt()
-        && NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
-        && (NodeLifecycle.isDown(node) || ChangeableFeatures.isRebooting(state, node));
+  public static boolean isInDoubt(Node node) {
+    return node.rebootInDoubt() && awaitsBoot(node);
+  }
+
+  private static boolean awaitsBoot(Node node) {
+    return NodeLifecycle.has(node, NodeFlag.POWERING_UP)
+        || (NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED) && NodeLifecycle.isDown(node));
   }
 
   /** The node has registered with its old boot time. */
   public static void repeatIfInDoubt(Change change, Node node) {
-    if (!isInDoubt(change.state(), node)) {
+    if (!isInDoubt(node)) {
       return;
     }
-    if (ChangeableFeatures.isRebooting(change.state(), node)) {
+    if (NodeLifecycle.has(node, NodeFlag.POWERING_UP)) {
       FeatureReboots.repeat(change, node);
     } else {
       change.put(node.toBuilder().rebootInDoubt(false).powerAction(null).build());

@@ -202,6 +202,7 @@ public final class NodePowerUp {
     return node.toBuilder()
         .flags(flags | NodeFlag.POWERING_UP.bit() | NodeFlag.NO_RESPOND.bit())
         .powerTime(now)
+        .rebootInDoubt(false)
         .build();
   }
 }

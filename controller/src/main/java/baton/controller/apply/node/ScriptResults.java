@@ -3,6 +3,7 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.health.LostReboots;
 import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Requeueing;
@@ -26,6 +27,9 @@ public final class ScriptResults {
       return Reply.ACCEPTED;
     }
     change.settle(effect.id());
+    if (command.lost()) {
+      LostReboots.doubtProgram(change, effect);
+    }
     Job job = change.job(effect.jobId());
     if (job == null) {
       return Reply.ACCEPTED;

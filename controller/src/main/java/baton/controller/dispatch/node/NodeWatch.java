@@ -306,7 +306,7 @@ public final class NodeWatch implements Worker {
             && !UnknownWork.mayBeUp(state.facts(), node, log.now());
     boolean owed =
         (node.registrationOwed() && !returnsUnasked)
-            || LostReboots.isInDoubt(state, node)
+            || LostReboots.isInDoubt(node)
             || node.baseState() == NodeState.UNKNOWN;
     if (owed && !sight.owed) {
       // the wait after earlier requests must not keep a resumed node from jobs
@@ -343,7 +343,7 @@ public final class NodeWatch implements Worker {
   /** A lost controller may have heard that it is up, and it says so only once. */
   private boolean mayBeUp(ClusterState state, Node node) {
     if (UnknownWork.mayBeUp(state.facts(), node, log.now())
-        || LostReboots.isInDoubt(state, node)
+        || LostReboots.isInDoubt(node)
         || (node.registrationOwed() && ChangeableFeatures.isRebooting(state, node))) {
       return true;
     }

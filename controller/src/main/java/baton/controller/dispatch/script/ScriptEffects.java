@@ -37,6 +37,12 @@ public final class ScriptEffects {
   private static final int MOST_AT_ONCE = 64;
   private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
 
+  private enum Outcome {
+    WELL,
+    FAILED,
+    LOST
+  }
+
   private final ClusterLog log;
   private final Submitter submitter;
   private final ScriptRunner runner;
@@ -49,7 +55,7 @@ public final class ScriptEffects {
   private final Set<EffectId> waitingTriggers = new LinkedHashSet<>();
 
   private final Map<EffectId, ScriptRunner.Script> running = new HashMap<>();
-  private final Map<EffectId, Boolean> ended = new HashMap<>();
+  private final Map<EffectId, Outcome> ended = new HashMap<>();
   private final PowerPrograms power;
   private long tellNanos;
 
@@ -110,11 +116,11 @@ public final class ScriptEffects {
     }
   }
 
-  /** A reboot that another leader may have begun is not repeated: its job may run by now. */
+  /** A reboot that another leader may have begun is not repeated blindly (LostReboots). */
   public void see(Effect effect, boolean old) {
     boolean reboots = FeatureReboots.isOrder(effect) || PowerActions.isReboot(effect);
-    if (old && reboots && !power.known().contains(effect.id())) {
-      ends(effect.id(), true);
+    if (old && reboots && !ended.containsKey(effect.id()) && !power.known().contains(effect.id())) {
+      ends(effect.id(), Outcome.LOST);
     } else {
       queue(effect, old);
     }
@@ -238,19 +244,29 @@ public final class ScriptEffects {
   }
 
   private void ends(EffectId id, boolean well) {
-    ended.put(id, well);
-    tell(id, well);
+    ends(id, well ? Outcome.WELL : Outcome.FAILED);
+  }
+
+  private void ends(EffectId id, Outcome outcome) {
+    ended.put(id, outcome);
+    tell(id, outcome);
   }
 
   /**
    * Said again after a while unless the effect is gone by then. The program has run in any case.
    */
-  private void tell(EffectId id, boolean well) {
+  private void tell(EffectId id, Outcome outcome) {
     tellNanos = time.monotonicNanos() + AGAIN_NANOS;
     if (quarantine.holds(TASK, id, null)) {
       return;
     }
-    ScriptEnded command = ScriptEnded.builder().time(log.now()).effectId(id).failed(!well).build();
+    ScriptEnded command =
+        ScriptEnded.builder()
+            .time(log.now())
+            .effectId(id)
+            .failed(outcome == Outcome.FAILED)
+            .lost(outcome == Outcome.LOST)
+            .build();
     submitter.submit(command, committed -> {}, why -> quarantine.failed(TASK, id, null, why));
   }
 

@@ -85,6 +85,11 @@ public final class PowerActions {
         .environment(List.of("SLURM_CONF="));
   }
 
+  /** The action that scontrol requested for a run on the controller. */
+  public static Optional<String> requested(Effect effect) {
+    return Stream.of(effect.text().split("=", 2)).skip(1).findFirst();
+  }
+
   /** Whether the effect reboots a node from the controller. Its first argument is that node. */
   public static boolean isReboot(Effect effect) {
     return effect.kind() == EffectKind.RUN_POWER_PROGRAM

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.FeatureReboots;
+import baton.controller.apply.health.LostReboots;
 import baton.controller.command.Configure;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.JobChanges;
+import baton.controller.command.ScriptEnded;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterConfig;
@@ -186,6 +188,51 @@ class FeatureRebootsTest {
     assertEquals(List.of(), orders());
     register(N1, "a", firstBoot);
     assertEquals("b", orders().get(0).text());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void aProgramThatDiedWithItsLeaderIsRepeatedOnceForANodeThatIsStillUp(
+      boolean savesPower, boolean lost) {
+    if (savesPower) {
+      savePower();
+    } else {
+      cluster.configure(
+          config ->
+              config.parameters(
+                  Fixture.parameters(
+                      "RebootProgram=/reboot", "SlurmctldParameters=reboot_from_controller")));
+    }
+    JobId job = scheduled(modeB());
+    Effect first = orders().get(0);
+    cluster.apply(
+        ScriptEnded.builder().time(cluster.now()).effectId(first.id()).lost(lost).build());
+    assertEquals(List.of(), orders());
+    assertEquals(lost, LostReboots.isInDoubt(cluster.state().nodes().require(N1)));
+    register(N1, "a", firstBoot);
+    register(N1, "a", firstBoot);
+    assertEquals(
+        lost ? List.of(first.text() + first.arguments()) : List.of(),
+        orders().stream().map(order -> order.text() + order.arguments()).toList());
+    register(N1, "b", cluster.now());
+    assertEquals(LaunchState.OWED, cluster.job(job).launchState());
+  }
+
+  @Test
+  void aDoubtEndsWithItsReboot() {
+    savePower();
+    scheduled(modeB());
+    cluster.apply(
+        ScriptEnded.builder()
+            .time(cluster.now())
+            .effectId(orders().get(0).id())
+            .lost(true)
+            .build());
+    pass(61);
+    cluster.setNode(N1, NodeFlag.POWER_UP.bit());
+    pass(1);
+    register(N1, "a", firstBoot);
+    assertEquals(List.of(), orders());
   }
 
   @Test

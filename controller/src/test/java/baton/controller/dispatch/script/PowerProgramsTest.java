@@ -2,9 +2,12 @@ package baton.controller.dispatch.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.clock.WakeSignal;
+import baton.controller.command.ScriptEnded;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.dispatch.HandTime;
@@ -244,6 +247,21 @@ final class PowerProgramsTest {
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     cluster.pass(301);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  @Test
+  void aNewLeaderReportsARebootAsLostAndDoesNotRunIt() {
+    cluster.register(NodeName.of("n1"));
+    cluster.apply(
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .request(Fixture.batch().requiredNodes("n1").reboot(true).build())
+            .build());
+    cluster.schedule();
+    workAsNewLeader();
+    assertEquals(List.of(), events);
+    assertTrue(((ScriptEnded) log.commands().get(0)).lost());
   }
 
   /** Many sites' ResumeProgram reboots a node that is on. */
