@@ -165,6 +165,27 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyANodeThatBootedLateAndStaysDownMayKeepItsReason() throws IOException {
+    String steps = "conf ReturnToService=%d;event power stall n4;%s;root sinfo";
+    String node = "NODELIST|REASON;n4|";
+    Results kept =
+        new Results("24.11", node + "Node unexpectedly rebooted", node + "ResumeTimeout reached");
+    assertTrue(kept.passAfter(steps.formatted(0, "event power boot n4")));
+    assertFalse(kept.passAfter(steps.formatted(0, "event wait 1")));
+    assertFalse(kept.passAfter(steps.formatted(2, "event power boot n4")));
+  }
+
+  @Test
+  void onlyAnAbortedScriptMayLackItsSignal() throws IOException {
+    String steps =
+        "a = alice sbatch programs/lasting stubborn;alice scancel --nodelist=n2;%s;root squeue";
+    String job = "JOBID|STATE|EXIT_CODE;{a}|CANCELLED|";
+    Results lacks = new Results("24.11", job + "0:9", job + "0:0");
+    assertTrue(lacks.passAfter(steps.formatted("root scontrol power down force n1")));
+    assertFalse(lacks.passAfter(steps.formatted("root scontrol power down asap n1")));
+  }
+
+  @Test
   void onlyATaskMayLackTheNameOfItsDownNode() throws IOException {
     String steps = "a = alice sbatch --array=0-1 x;event silence n2 stop;root squeue";
     for (String job : List.of("{a}_1", "{a}")) {
