@@ -145,6 +145,9 @@ public enum NodeRule implements FormatRule {
   /** ResumeRate is 300 by default, as in slurmctld; it was 60. */
   RESUME_RATE_DEFAULTS_TO_300(Format.V5),
 
+  /** A node counts against SuspendRate or ResumeRate for a minute; it did only until it was done. */
+  POWER_RATES_COUNT_WHOLE_MINUTES(Format.V5),
+
   /** A node that is brought back into service is not sent a reboot that had not reached it. */
   RESUMED_NODES_OWE_NO_REBOOT(Format.V5),
 

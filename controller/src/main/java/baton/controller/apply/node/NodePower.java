@@ -52,7 +52,6 @@ public final class NodePower {
           | NodeFlag.REBOOT_ISSUED.bit()
           | NodeFlag.REBOOT_REQUESTED.bit()
           | NodeFlag.COMPLETING.bit();
-  private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private NodePower() {}
 
@@ -115,17 +114,13 @@ public final class NodePower {
           node -> excluded.contains(node.name()) && !NodeLifecycle.has(node, NodeFlag.POWER_DOWN));
     }
     idle =
-        atMost(
-            idle,
-            saving.rate(PowerSettings.SUSPEND_RATE),
-            nodes,
-            NodeFlag.POWERING_DOWN.bit(),
-            now);
+        PowerRates.atMost(
+            idle, saving.rate(PowerSettings.SUSPEND_RATE), state, NodeFlag.POWERING_DOWN, now);
     Setting<Long> resumeRate =
         follows.test(NodeRule.RESUME_RATE_DEFAULTS_TO_300)
             ? PowerSettings.RESUME_RATE
             : PowerSettings.RESUME_RATE_BEFORE_V5;
-    asked = atMost(asked, saving.rate(resumeRate), nodes, NodeFlag.POWERING_UP.bit(), now);
+    asked = PowerRates.atMost(asked, saving.rate(resumeRate), state, NodeFlag.POWERING_UP, now);
     return new Due(idle, off, late, asked);
   }
 
@@ -182,20 +177,6 @@ public final class NodePower {
     return steady && (unused || NodeLifecycle.has(node, NodeFlag.POWER_DOWN));
   }
 
-  /** As many as a rate leaves, after those of the last minute. */
-  private static List<Node> atMost(
-      List<Node> some, int rate, Collection<Node> all, long flag, Instant now) {
-    if (rate == 0 || some.isEmpty()) {
-      return some;
-    }
-    long recent =
-        all.stream()
-            .filter(node -> NodeLifecycle.hasAny(node, flag) && node.powerTime() != null)
-            .filter(node -> node.powerTime().plus(MINUTE).isAfter(now))
-            .count();
-    return some.subList(0, (int) Math.min(some.size(), Math.max(0, rate - recent)));
-  }
-
   public static void timePassed(Change change, Instant listeningSince) {
     Optional<PowerSaving> saving = PowerSaving.of(change.state());
     if (saving.isEmpty()) {
@@ -207,6 +188,7 @@ public final class NodePower {
         "timing out the power-up of node", due.late(), Node::name, node -> isLate(change, node));
     due.idle().forEach(node -> goDown(change, node));
     due.asked().forEach(node -> change.put(NodePowerUp.comingUp(node, change.now())));
+    PowerRates.count(change, due.idle().size(), due.asked().size());
     NodePowerUp.owe(change, PowerSettings.RESUME_FAIL_PROGRAM, names(due.late()), null);
     NodePowerUp.owe(change, PowerSettings.SUSPEND_PROGRAM, names(due.idle()), null);
     NodePowerUp.owe(

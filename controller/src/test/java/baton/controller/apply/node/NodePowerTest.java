@@ -594,6 +594,30 @@ class NodePowerTest {
   }
 
   @Test
+  void suspendRateCountsANodeThatIsAlreadyOff() {
+    set("SuspendRate=1");
+    powerDown();
+    pass(59 - (DOWN_SECONDS + 1));
+    assertEquals(List.of("SuspendProgram n1"), programs());
+    pass(1);
+    assertEquals(List.of("SuspendProgram n1", "SuspendProgram n2"), programs());
+  }
+
+  @Test
+  void resumeRateCountsANodeThatIsAlreadyUp() {
+    set("ResumeRate=1");
+    powerDown();
+    update(NodeFlag.POWER_UP.bit());
+    fixture.setNode(NodeName.of("n2"), NodeFlag.POWER_UP.bit());
+    pass(1);
+    boots("n1");
+    pass(59);
+    assertTrue(NodeLifecycle.has(node("n2"), NodeFlag.POWERED_DOWN));
+    pass(1);
+    assertTrue(NodeLifecycle.has(node("n2"), NodeFlag.POWERING_UP));
+  }
+
+  @Test
   void whereNothingIsSavedNothingIsOff() {
     powerDown();
     fixture.configure(config -> config.parameters(List.of()));
