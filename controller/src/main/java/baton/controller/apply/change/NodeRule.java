@@ -145,8 +145,13 @@ public enum NodeRule implements FormatRule {
   /** ResumeRate is 300 by default, as in slurmctld; it was 60. */
   RESUME_RATE_DEFAULTS_TO_300(Format.V5),
 
-  /** A node counts against SuspendRate or ResumeRate for a minute; it did only until it was done. */
+  /**
+   * A node counts against SuspendRate or ResumeRate for a minute; it did only until it was done.
+   */
   POWER_RATES_COUNT_WHOLE_MINUTES(Format.V5),
+
+  /** A job still awaits its booting node if power saving is turned off; the boot ended the job. */
+  BOOTS_OUTLAST_POWER_SAVING(Format.V5),
 
   /** A node that is brought back into service is not sent a reboot that had not reached it. */
   RESUMED_NODES_OWE_NO_REBOOT(Format.V5),

@@ -121,10 +121,24 @@ public final class NodePowerUp {
     for (Node node : List.copyOf(change.nodes().values())) {
       if (NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit())
           && !ChangeableFeatures.isRebooting(change.before(), node)) {
-        long flags = node.flags() & ~(OFF | NodeFlag.POWERING_UP.bit());
-        change.put(node.toBuilder().flags(flags).powerTime(null).registrationOwed(true).build());
+        change.put(withoutPowerSaving(change, node));
       }
     }
+  }
+
+  /**
+   * A boot for a job goes on as a reboot, which has its timeout without power saving. Otherwise the
+   * boot would count as unexpected, and end the job.
+   */
+  private static Node withoutPowerSaving(Change change, Node node) {
+    if (NodeLifecycle.has(node, NodeFlag.POWERING_UP)
+        && node.powerTime() != null
+        && !change.holdingsOn(node.name()).isEmpty()
+        && change.follows(NodeRule.BOOTS_OUTLAST_POWER_SAVING)) {
+      return node.toBuilder().flags(node.flags() | NodeFlag.REBOOT_ISSUED.bit()).build();
+    }
+    long flags = node.flags() & ~(OFF | NodeFlag.POWERING_UP.bit());
+    return node.toBuilder().flags(flags).powerTime(null).registrationOwed(true).build();
   }
 
   /** Queues a power program, and uses up the actions that were requested for the nodes. */

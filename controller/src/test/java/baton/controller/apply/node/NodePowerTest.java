@@ -624,6 +624,23 @@ class NodePowerTest {
     assertEquals(0, node("n1").flags());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBootForAJobOutlastsPowerSaving(boolean arrives) {
+    JobId id = startWhileN1Boots("n1");
+    fixture.configure(config -> config.parameters(List.of()).returnToService(0));
+    fixture.pass(UP_SECONDS + (arrives ? 0 : 1));
+    fixture.apply(TimePassed.builder().time(fixture.now()).build());
+    if (arrives) {
+      boots("n1");
+      assertEquals(LaunchState.OWED, fixture.job(id).launchState());
+      assertEquals(0, node("n1").flags());
+    } else {
+      assertEquals(JobState.PENDING, fixture.job(id).state());
+      assertEquals(NodeState.DOWN, node("n1").baseState());
+    }
+  }
+
   @Test
   void aNodeSetOrAllMayStayUp() {
     fixture.configure(
