@@ -214,7 +214,7 @@ final class Importing {
     }
     for (Job job : List.copyOf(change.jobs().values())) {
       if (HetGroups.isLeader(job)) {
-        JobLaunch.componentsTaken(change, job);
+        JobLaunch.catchUp(change, job);
       }
     }
     if (last.unsaved() && change.follows(ClusterRule.IMPORTED_JOBS_LOSE_DOWN_NODES)) {

@@ -216,12 +216,15 @@ public final class JobLaunch {
         : JobReason.NONE;
   }
 
-  /** Whether no other component waits for its nodes or for PrologSlurmctld. */
+  /**
+   * Whether no other component waits for its nodes or for PrologSlurmctld. Suspended ones count,
+   * because the leader is resumed first.
+   */
   private static boolean othersAreReady(Change change, Job leader) {
     return !change.follows(HetJobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)
         || HetGroups.of(change.state(), leader).stream()
             .filter(job -> !job.id().equals(leader.id()))
-            .noneMatch(job -> JobLifecycle.isRunning(job) && JobLifecycle.isConfiguring(job));
+            .noneMatch(job -> JobLifecycle.isActive(job) && JobLifecycle.isConfiguring(job));
   }
 
   /**
@@ -243,8 +246,8 @@ public final class JobLaunch {
     }
   }
 
-  /** The same for a job that slurmctld has begun: time passes for it if its script runs. */
-  public static void componentsTaken(Change change, Job leader) {
+  /** The same after a takeover or a resume: time passes for a job whose script runs. */
+  public static void catchUp(Change change, Job leader) {
     if (isHeldBack(leader)) {
       componentReady(change, leader);
     }

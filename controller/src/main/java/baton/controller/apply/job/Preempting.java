@@ -13,6 +13,7 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.setting.PreemptSettings;
 import baton.protocol.type.Behaviour;
@@ -83,7 +84,8 @@ public final class Preempting {
 
   /** Restores the time limit of a job that has a PreemptTime, but whose mode does not end jobs. */
   public static void spare(Change change, Job job) {
-    activeComponents(change.state(), job).forEach(component -> change.put(spared(component)));
+    activeComponents(change.state(), job)
+        .forEach(component -> change.put(spared(change, component)));
   }
 
   /** Requeues the victims whose grace time cannot continue under slurmctld. */
@@ -97,13 +99,14 @@ public final class Preempting {
         job -> endGrace(change, job));
   }
 
-  private static Job.Builder spared(Job job) {
-    Instant since = Objects.requireNonNullElse(job.suspendTime(), job.startTime());
+  private static Job.Builder spared(Change change, Job job) {
+    Instant start =
+        Objects.requireNonNullElse(job.suspendTime(), job.startTime())
+            .minusSeconds(job.beforeSuspendSeconds())
+            .plus(LaunchLifecycle.waitForOthers(change.state(), job));
     return job.toBuilder()
         .preemptTime(null)
-        .endTime(
-            RunLimit.endAfter(
-                since.minusSeconds(job.beforeSuspendSeconds()), job.timeLimitMinutes()));
+        .endTime(RunLimit.endAfter(start, job.timeLimitMinutes()));
   }
 
   /**

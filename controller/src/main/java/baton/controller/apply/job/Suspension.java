@@ -20,6 +20,7 @@ import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
 import baton.protocol.error.SlurmError;
@@ -134,8 +135,10 @@ public final class Suspension {
   public static void resumeProcesses(Change change, Job job, Job.Builder next) {
     Transitions.bring(change, SuspendRepeats.begin(change, next), JobState.RUNNING);
     if (job.timeLimitMinutes() != NoVal.INFINITE && job.preemptTime() == null) {
-      long leftSeconds = job.timeLimitMinutes() * 60 - job.beforeSuspendSeconds();
-      next.endTime(change.now().plusSeconds(leftSeconds));
+      long waitedSeconds = LaunchLifecycle.waitForOthers(change.state(), job).toSeconds();
+      long usedSeconds =
+          job.beforeSuspendSeconds() - Math.min(waitedSeconds, job.beforeSuspendSeconds());
+      next.endTime(change.now().plusSeconds(job.timeLimitMinutes() * 60 - usedSeconds));
     }
     boolean catchesUp = change.follows(JobRule.SUSPENDED_JOBS_LOSE_NOTHING);
     if (catchesUp && job.clientSeen() != null) {

@@ -118,6 +118,10 @@ public final class HetJobs {
       if (leader == null || !id.equals(leader.hetJobId())) {
         continue;
       }
+      if (JobLifecycle.isSuspended(before)) {
+        // the component that its script waited for may have ended during the suspension
+        JobLaunch.catchUp(change, leader);
+      }
       boolean ended = JobLifecycle.isFinished(leader) && !JobLifecycle.isFinished(before);
       boolean requeued = JobLifecycle.isPending(leader) && !JobLifecycle.isPending(before);
       if ((ended || requeued) && followed.add(id)) {

@@ -1,8 +1,11 @@
 package baton.controller.rules.job;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.job.LaunchState;
+import java.time.Duration;
+import java.time.Instant;
 
 /** What is known of the batch script that a job's run is to start. */
 public final class LaunchLifecycle {
@@ -18,6 +21,23 @@ public final class LaunchLifecycle {
     }
     return HetGroups.withOthers(state, job).stream()
         .anyMatch(one -> JobLifecycle.isRunning(one) && JobLifecycle.isConfiguring(one));
+  }
+
+  /** A boot resets only its own component's start time, but the script waits for the last one. */
+  public static Duration waitForOthers(ClusterState state, Job job) {
+    if (!HetGroups.isComponent(job) || !state.facts().format().atLeast(Format.V5)) {
+      return Duration.ZERO;
+    }
+    Instant last = job.startTime();
+    for (Job other : HetGroups.withOthers(state, job)) {
+      // one that ended while it booted has kept the others waiting until then
+      boolean wasNeverReady = JobLifecycle.isFinished(other) && other.launchTime() == null;
+      Instant awaited = wasNeverReady ? other.endTime() : other.startTime();
+      if (awaited != null && awaited.isAfter(last)) {
+        last = awaited;
+      }
+    }
+    return Duration.between(job.startTime(), last);
   }
 
   /** True while nothing is known of what became of the launch. */

@@ -190,11 +190,8 @@ public final class SpentLimits {
     if (!books.state().facts().format().atLeast(Format.V5)) {
       return Duration.ZERO;
     }
-    Instant last = job.startTime();
+    Instant last = job.startTime().plus(LaunchLifecycle.waitForOthers(books.state(), job));
     for (Job other : HetGroups.withOthers(books.state(), job)) {
-      // one that ended while it booted has kept the others waiting until then
-      boolean wasNeverReady = JobLifecycle.isFinished(other) && other.launchTime() == null;
-      last = later(last, wasNeverReady ? other.endTime() : other.startTime());
       last = later(last, other.launchTime());
     }
     return Duration.between(job.startTime(), last);

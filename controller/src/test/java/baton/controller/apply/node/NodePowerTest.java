@@ -378,6 +378,58 @@ class NodePowerTest {
     assertEquals(JobState.CANCELLED, fixture.job(JobId.of(leader.value() + 1)).state());
   }
 
+  /** The leader is on n2, which is up. Both components have a minute. */
+  private JobId startWhileAComponentBoots() {
+    powerDown();
+    JobId leader =
+        fixture.acceptedTogether(
+            batch().requiredNodes("n2").timeLimitMinutes(1),
+            batch().requiredNodes("n1").timeLimitMinutes(1));
+    fixture.schedule();
+    return leader;
+  }
+
+  @Test
+  void aResumedScriptStillWaitsForAComponentThatBoots() {
+    JobId leader = startWhileAComponentBoots();
+    // its own node has come up since the suspension
+    long flags = JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit();
+    fixture.show(state -> state.with(fixture.job(leader).toBuilder().stateFlags(flags).build()));
+    fixture.suspend(leader);
+    fixture.setSuspended(leader, false);
+    assertFalse(JobLifecycle.isConfiguring(fixture.job(leader)));
+    assertEquals(LaunchState.NONE, fixture.job(leader).launchState());
+    boots("n1");
+    assertEquals(LaunchState.OWED, fixture.job(leader).launchState());
+  }
+
+  @Test
+  void aResumedScriptWaitsForNoComponentThatWasCancelledMeanwhile() {
+    JobId leader = startWhileAComponentBoots();
+    pass(50);
+    fixture.suspend(leader);
+    signal(JobId.of(leader.value() + 1), SIGKILL, kill -> kill);
+    assertEquals(LaunchState.NONE, fixture.job(leader).launchState());
+    pass(5);
+    fixture.setSuspended(leader, false);
+    assertEquals(LaunchState.OWED, fixture.job(leader).launchState());
+    assertEquals(fixture.now().plusSeconds(60), fixture.job(leader).endTime());
+  }
+
+  @Test
+  void aResumedComponentIsNotChargedForAnothersBoot() {
+    JobId leader = startWhileAComponentBoots();
+    pass(50);
+    boots("n1");
+    pass(20);
+    fixture.suspend(leader);
+    pass(5);
+    fixture.setSuspended(leader, false);
+    for (Job job : fixture.state().jobs().values()) {
+      assertEquals(fixture.now().plusSeconds(40), job.endTime());
+    }
+  }
+
   @Test
   void theReasonOfAPowerDownAsapDoesNotNameSlurmUser() {
     fixture.configure(config -> config.slurmUserUid(Uid.of(64030)));
