@@ -55,6 +55,7 @@ public final class Auditor {
   private final Map<Long, String> acknowledged = new TreeMap<>();
   private final Set<String> cancelAsked = new HashSet<>();
   private final Set<String> requeueAsked = new HashSet<>();
+  private final HetAudit het = new HetAudit(this::found, cancelAsked::contains);
   private final Set<Long> present = new HashSet<>();
   private Violation violation;
   private ClusterState last;
@@ -88,6 +89,10 @@ public final class Auditor {
 
   public PowerAudit power() {
     return power;
+  }
+
+  public HetAudit het() {
+    return het;
   }
 
   /** Scripts that were started. */
@@ -160,9 +165,9 @@ public final class Auditor {
     }
   }
 
-  /** An operator is about to suspend a job, or all tasks of its array. */
+  /** An operator is about to suspend a job, with all its tasks or components. */
   public void suspendAsked(String token) {
-    preemption.suspendAsked(token);
+    het.together(token).forEach(preemption::suspendAsked);
   }
 
   // --- what controllers do ---
@@ -173,6 +178,7 @@ public final class Auditor {
       return;
     }
     power.check(before, after);
+    het.check(before, after);
     if (tiers.preempts()) {
       preemption.check(before, after);
     }
@@ -190,6 +196,7 @@ public final class Auditor {
       found("I9", controller + " launches job " + id + ", which is in no log");
       return;
     }
+    het.launchSent(book, restartCount);
     boolean behind = seen.term() == states.newestTerm() && seen.index() < states.newest();
     if (!runs(book, restartCount) && !behind) {
       found("I9", controller + " launches run " + restartCount + " of " + book + ", which is over");
@@ -425,7 +432,7 @@ public final class Auditor {
       for (NodeBook.Use use : node.uses) {
         JobBook job = jobs.get(use.job);
         // without gang scheduling, scontrol resume runs a job beside those that got its cores
-        use.crowdedNanos = tiers.hasGang() && node.isCrowded(use) ? use.crowdedNanos + nanos : 0;
+        use.crowdedNanos = node.isCrowded(use, this::takesTurns) ? use.crowdedNanos + nanos : 0;
         if (use.crowdedNanos > LAG_NANOS) {
           found("I3", job + " keeps running on another script's cores of " + node.name);
         }
@@ -440,6 +447,10 @@ public final class Auditor {
         }
       }
     }
+  }
+
+  private boolean takesTurns(NodeBook.Use use) {
+    return tiers.hasGang() && het.together(jobs.get(use.job).token).size() == 1;
   }
 
   /** A script has ended by itself. */
@@ -522,6 +533,8 @@ public final class Auditor {
   private void judge(JobBook job) {
     if (!job.isFinished()) {
       found("live", job + " is " + job.state + " for ever");
+    } else if (het.isFollower(job.token)) {
+      return; // HetAudit has held its end against its leader's
     } else if (job.state == JobState.CANCELLED && !cancelAsked.contains(job.token)) {
       found("kill", job + " was cancelled by nobody");
     } else if (job.state == JobState.COMPLETE && !isInteractive(job)) {

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /** What really uses a node, as the node itself says. */
 final class NodeBook {
@@ -66,10 +67,12 @@ final class NodeBook {
     return null;
   }
 
-  /** True if a script and another one run on the same core. */
-  boolean isCrowded(Use use) {
+  /** True if a script and another one run on the same core, and both should take turns. */
+  boolean isCrowded(Use use, Predicate<Use> takesTurns) {
     return use.runs()
+        && takesTurns.test(use)
         && uses.stream()
+            .filter(takesTurns)
             .anyMatch(other -> other != use && other.runs() && other.cores.intersects(use.cores));
   }
 

@@ -89,7 +89,8 @@ final class PreemptionAudit {
   }
 
   private void checkOverlap(ClusterState before, Job job, Job rival) {
-    if (tiers.hasGang() && usesCores(job) && usesCores(rival)) {
+    boolean takeTurns = tiers.hasGang() && !isComponent(job) && !isComponent(rival);
+    if (takeTurns && usesCores(job) && usesCores(rival)) {
       found.accept("I3", "jobs " + job.id() + " and " + rival.id() + " run on the same cores");
     }
     Job earlier = before.jobs().get(rival.id()).filter(PreemptionAudit::isActive).orElse(null);
@@ -114,13 +115,18 @@ final class PreemptionAudit {
     if (holder.state() == JobState.SUSPENDED && suspendAsked.contains(holder.request().name())) {
       return true;
     }
-    return tiers.hasGang() && outranks(job, holder) && tiers.of(holder).mode() != PreemptMode.OFF;
+    return tiers.hasGang()
+        && !isComponent(job)
+        && !isComponent(holder)
+        && outranks(job, holder)
+        && tiers.of(holder).mode() != PreemptMode.OFF;
   }
 
   /** OverSubscribe=FORCE also lets a job start beside one that is completing. */
   private boolean oversubscribe(Job job, Job other) {
     // the clusters emulate 22.05, in which PreemptMode=OFF also keeps a partition's own jobs out
     return job.partition().equals(other.partition())
+        && !(tiers.hasGang() && (isComponent(job) || isComponent(other)))
         && tiers.of(job).rows() > 1
         && (tiers.hasGang() || tiers.of(job).mode() != PreemptMode.OFF);
   }
@@ -176,10 +182,14 @@ final class PreemptionAudit {
   private void checkVictim(ClusterState state, Job old, Job victim) {
     Run run = Run.of(old);
     preempted.add(run);
-    PreemptMode mode = tiers.of(old).mode();
+    List<Job> components = components(state, old);
+    PreemptMode mode = modeOf(components);
     boolean requeues =
-        mode == PreemptMode.REQUEUE && old.request().batch() && old.request().requeue();
+        mode == PreemptMode.REQUEUE
+            && components.stream()
+                .allMatch(one -> one.request().batch() && one.request().requeue());
     if ((mode != PreemptMode.CANCEL && mode != PreemptMode.REQUEUE)
+        || tiers.of(old).mode() == PreemptMode.OFF
         || victim.state() != (requeues ? JobState.PENDING : JobState.PREEMPTED)) {
       found.accept("preempt", "job " + old.id() + " of mode " + mode + " is " + victim.state());
     }
@@ -196,6 +206,29 @@ final class PreemptionAudit {
     if (victim.preemptTime().isBefore(graceEnds.get(run))) {
       found.accept("preempt", "job " + old.id() + " is killed in its grace time");
     }
+  }
+
+  /** Gang scheduling leaves components alone, so a manual resume runs one beside another job. */
+  private static boolean isComponent(Job job) {
+    return job.hetJobId() != null && job.hetJobId().value() != 0;
+  }
+
+  /** The leader comes first. An ordinary job is its own only component. */
+  private static List<Job> components(ClusterState state, Job job) {
+    return !isComponent(job)
+        ? List.of(job)
+        : state.jobs().values().stream()
+            .filter(one -> job.hetJobId().equals(one.hetJobId()))
+            .toList();
+  }
+
+  /** As in slurmctld: any component's SUSPEND, else any one's REQUEUE, else the leader's mode. */
+  private PreemptMode modeOf(List<Job> components) {
+    List<PreemptMode> modes = components.stream().map(one -> tiers.of(one).mode()).toList();
+    if (modes.contains(PreemptMode.SUSPEND)) {
+      return PreemptMode.SUSPEND;
+    }
+    return modes.contains(PreemptMode.REQUEUE) ? PreemptMode.REQUEUE : modes.get(0);
   }
 
   private boolean waitsFor(Job job, Job victim) {

@@ -21,8 +21,10 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.replication.state.Applied;
 import baton.controller.replication.state.ReplicatedState;
+import baton.controller.rules.job.HetGroups;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.time.temporal.ChronoUnit;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** Bugs in what commands do to the state. */
 final class ApplyPlants {
@@ -231,6 +234,57 @@ final class ApplyPlants {
       }
       return applied;
     }
+  }
+
+  /** Only the leader of a heterogeneous job waits for its nodes. */
+  static final class ComponentsNotAwaited extends Wrapped {
+    @Override
+    public Set<Feature> needs() {
+      return Set.of(Feature.HET, Feature.POWER);
+    }
+
+    @Override
+    Applied<ClusterState, Reply, Delta> apply(
+        ReplicatedState<ClusterState, Reply, Delta> sound,
+        TimeSource clock,
+        ClusterState state,
+        Command command) {
+      return withFollowers(
+          ApplyPlants.apply(sound, state, command),
+          job -> job.toBuilder().stateFlags(job.stateFlags() & ~JobFlag.CONFIGURING.bit()).build());
+    }
+  }
+
+  /** The end of a script is the end of its own component alone. */
+  static final class ComponentsLeftRunning extends Wrapped {
+    @Override
+    public Set<Feature> needs() {
+      return Set.of(Feature.HET);
+    }
+
+    @Override
+    Applied<ClusterState, Reply, Delta> apply(
+        ReplicatedState<ClusterState, Reply, Delta> sound,
+        TimeSource clock,
+        ClusterState state,
+        Command command) {
+      Applied<ClusterState, Reply, Delta> applied = ApplyPlants.apply(sound, state, command);
+      return command instanceof BatchScriptCompleted
+          ? withFollowers(applied, job -> state.jobs().require(job.id()))
+          : applied;
+    }
+  }
+
+  /** Replaces the components that a command has changed, except for leaders. */
+  private static Applied<ClusterState, Reply, Delta> withFollowers(
+      Applied<ClusterState, Reply, Delta> applied, UnaryOperator<Job> replacement) {
+    ClusterState next = applied.next();
+    for (Job job : applied.next().jobs().values()) {
+      if (HetGroups.isFollower(job) && applied.delta().jobs().contains(job.id())) {
+        next = next.with(replacement.apply(job));
+      }
+    }
+    return new Applied<>(next, applied.reply(), applied.delta(), applied.blobs());
   }
 
   /** Who asks for devices gets the first ones, whoever has them. */

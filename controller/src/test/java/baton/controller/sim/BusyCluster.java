@@ -129,7 +129,8 @@ final class BusyCluster {
         chance.number(1, 2),
         Integer.MAX_VALUE,
         seed % 5 == 4 ? new Tiers(tiers, 0) : Tiers.NONE,
-        null);
+        null,
+        false);
   }
 
   private ClusterConfig config(ClusterConfig plain, Chance settings) {

@@ -15,6 +15,7 @@ import baton.protocol.net.frame.Message;
 import baton.protocol.type.Release;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** Bugs on the way to the nodes. */
@@ -92,8 +93,8 @@ final class ChannelPlants {
   /** Orders to suspend, or else orders to resume, count as delivered and are never sent. */
   record OrderLost(boolean suspends) implements Plant {
     @Override
-    public boolean needsPreemption() {
-      return true;
+    public Set<Feature> needs() {
+      return Set.of(Feature.PREEMPT);
     }
 
     @Override

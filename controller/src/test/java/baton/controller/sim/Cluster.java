@@ -10,6 +10,7 @@ import baton.controller.dispatch.script.ScriptRunner;
 import baton.controller.journal.ReplicatedCluster;
 import baton.controller.model.ClusterState;
 import baton.controller.replication.state.ReplicatedState;
+import baton.protocol.message.ResourceAllocationList;
 import baton.protocol.message.ResourceAllocationResponse;
 import baton.protocol.net.client.SendOutcome;
 import java.time.Instant;
@@ -150,13 +151,13 @@ final class Cluster implements ControllerMachine.World {
             from.process(),
             hosts() - 1,
             users::process,
-            answer ->
-                answer.accept(
-                    users.receive(
-                        port,
-                        message.body() instanceof ResourceAllocationResponse grant
-                            ? grant.jobId().value()
-                            : 0)),
+            answer -> answer.accept(users.receive(port, granted(message.body()))),
             answered -> told.accept(SimulatedChannel.outcome(answered)));
+  }
+
+  /** The job that a message grants; 0 for none. */
+  private static long granted(Object body) {
+    Object first = body instanceof ResourceAllocationList all ? all.allocations().get(0) : body;
+    return first instanceof ResourceAllocationResponse grant ? grant.jobId().value() : 0;
   }
 }

@@ -14,6 +14,7 @@ import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.preemption.PreemptMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * How big a simulated cluster is and how it is configured.
@@ -33,6 +34,7 @@ import java.util.List;
  * @param snapshotEvery how many entries after which a controller takes a snapshot
  * @param tiers the partitions that preempt each other
  * @param power null where no power is saved
+ * @param hasHetJobs whether users submit heterogeneous jobs
  */
 record ClusterShape(
     int controllers,
@@ -49,13 +51,17 @@ record ClusterShape(
     int licenses,
     int snapshotEvery,
     Tiers tiers,
-    PowerShape power) {
+    PowerShape power,
+    boolean hasHetJobs) {
   static final String LICENSE = "matlab";
 
-  static ClusterShape of(Chance chance, boolean preempts, boolean savesPower) {
+  static ClusterShape of(Chance chance, Set<Feature> features) {
+    boolean preempts = features.contains(Feature.PREEMPT);
+    boolean hasHetJobs = features.contains(Feature.HET);
     return new ClusterShape(
         chance.perMille(250) ? 1 : 3,
-        chance.pick(List.of(1, 1, 2, 3, 4)),
+        // components share no node
+        chance.pick(hasHetJobs ? List.of(2, 3, 3, 4, 4) : List.of(1, 1, 2, 3, 4)),
         chance.pick(List.of(2, 4)),
         1000,
         chance.pick(List.of(2, 5, 10)),
@@ -68,7 +74,8 @@ record ClusterShape(
         chance.of("licenses").number(1, 3),
         chance.number(40, 200),
         preempts ? randomTiers(chance.of("tiers")) : Tiers.NONE,
-        savesPower ? PowerShape.of(chance.of("power"), preempts) : null);
+        features.contains(Feature.POWER) ? PowerShape.of(chance.of("power"), preempts) : null,
+        hasHetJobs);
   }
 
   private static Tiers randomTiers(Chance chance) {

@@ -353,7 +353,8 @@ final class ControllerLife
       quarantine.failed(applied.passedOver());
       machine.blobs().putAll(applied.blobs());
       world.auditor().commandApplied(position, state, applied.next());
-      if (world.shape().savesPower() && position.index() > world.auditor().newestIndex()) {
+      if ((world.shape().savesPower() || world.shape().hasHetJobs())
+          && position.index() > world.auditor().newestIndex()) {
         NodeTrace.sayChanges(world.trace(), state, applied.next());
       }
       state = applied.next();

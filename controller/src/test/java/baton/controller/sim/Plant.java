@@ -17,6 +17,7 @@ import baton.controller.model.Job;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.state.ReplicatedState;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -27,14 +28,9 @@ interface Plant {
   /** No bug. */
   Plant NONE = new Plant() {};
 
-  /** Whether the bug shows only in a cluster that preempts. */
-  default boolean needsPreemption() {
-    return false;
-  }
-
-  /** Whether the bug shows only in a cluster that saves power. */
-  default boolean needsPowerSaving() {
-    return false;
+  /** What a run must have for the bug to show. */
+  default Set<Feature> needs() {
+    return Set.of();
   }
 
   /** What runs the site's programs. */

@@ -63,6 +63,10 @@ enum Plants {
   RESUME_PROGRAM_LOST(5, () -> new PowerPlants.ProgramLost(PowerShape.RESUME)),
   /** SuspendProgram gets all nodes, whichever are due. */
   ALL_NODES_SUSPENDED(1, PowerPlants.AllNodesSuspended::new),
+  /** A heterogeneous job's script starts while other components' nodes boot. */
+  COMPONENTS_NOT_AWAITED(1, ApplyPlants.ComponentsNotAwaited::new),
+  /** The other components run on when the script has ended. */
+  COMPONENTS_LEFT_RUNNING(2, ApplyPlants.ComponentsLeftRunning::new),
   /** Entries for another term are applied too. */
   STAMP_NOT_CHECKED(
       891,

@@ -2,6 +2,7 @@ package baton.controller.sim;
 
 import baton.controller.dispatch.script.ScriptRunner;
 import java.util.List;
+import java.util.Set;
 
 /** Bugs on the way to the power programs. */
 final class PowerPlants {
@@ -10,8 +11,8 @@ final class PowerPlants {
   /** After a failover, a program counts as run and is never started. */
   record ProgramLost(String program) implements Plant {
     @Override
-    public boolean needsPowerSaving() {
-      return true;
+    public Set<Feature> needs() {
+      return Set.of(Feature.POWER);
     }
 
     @Override
@@ -28,8 +29,8 @@ final class PowerPlants {
 
   record AllNodesSuspended() implements Plant {
     @Override
-    public boolean needsPowerSaving() {
-      return true;
+    public Set<Feature> needs() {
+      return Set.of(Feature.POWER);
     }
 
     @Override

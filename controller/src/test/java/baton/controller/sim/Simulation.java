@@ -8,13 +8,16 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * One run: a cluster lives for some minutes, things go wrong, all is healed, and must come to rest.
@@ -42,6 +45,7 @@ final class Simulation {
       int suspensions,
       int borrowings,
       int wakes,
+      int hetStarts,
       long seconds,
       List<String> trace) {
     String summary() {
@@ -64,12 +68,13 @@ final class Simulation {
   private final PowerAdministrator administrator;
   private final long troubled;
 
-  private Simulation(long seed, Plant plant, boolean traced, boolean preempts, boolean savesPower) {
+  private Simulation(long seed, Plant plant, boolean traced, Set<Feature> features) {
     this.seed = seed;
     this.trace = new Trace(traced);
     Chance chance = new Chance(seed);
     Chance scale = chance.of("scale");
-    ClusterShape shape = ClusterShape.of(chance.of("shape"), preempts, savesPower);
+    ClusterShape shape = ClusterShape.of(chance.of("shape"), features);
+    boolean savesPower = shape.savesPower();
     this.cluster = new Cluster(shape, plant, trace, chance);
     this.troubled = scale.between(60, 300) * Timeline.SECOND;
     new Disturbances(cluster, chance.of("disturbances")).plan(troubled);
@@ -82,22 +87,19 @@ final class Simulation {
   }
 
   static Result run(long seed, Plant plant, boolean traced) {
-    return run(seed, plant, traced, false, false);
+    return run(seed, plant, traced, Set.of());
   }
 
-  /**
-   * Every fifth seed preempts, and every seventh saves power. With a planted bug, all seeds do or
-   * none. {@code preempts} and {@code savesPower} make any seed do so.
-   */
-  static Result run(long seed, Plant plant, boolean traced, boolean preempts, boolean savesPower) {
-    boolean sound = plant.equals(Plant.NONE);
-    return run(
-        new Simulation(
-            seed,
-            plant,
-            traced,
-            preempts || (sound ? seed % 5 == 4 : plant.needsPreemption()),
-            savesPower || (sound ? seed % 7 == 3 : plant.needsPowerSaving())));
+  /** With a planted bug, a seed has only the features that the bug needs, and those forced. */
+  static Result run(long seed, Plant plant, boolean traced, Set<Feature> forced) {
+    Set<Feature> features = EnumSet.allOf(Feature.class);
+    features.removeIf(
+        feature ->
+            !forced.contains(feature)
+                && !(plant.equals(Plant.NONE)
+                    ? feature.isIn(seed)
+                    : plant.needs().contains(feature)));
+    return run(new Simulation(seed, plant, traced, features));
   }
 
   private static Result run(Simulation simulation) {
@@ -121,6 +123,7 @@ final class Simulation {
         auditor.suspensions(),
         auditor.borrowings(),
         auditor.power().wakes(),
+        auditor.het().starts(),
         timeline.now() / Timeline.SECOND,
         simulation.trace.lines());
   }
@@ -131,6 +134,7 @@ final class Simulation {
       return;
     }
     cluster.trouble().heal();
+    cluster.users().leave();
     if (!comesToRest()) {
       return;
     }
@@ -278,7 +282,8 @@ final class Simulation {
         cluster.users().resume(job);
       }
       if ((suspended || JobLifecycle.isPending(job)) && job.priority() == 0) {
-        held.add(job.id().value());
+        // its user releases a heterogeneous job as a whole
+        held.add((HetGroups.isComponent(job) ? job.hetJobId() : job.id()).value());
       }
     }
     List<String> out = new ArrayList<>();
@@ -288,6 +293,6 @@ final class Simulation {
         out.add(node.name().value());
       }
     }
-    cluster.users().release(held, out);
+    cluster.users().release(held.stream().distinct().toList(), out);
   }
 }

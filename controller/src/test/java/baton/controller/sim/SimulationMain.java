@@ -1,7 +1,10 @@
 package baton.controller.sim;
 
+import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Runs seeds: {@code bin/tools/simulate}. */
 public final class SimulationMain {
@@ -13,8 +16,7 @@ public final class SimulationMain {
   private boolean traced;
   private boolean listed;
   private boolean goOn;
-  private boolean preempts;
-  private boolean savesPower;
+  private final Set<Feature> forced = EnumSet.noneOf(Feature.class);
   private String word;
   private Supplier<Plant> plant = () -> Plant.NONE;
 
@@ -40,12 +42,10 @@ public final class SimulationMain {
                     .or(() -> ContainedPlants.named(word).map(known -> known::make))
                     .orElseThrow(() -> new IllegalArgumentException("no such plant"));
           }
-          case "--preempt" -> preempts = true;
-          case "--power" -> savesPower = true;
           case "--trace" -> traced = true;
           case "--list" -> listed = true;
           case "--go-on" -> goOn = true;
-          default -> throw new IllegalArgumentException("unknown option " + arguments[i]);
+          default -> force(arguments[i]);
         }
       }
       return true;
@@ -53,6 +53,12 @@ public final class SimulationMain {
       System.err.println("simulate: " + e.getMessage());
       return false;
     }
+  }
+
+  private void force(String option) {
+    forced.add(
+        Feature.ofOption(option)
+            .orElseThrow(() -> new IllegalArgumentException("unknown option " + option)));
   }
 
   private int run() {
@@ -64,7 +70,7 @@ public final class SimulationMain {
     long failed = 0;
     long runs = 0;
     for (long each = seed; each < seed + count; each++) {
-      Simulation.Result result = Simulation.run(each, plant.get(), traced, preempts, savesPower);
+      Simulation.Result result = Simulation.run(each, plant.get(), traced, forced);
       runs++;
       events += result.events();
       scripts += result.scripts();
@@ -103,8 +109,7 @@ public final class SimulationMain {
     return "bin/tools/simulate --seed "
         + each
         + (word == null ? "" : " --plant " + word)
-        + (preempts ? " --preempt" : "")
-        + (savesPower ? " --power" : "")
+        + forced.stream().map(feature -> " " + feature.option()).collect(Collectors.joining())
         + " --trace";
   }
 }

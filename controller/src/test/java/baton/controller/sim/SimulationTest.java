@@ -25,7 +25,7 @@ final class SimulationTest {
 
   @Test
   void theSameSeedIsTheSameRun() {
-    for (long seed : List.of(3L, 5L, 14L, 159L)) {
+    for (long seed : List.of(3L, 6L, 14L, 159L)) {
       Simulation.Result first = Simulation.run(seed, Plant.NONE, false);
       assertEquals(first.digest(), Simulation.run(seed, Plant.NONE, true).digest(), "seed " + seed);
       assertNotEquals(first.digest(), Simulation.run(seed + 1, Plant.NONE, false).digest());
@@ -51,6 +51,11 @@ final class SimulationTest {
   @Test
   void someSeedsWakeNodes() {
     assertTrue(firstRuns().anyMatch(result -> result.wakes() > 0));
+  }
+
+  @Test
+  void someSeedsStartHeterogeneousJobs() {
+    assertTrue(firstRuns().anyMatch(result -> result.hetStarts() > 0));
   }
 
   @Test

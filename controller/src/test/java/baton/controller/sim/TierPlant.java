@@ -3,6 +3,7 @@ package baton.controller.sim;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Partition;
 import baton.controller.rules.preemption.PreemptMode;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** A bug in preemption: the controllers follow other settings than the auditor expects. */
@@ -29,8 +30,8 @@ record TierPlant(UnaryOperator<ClusterConfig> misread) implements Plant {
   }
 
   @Override
-  public boolean needsPreemption() {
-    return true;
+  public Set<Feature> needs() {
+    return Set.of(Feature.PREEMPT);
   }
 
   @Override

@@ -18,6 +18,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.rpc.job.StartNow;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.sim.Network.Answered;
 import baton.controller.sim.Timeline.Actor;
@@ -40,7 +41,7 @@ import java.util.function.Function;
 
 /** Those who submit, cancel, hold and change jobs, and remember what they were told. */
 final class Users {
-  private static final Caller ALICE = Caller.builder().uid(Uid.of(2001)).gid(Gid.of(2001)).build();
+  static final Caller ALICE = Caller.builder().uid(Uid.of(2001)).gid(Gid.of(2001)).build();
   static final Caller ROOT =
       Caller.builder().uid(Uid.ROOT).gid(Gid.of(0)).operator(true).superUser(true).build();
   private static final String HOST = "10.0.1.1";
@@ -59,6 +60,7 @@ final class Users {
   /** The decisions that only a cluster with tiers needs. */
   private final Chance tiered;
 
+  private final HetUsers het;
   private final Set<String> suspended = new HashSet<>();
   private final int host;
   private final Actor process = new Actor("users");
@@ -66,6 +68,7 @@ final class Users {
   private final Set<Integer> waiting = new HashSet<>();
   private final Set<String> answered = new HashSet<>();
   private int submitted;
+  private boolean left;
 
   /** {@code host} is their place in the network. */
   Users(ControllerMachine.World world, Chance chance, int host) {
@@ -75,6 +78,7 @@ final class Users {
     this.wishes = chance.of("wishes");
     this.tiered = chance.of("tiered");
     this.host = host;
+    this.het = new HetUsers(world, this, chance.of("het"));
   }
 
   /** Submits so many jobs within a time, and does something to them now and then. */
@@ -93,12 +97,24 @@ final class Users {
     }
   }
 
+  /** All is healed. A requeue or a hold from now on could come after the cluster is at rest. */
+  void leave() {
+    left = true;
+  }
+
+  boolean haveLeft() {
+    return left;
+  }
+
   private boolean preempts() {
     return world.shape().tiers().preempts();
   }
 
   private void submit() {
     submitted++;
+    if (world.shape().hasHetJobs() && het.submits(submitted)) {
+      return;
+    }
     boolean interactive = chance.perMille(250);
     boolean array = !interactive && chance.perMille(120);
     String token = (interactive ? "salloc" : "job") + submitted;
@@ -115,15 +131,7 @@ final class Users {
             .requeue(chance.perMille(700));
     addWishes(request);
     if (interactive) {
-      int port = FIRST_PORT + submitted;
-      waiting.add(port);
-      world.timeline().after(UNANSWERED, process, () -> unanswered(token, port));
-      request
-          .submitLine("salloc -n 1")
-          .responseHost(HOST)
-          .responsePort(port)
-          .otherPort(port)
-          .submitProtocolVersion(Release.V22_05.protocolVersion());
+      answerAt(request, listen(token));
     } else {
       if (chance.perMille(150) && world.shape().nodes() > 1) {
         request.minNodes(2).maxNodes(2).minCpus(2);
@@ -148,6 +156,23 @@ final class Users {
         },
         1,
         reply -> accepted(token, interactive ? FIRST_PORT + submittedOf(token) : 0, reply));
+  }
+
+  /** Starts the salloc of the latest submission, and returns its port. */
+  int listen(String token) {
+    int port = FIRST_PORT + submitted;
+    waiting.add(port);
+    world.timeline().after(UNANSWERED, process, () -> unanswered(token, port));
+    return port;
+  }
+
+  static void answerAt(JobRequest.Builder request, int port) {
+    request
+        .submitLine("salloc -n 1")
+        .responseHost(HOST)
+        .responsePort(port)
+        .otherPort(port)
+        .submitProtocolVersion(Release.V22_05.protocolVersion());
   }
 
   /** Submits a short job that needs every node. */
@@ -184,7 +209,7 @@ final class Users {
         reply -> accepted(token, 0, reply));
   }
 
-  private static JobRequest.Builder request(String token) {
+  static JobRequest.Builder request(String token) {
     return JobRequest.builder()
         .name(token)
         .userId(ALICE.uid())
@@ -192,7 +217,7 @@ final class Users {
         .workDir("/tmp");
   }
 
-  private void addWishes(JobRequest.Builder request) {
+  void addWishes(JobRequest.Builder request) {
     int gpus = world.shape().gpus();
     if (gpus > 0 && wishes.perMille(400)) {
       request.tresPerNode("gres:gpu:" + wishes.number(1, gpus));
@@ -212,7 +237,7 @@ final class Users {
     return Integer.parseInt(token.replaceAll("\\D", ""));
   }
 
-  private void accepted(String token, int port, Reply reply) {
+  void accepted(String token, int port, Reply reply) {
     long id =
         reply instanceof Reply.JobAccepted job
             ? job.jobId().value()
@@ -294,8 +319,7 @@ final class Users {
     long id = chance.pick(ids);
     int kind = chance.number(0, 9);
     if (kind < 3) {
-      auditor.cancelAsked(id);
-      ask(controller -> cancel(controller, id), TRIES, reply -> {});
+      cancel(id);
     } else if (kind < 6) {
       requeue(id);
     } else if (kind < 8) {
@@ -321,16 +345,23 @@ final class Users {
     if (started.isEmpty()) {
       return;
     }
-    Job job = tiered.pick(started);
-    auditor.suspendAsked(job.request().name());
-    suspended.add(job.request().name());
+    suspendForAWhile(tiered.pick(started));
+  }
+
+  void suspendForAWhile(Job job) {
+    // a request for another component than the leader must be refused
+    if (!HetGroups.isFollower(job)) {
+      auditor.suspendAsked(job.request().name());
+      suspended.add(job.request().name());
+    }
     askSuspension(job.id(), false);
     long lasts = tiered.between(0, tiered.pick(List.of(2, 20, 60)) * Timeline.SECOND);
     world.timeline().after(lasts, process, () -> resume(job));
   }
 
   /** Ends only a manual suspension. Resuming other jobs would hide those that Baton forgot. */
-  void resume(Job job) {
+  void resume(Job component) {
+    Job job = HetGroups.withOthers(auditor.newest(), component).get(0);
     if (suspended.contains(job.request().name())) {
       askSuspension(job.id(), true);
     }
@@ -350,8 +381,15 @@ final class Users {
         reply -> {});
   }
 
+  void cancel(long id) {
+    world.trace().say("users: cancel job", id);
+    auditor.cancelAsked(id);
+    ask(controller -> cancel(controller, id), TRIES, reply -> {});
+  }
+
   /** A user wants a job to run again. */
   void requeue(long id) {
+    world.trace().say("users: requeue job", id);
     auditor.requeueAsked(id);
     ask(controller -> requeue(controller, id), 1, reply -> {});
   }
@@ -405,7 +443,7 @@ final class Users {
   }
 
   /** Asks a controller; when it does not answer, asks again, perhaps another. */
-  private void ask(Function<ControllerLife, Command> command, int tries, Consumer<Reply> answered) {
+  void ask(Function<ControllerLife, Command> command, int tries, Consumer<Reply> answered) {
     ControllerMachine machine = chance.pick(world.controllers());
     world
         .network()
