@@ -10,15 +10,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds out whether a program that failed has never run. Its exit code does not tell: setsid, env
- * and the loader exit with the same codes as a script whose last command is missing.
+ * Finds out whether a program that failed has never run. Its exit code alone does not tell: setsid,
+ * env and the loader exit with the same codes as a script whose last command is missing.
  *
- * <p>It is asked only after a failure, so a wrong guess cannot stop a program that works.
+ * <p>Nor do its files alone, which may have changed since the start. A wrong guess repeats a
+ * program that has run, so a cause counts only if it leads to that exit code.
  */
 public final class StartObstacle {
   /** The kernel takes a carriage return for part of a name, and the rest for one argument. */
@@ -28,6 +30,14 @@ public final class StartObstacle {
   /** glibc's loader lists the libraries of such a binary with code 0, but does not run it. */
   private static final Pattern OLD_LIBRARY = Pattern.compile(": version \\S+ not found");
 
+  private static final Set<String> ENV = Set.of("/usr/bin/env", "/bin/env");
+
+  /** The exit codes of setsid, env and the loader if a file is missing or unfit. */
+  private static final Set<Integer> NOT_STARTED = Set.of(126, 127);
+
+  /** setsid gives a foreign binary to sh, which refuses it or finds a syntax error. */
+  private static final Set<Integer> NO_SCRIPT = Set.of(2, 126);
+
   private static final int HEAD_BYTES = 4096;
 
   /** An interpreter may be a script too, even its own. */
@@ -36,9 +46,11 @@ public final class StartObstacle {
   private final String name;
   private final Path directory;
   private final Map<String, String> environment;
+  private final int exitCode;
 
-  private StartObstacle(String name, ProcessBuilder program) {
+  private StartObstacle(String name, ProcessBuilder program, int exitCode) {
     this.name = name;
+    this.exitCode = exitCode;
     File given = program.directory();
     this.directory = (given == null ? Path.of("") : given.toPath()).toAbsolutePath();
     this.environment = program.environment();
@@ -50,9 +62,9 @@ public final class StartObstacle {
    * @param name the program's path
    * @param program has its working directory and environment
    */
-  public static Optional<String> of(String name, ProcessBuilder program) {
+  public static Optional<String> of(String name, ProcessBuilder program, int exitCode) {
     try {
-      return new StartObstacle(name, program).inFile(Path.of(name), MOST_INTERPRETERS);
+      return new StartObstacle(name, program, exitCode).inFile(Path.of(name), MOST_INTERPRETERS);
     } catch (IOException | InvalidPathException cannotTell) {
       return Optional.empty();
     }
@@ -69,50 +81,58 @@ public final class StartObstacle {
       return Optional.empty();
     }
     if (interpretersLeft == 0) {
-      return Optional.of(name + " has too many levels of interpreters");
+      return unstarted(" has too many levels of interpreters");
     }
-    String needed = line.group(1);
-    Stream<Path> places = Stream.of(directory.resolve(needed));
-    String argument = line.group(2);
-    if (needed.endsWith("/env") && argument.matches("[^-=][^=]*")) {
-      needed = argument;
-      places =
-          Stream.of(environment.getOrDefault("PATH", "/bin:/usr/bin").split(":", -1))
-              .map(place -> directory.resolve(place).resolve(argument));
-    }
+    boolean viaEnv = ENV.contains(line.group(1)) && line.group(2).matches("[^-=][^=]*");
+    String needed = line.group(viaEnv ? 2 : 1);
+    String places =
+        viaEnv && !needed.contains("/") ? environment.getOrDefault("PATH", "/bin:/usr/bin") : "";
     Optional<Path> interpreter =
-        places.filter(one -> OwnSession.isProgram(one.toFile())).findFirst();
+        Stream.of(places.split(":", -1))
+            .map(place -> directory.resolve(place).resolve(needed))
+            .filter(one -> OwnSession.isProgram(one.toFile()))
+            .findFirst();
     return interpreter.isPresent()
         ? inFile(interpreter.get(), interpretersLeft - 1)
-        : Optional.of(lacks(needed));
+        : lacks(needed);
   }
 
   private Optional<String> inBinary(Path file, ElfFile binary) throws IOException {
+    // A 32-bit binary may run on a related processor, and any other in an emulator.
+    if (binary.has64Bits()
+        && ElfFile.of(head(Path.of("/proc/self/exe"))).orElse(binary).machine()
+            != binary.machine()) {
+      return Optional.of(name + " needs another kind of processor")
+          .filter(cause -> NO_SCRIPT.contains(exitCode));
+    }
     if (binary.loader() == null) {
-      // A 32-bit binary may run on a related processor.
-      return ElfFile.of(head(Path.of("/proc/self/exe")))
-          .filter(own -> binary.has64Bits() && own.machine() != binary.machine())
-          .map(own -> name + " needs another kind of processor");
+      return Optional.empty();
     }
     Path loader = directory.resolve(binary.loader());
     if (!OwnSession.isProgram(loader.toFile())) {
-      return Optional.of(lacks(binary.loader()));
+      return lacks(binary.loader());
     }
     // Libraries may be sought beside the binary, and not beside a link to it.
     Programs.Result listed =
         Programs.run(
             Map.of("LD_LIBRARY_PATH", environment.getOrDefault("LD_LIBRARY_PATH", "")),
             List.of(loader.toString(), "--list", file.toRealPath().toString()));
-    return listed.succeeded() && !OLD_LIBRARY.matcher(listed.errors()).find()
-        ? Optional.empty()
-        : Optional.of(
-            name + " cannot be loaded: " + listed.errors().lines().findFirst().orElse("damaged"));
+    String cause = " cannot be loaded: " + listed.errors().lines().findFirst().orElse("damaged");
+    if (exitCode == 1 && OLD_LIBRARY.matcher(listed.errors()).find()) {
+      return Optional.of(name + cause);
+    }
+    return listed.succeeded() ? Optional.empty() : unstarted(cause);
   }
 
-  private String lacks(String needed) {
-    return needed.endsWith("\r")
-        ? name + " has DOS line ends. Convert them with dos2unix"
-        : name + " needs " + needed + ", which is not an executable file";
+  private Optional<String> lacks(String needed) {
+    return unstarted(
+        needed.endsWith("\r")
+            ? " has DOS line ends. Convert them with dos2unix"
+            : " needs " + needed + ", which is not an executable file");
+  }
+
+  private Optional<String> unstarted(String cause) {
+    return NOT_STARTED.contains(exitCode) ? Optional.of(name + cause) : Optional.empty();
   }
 
   private static byte[] head(Path file) throws IOException {

@@ -36,7 +36,15 @@ final class StartObstacleTest {
   void aScriptThatCanRunHasNone() throws IOException {
     Files.createSymbolicLink(directory.resolve("shell"), Path.of("/bin/sh"));
     for (String line :
-        new String[] {"", "exit 1", "#!", "#!shell", "#!/bin/sh\0x", "#!/usr/bin/env -S sh -e"}) {
+        new String[] {
+          "",
+          "exit 1",
+          "#!",
+          "#!shell",
+          "#!/bin/sh\0x",
+          "#!/usr/bin/env -S sh -e",
+          "#!/usr/bin/env ./shell"
+        }) {
       assertEquals("", obstacleOf(line + "\n"), line);
     }
   }
@@ -77,7 +85,8 @@ final class StartObstacleTest {
   private String obstacleOf(byte[] content) throws IOException {
     Path file = Files.write(directory.resolve("prolog"), content);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
-    return StartObstacle.of(file.toString(), new ProcessBuilder().directory(directory.toFile()))
+    return StartObstacle.of(
+            file.toString(), new ProcessBuilder().directory(directory.toFile()), 126)
         .map(text -> text.replace(file.toString(), ""))
         .orElse("");
   }

@@ -142,7 +142,7 @@ public final class ProcessScripts implements ScriptRunner {
         return false;
       }
       if (started.exitValue() != 0) {
-        Optional<String> obstacle = StartObstacle.of(command.get(0), builder);
+        Optional<String> obstacle = StartObstacle.of(command.get(0), builder, started.exitValue());
         if (obstacle.isPresent()) {
           throw new IOException(obstacle.get());
         }

@@ -313,6 +313,30 @@ class JobCompAgentTest {
     assertRecordsAfterARunOf(line + "\nno-such-command\n", directory, left);
   }
 
+  /** Taken for one that never ran, it would run for ever and hold up all other records. */
+  @Test
+  void aScriptThatASitesOwnEnvRanIsNotRepeated(@TempDir Path directory) throws IOException {
+    Path env = Files.writeString(directory.resolve("env"), "#!/bin/sh\nexec sh \"$2\"\n");
+    Files.setPosixFilePermissions(env, PosixFilePermissions.fromString("rwx------"));
+    assertRecordsAfterARunOf("#!" + env + " site-shell\nno-such-command\n", directory, 0);
+  }
+
+  /** As when an upgrade replaces the interpreter during the run. */
+  @Test
+  void aScriptThatLostItsInterpreterAsItRanIsNotRepeated(@TempDir Path directory)
+      throws IOException {
+    Path shell = Files.createSymbolicLink(directory.resolve("sh"), Path.of("/bin/sh"));
+    assertRecordsAfterARunOf("#!" + shell + "\nrm " + shell + "\nexit 1\n", directory, 0);
+  }
+
+  @Test
+  void aBinaryForAnotherProcessorCostsNoRecord(@TempDir Path directory) throws IOException {
+    char[] binary =
+        Files.readString(Path.of("/bin/true"), StandardCharsets.ISO_8859_1).toCharArray();
+    binary[18] = 0; // no processor, so no emulator takes it either
+    assertRecordsAfterARunOf(new String(binary), directory, 1);
+  }
+
   private void assertRecordsAfterARunOf(String content, Path directory, int left)
       throws IOException {
     Path program =

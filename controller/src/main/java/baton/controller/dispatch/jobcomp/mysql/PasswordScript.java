@@ -38,7 +38,7 @@ public final class PasswordScript {
       }
       if (process.exitValue() != 0) {
         throw new IOException(
-            StartObstacle.of(script.toString(), program)
+            StartObstacle.of(script.toString(), program, process.exitValue())
                 .orElse(script + " exited with code " + process.exitValue()));
       }
       // No more than is there: a child of the script may keep the pipe open.
