@@ -13,6 +13,7 @@ import baton.controller.query.JobView;
 import baton.controller.query.Requester;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.JobResources;
@@ -248,10 +249,26 @@ final class AllocationExport {
     if (elsewhere) {
       saved.expectedEndTime(expectedEnd(now, saved.endTime()));
     }
-    if (saved.suspendTime() != was.suspendTime() && now.startTime() != null) {
-      long stood = saved.suspendTime() - saved.startTime() - now.beforeSuspendSeconds();
-      saved.totalSuspendTime(saved.suspendTime() == 0 ? 0 : Math.max(0, stood));
+    if (now.startTime() == null) {
+      return;
     }
+    boolean isPaused = saved.suspendTime() != was.suspendTime();
+    if (JobLifecycle.isActive(now) && (isPaused || isLaunchedSince(now, was))) {
+      // slurmctld charges limits on minutes for all the time that it does not count as suspended
+      long start = Conversion.TIME.write(LaunchLifecycle.unhinderedStart(state, now));
+      // it adds a current suspension when that ends
+      long until = JobLifecycle.isSuspended(now) ? Math.min(start, saved.suspendTime()) : start;
+      saved.totalSuspendTime(Math.max(0, until - saved.startTime()));
+    } else if (isPaused) {
+      saved.totalSuspendTime(
+          JobFacts.pausedSeconds(
+              saved.startTime(), saved.suspendTime(), now.beforeSuspendSeconds()));
+    }
+  }
+
+  private boolean isLaunchedSince(Job now, SavedJob was) {
+    long waited = LaunchLifecycle.waitForLaunch(state, now).toSeconds();
+    return !isSameRun(now, was) || waited > JobFacts.launchTime(was) - was.startTime();
   }
 
   /** Where limits count, slurmctld counts the jobs that age, and takes off those that start. */

@@ -255,14 +255,29 @@ final class JobFacts {
             .orElseThrow(() -> new Unmappable("is in no partition")));
     if (!isPending(saved)) {
       Instant start = Conversion.TIME.read(saved.startTime());
-      boolean told =
-          saved.stateReason() == JobReason.PROLOG.value() && saved.prologLaunchTime() != 0;
       // slurmctld counts the time that it waited for PrologSlurmctld as suspended
       Instant launched =
           start == null ? null : Conversion.TIME.read(saved.startTime() + saved.totalSuspendTime());
-      job.launchTime(told ? Conversion.TIME.read(saved.prologLaunchTime()) : start)
-          .launchAnswerTime(launched);
+      job.launchTime(Conversion.TIME.read(launchTime(saved))).launchAnswerTime(launched);
     }
+  }
+
+  /** Of a job that has started. Its suspended time is the wait for the launch and real pauses. */
+  static long launchTime(SavedJob saved) {
+    if (saved.stateReason() == JobReason.PROLOG.value() && saved.prologLaunchTime() != 0) {
+      return saved.prologLaunchTime();
+    }
+    long state = saved.jobState() & JobFlag.BASE_STATE;
+    if (saved.startTime() == 0 || (state != JobState.RUNNING.value() && state != SUSPENDED)) {
+      return saved.startTime();
+    }
+    long paused = pausedSeconds(saved.startTime(), saved.suspendTime(), saved.preSuspendTime());
+    return saved.startTime() + Math.max(0, saved.totalSuspendTime() - paused);
+  }
+
+  /** How long a job was suspended before its last suspension or resumption. */
+  static long pausedSeconds(long start, long suspendTime, long ranSeconds) {
+    return suspendTime == 0 ? 0 : Math.max(0, suspendTime - start - ranSeconds);
   }
 
   static void update(Job now, SavedJob was, SavedJob.Builder saved) {

@@ -64,6 +64,17 @@ final class BegunBySlurmctldTest {
         .toList();
   }
 
+  /** Limits on minutes count from the launch. slurmctld saves the wait as suspended time. */
+  @Test
+  void theWaitForPrologSlurmctldDelaysTheLaunch() {
+    long start = savedAt - 1000;
+    Instant launch = Instant.ofEpochSecond(start + 200);
+    SavedJob.Builder waited = running.toBuilder().startTime(start).totalSuspendTime(200);
+    assertEquals(launch, taken(waited.build()).launchTime());
+    waited.preSuspendTime(300).suspendTime(start + 350).totalSuspendTime(250);
+    assertEquals(launch, taken(waited.build()).launchTime(), "it was also suspended for 50 s");
+  }
+
   /** A second signal may end a job that writes its checkpoint. */
   @Test
   void whoWasWarnedIsNotWarnedAgain() {

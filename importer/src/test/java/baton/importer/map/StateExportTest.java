@@ -548,6 +548,24 @@ class StateExportTest {
     assertEquals(start.getEpochSecond(), savedAlone(fixture, runs).prologLaunchTime());
   }
 
+  /** slurmctld would charge the wait to limits on minutes, and end the job early. */
+  @Test
+  void theWaitForTheLaunchIsSavedAsSuspendedTime() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    Instant start = fixture.state().facts().now();
+    Job.Builder runs =
+        started(fixture.job("later"), start, NodeName.of("n3")).toBuilder()
+            .launchTime(start.plusSeconds(200));
+    assertEquals(200, savedAlone(fixture, runs.build()).totalSuspendTime());
+    runs.beforeSuspendSeconds(300).suspendTime(start.plusSeconds(350));
+    assertEquals(250, savedAlone(fixture, runs.build()).totalSuspendTime());
+    // A pause within the wait. slurmctld would take a negative run time for a huge one.
+    runs.beforeSuspendSeconds(10).suspendTime(start.plusSeconds(210));
+    assertEquals(210, savedAlone(fixture, runs.build()).totalSuspendTime());
+    runs.state(JobState.SUSPENDED).suspendTime(start.plusSeconds(10));
+    assertEquals(10, savedAlone(fixture, runs.build()).totalSuspendTime());
+  }
+
   /** The others would hold their nodes for a script that never starts. */
   @ParameterizedTest
   @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})

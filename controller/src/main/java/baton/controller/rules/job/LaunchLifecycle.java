@@ -40,6 +40,32 @@ public final class LaunchLifecycle {
     return Duration.between(job.startTime(), last);
   }
 
+  /**
+   * PrologSlurmctld resets no start time either. The script also waits for it, or for a takeover if
+   * slurmctld has lost a booting component.
+   */
+  public static Duration waitForLaunch(ClusterState state, Job job) {
+    Instant last = job.startTime().plus(waitForOthers(state, job));
+    for (Job other : HetGroups.withOthers(state, job)) {
+      last = later(last, other.launchTime());
+    }
+    return Duration.between(job.startTime(), last);
+  }
+
+  /** When a job would have started, had it run without this wait and without a pause. */
+  public static Instant unhinderedStart(ClusterState state, Job job) {
+    Duration wait = waitForLaunch(state, job);
+    Instant since = job.suspendTime() == null ? job.startTime() : job.suspendTime();
+    Instant start = since.minusSeconds(job.beforeSuspendSeconds()).plus(wait);
+    // a pause within the wait must not count twice, and put the start in the future
+    Instant latest = later(since, job.startTime().plus(wait));
+    return start.isAfter(latest) ? latest : start;
+  }
+
+  private static Instant later(Instant time, Instant other) {
+    return other != null && other.isAfter(time) ? other : time;
+  }
+
   /** True while nothing is known of what became of the launch. */
   public static boolean isUnanswered(Job job) {
     return job.launchState() == LaunchState.OWED || job.launchState() == LaunchState.SENDING;

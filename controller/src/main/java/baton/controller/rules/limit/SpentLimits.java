@@ -11,7 +11,6 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.AccountingSettings;
-import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
@@ -178,27 +177,11 @@ public final class SpentLimits {
 
   /** When it would have started, had it run without a pause. */
   private Instant unsuspendedStart(Job job) {
+    if (books.state().facts().format().atLeast(Format.V5)) {
+      return LaunchLifecycle.unhinderedStart(books.state(), job);
+    }
     Instant since = job.suspendTime() == null ? job.startTime() : job.suspendTime();
-    return since.minusSeconds(job.beforeSuspendSeconds()).plus(waitForLaunch(job));
-  }
-
-  /**
-   * A boot resets only its own component's start time, and PrologSlurmctld resets none. The script
-   * waits for all of them, or for a takeover if slurmctld has lost a booting component.
-   */
-  private Duration waitForLaunch(Job job) {
-    if (!books.state().facts().format().atLeast(Format.V5)) {
-      return Duration.ZERO;
-    }
-    Instant last = job.startTime().plus(LaunchLifecycle.waitForOthers(books.state(), job));
-    for (Job other : HetGroups.withOthers(books.state(), job)) {
-      last = later(last, other.launchTime());
-    }
-    return Duration.between(job.startTime(), last);
-  }
-
-  private static Instant later(Instant time, Instant other) {
-    return other != null && other.isAfter(time) ? other : time;
+    return since.minusSeconds(job.beforeSuspendSeconds());
   }
 
   private Amounts held(Job job) {
