@@ -236,6 +236,13 @@ final class PlacementTest {
         placed(nodes(count).requiredNodes("n[1,4]").nodeSwitches(1).waitForSwitchesSeconds(60)));
   }
 
+  @Test
+  void dragonflyPassesOverATreeThatIsTooSmall() {
+    cluster.configure(config -> config.parameters(Fixture.parameters("TopologyParam=Dragonfly")));
+    use("24.11", TestTopologies.islands(12, 3));
+    assertEquals("n[4-6]", placed(nodes(3).excludedNodes("n1")));
+  }
+
   /** Such a start ignores the tree, so the search must not give up on the job's switches. */
   @Test
   void busyNodesGiveALaterStartAfterAnyNumberOfFailedTries() {
