@@ -101,12 +101,13 @@ public final class FeatureReboots {
     if (NodeLifecycle.has(node, NodeFlag.CLOUD)) {
       change.put(node); // It is woken as usual, with the job's features in the resume file.
     } else if (usesResumeProgram(change, node)) {
-      resume(change, booting, features);
+      resume(change, booting, features, false);
     } else {
       order(
           change,
           booting.toBuilder().flags(booting.flags() | NodeFlag.REBOOT_ISSUED.bit()).build(),
-          features);
+          features,
+          false);
     }
   }
 
@@ -119,16 +120,17 @@ public final class FeatureReboots {
         && !Behaviour.JOB_REBOOTS_ARE_ISSUED.in(EmulatedRelease.of(change.config()));
   }
 
-  private static void resume(Change change, Node node, String features) {
+  private static void resume(Change change, Node node, String features, boolean repeat) {
     change.put(node.toBuilder().rebootInDoubt(false).build());
     change.owe(
         PowerActions.effect(
-            PowerSettings.RESUME_PROGRAM, null, List.of(node.name().value(), features)));
+                PowerSettings.RESUME_PROGRAM, null, List.of(node.name().value(), features))
+            .repeat(repeat));
   }
 
-  private static void order(Change change, Node node, String features) {
+  private static void order(Change change, Node node, String features, boolean repeat) {
     change.put(node.toBuilder().registrationOwed(false).rebootInDoubt(false).build());
-    change.owe(PowerActions.reboot(change.state(), node.name(), null, features));
+    change.owe(PowerActions.reboot(change.state(), node.name(), null, features).repeat(repeat));
   }
 
   /** True for the effects that reboot a node for a job. */
@@ -143,9 +145,9 @@ public final class FeatureReboots {
         Objects.requireNonNullElse(
             ChangeableFeatures.changeableOf(change.config(), node.featuresActive()), NO_FEATURES);
     if (ChangeableFeatures.isRebooting(change.state(), node)) {
-      order(change, node, features);
+      order(change, node, features, true);
     } else {
-      resume(change, node, features);
+      resume(change, node, features, true);
     }
   }
 

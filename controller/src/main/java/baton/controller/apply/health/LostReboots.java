@@ -58,7 +58,8 @@ public final class LostReboots {
     return node.rebootInDoubt() && awaitsBoot(node);
   }
 
-  private static boolean awaitsBoot(Node node) {
+  /** True if no job can start on the node until it has booted. */
+  public static boolean awaitsBoot(Node node) {
     return NodeLifecycle.has(node, NodeFlag.POWERING_UP)
         || (NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED) && NodeLifecycle.isDown(node));
   }
@@ -72,7 +73,8 @@ public final class LostReboots {
       FeatureReboots.repeat(change, node);
     } else {
       change.put(node.toBuilder().rebootInDoubt(false).powerAction(null).build());
-      change.owe(PowerActions.reboot(change.state(), node.name(), node.powerAction(), null));
+      change.owe(
+          PowerActions.reboot(change.state(), node.name(), node.powerAction(), null).repeat(true));
     }
   }
 }

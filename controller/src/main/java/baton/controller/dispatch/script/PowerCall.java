@@ -1,6 +1,7 @@
 package baton.controller.dispatch.script;
 
 import baton.controller.apply.health.FeatureReboots;
+import baton.controller.apply.health.LostReboots;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
@@ -53,6 +54,8 @@ final class PowerCall {
     if (powersDown(owed.get(0))) {
       hosts.removeIf(host -> isInUseAgain(state, NodeName.of(host)));
       hosts.removeIf(host -> repeated && mayBeWoken(state, NodeName.of(host)));
+    } else if (owed.get(0).repeat()) {
+      hosts.removeIf(host -> !awaitsBoot(state, host));
     } else if (resumes(owed.get(0))) {
       hosts.removeIf(host -> isOffAgain(state, NodeName.of(host)));
       hosts.removeIf(host -> isUpAndBusy(state, NodeName.of(host)));
@@ -102,9 +105,16 @@ final class PowerCall {
         || owed.text().startsWith(PowerSettings.RESUME_FAIL_PROGRAM.name());
   }
 
-  /** True if a run that powers nodes down has one that is in use again. */
+  /** True if a repeated run has a node that it must not reboot or power down any more. */
   static boolean isOvertaken(ClusterState state, Effect call) {
-    return hosts(call).stream().anyMatch(host -> isInUseAgain(state, NodeName.of(host)));
+    return hosts(call).stream()
+        .anyMatch(
+            host ->
+                call.repeat() ? !awaitsBoot(state, host) : isInUseAgain(state, NodeName.of(host)));
+  }
+
+  private static boolean awaitsBoot(ClusterState state, String host) {
+    return state.nodes().get(NodeName.of(host)).filter(LostReboots::awaitsBoot).isPresent();
   }
 
   /**
@@ -143,7 +153,7 @@ final class PowerCall {
 
   /** Effects can share a run if they have the same program and the same features to activate. */
   static String mergeKey(Effect owed) {
-    return owed.text() + owed.arguments().stream().skip(1).toList();
+    return owed.text() + owed.arguments().stream().skip(1).toList() + owed.repeat();
   }
 
   private static String nodes(Effect owed) {

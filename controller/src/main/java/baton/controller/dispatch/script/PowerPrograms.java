@@ -39,6 +39,7 @@ final class PowerPrograms {
   private final ScriptRunner runner;
   private final EffectGuard guard;
   private final BiConsumer<EffectId, Boolean> ended;
+  private final Consumer<EffectId> lost;
   private final Set<EffectId> waiting = new LinkedHashSet<>();
 
   /** By the effects that each pays. */
@@ -46,6 +47,9 @@ final class PowerPrograms {
 
   /** The effects that power nodes down, and whose program another leader may have run. */
   private final Set<EffectId> repeated = new LinkedHashSet<>();
+
+  /** A node's return settles its effect, so {@link #running} may no longer have these. */
+  private final Set<Run> repeatedReboots = new LinkedHashSet<>();
 
   private int processes;
   private long roundNanos;
@@ -65,17 +69,20 @@ final class PowerPrograms {
 
   /**
    * @param ended is told of each effect whose program has ended, and whether that went well
+   * @param lost is told of each reboot whose program was stopped for another node
    */
   PowerPrograms(
       Submitter submitter,
       ScriptRunner runner,
       EffectGuard guard,
       BiConsumer<EffectId, Boolean> ended,
+      Consumer<EffectId> lost,
       long now) {
     this.submitter = submitter;
     this.runner = runner;
     this.guard = guard;
     this.ended = ended;
+    this.lost = lost;
     this.roundNanos = now;
     this.nextPowerUpNanos = now;
   }
@@ -112,11 +119,13 @@ final class PowerPrograms {
   }
 
   int work(ClusterState state, long now) {
-    if ((waiting.isEmpty() && repeated.isEmpty()) || roundNanos - now > 0) {
+    boolean idle = waiting.isEmpty() && repeated.isEmpty() && repeatedReboots.isEmpty();
+    if (idle || roundNanos - now > 0) {
       return 0;
     }
     roundNanos = now + ROUND_NANOS;
     stopOvertakenRepeats(state);
+    stopOvertakenReboots(state);
     if (waiting.isEmpty() || processes >= MOST_AT_ONCE) {
       return 0;
     }
@@ -149,6 +158,20 @@ final class PowerPrograms {
     }
   }
 
+  /**
+   * The first run may outlive its leader. A node that it has rebooted gets jobs, which the second
+   * would end. The other nodes may be booting, so they must first show that they are not.
+   */
+  private void stopOvertakenReboots(ClusterState state) {
+    for (Run run : List.copyOf(repeatedReboots)) {
+      if (PowerCall.isOvertaken(state, run.call)) {
+        run.program.kill();
+        repeatedReboots.remove(run);
+        release(run, lost);
+      }
+    }
+  }
+
   /** Starts what waits, and forgets all; the programs run to their end. */
   void startAllAndLeave(ClusterState state) {
     while (!waiting.isEmpty()) {
@@ -156,12 +179,15 @@ final class PowerPrograms {
     }
     running.clear();
     repeated.clear();
+    repeatedReboots.clear();
   }
 
   void killAll() {
     running.values().forEach(run -> run.program.kill());
+    repeatedReboots.forEach(run -> run.program.kill());
     running.clear();
     repeated.clear();
+    repeatedReboots.clear();
     waiting.clear();
   }
 
@@ -205,11 +231,15 @@ final class PowerPrograms {
             PowerSaving.of(state).flatMap(PowerSaving::programLimit).orElse(null),
             well -> submitter.post(() -> ends(run, well)));
     processes++;
+    if (call.repeat()) {
+      repeatedReboots.add(run);
+    }
     owed.forEach(one -> running.put(one.id(), run));
   }
 
   private void ends(Run run, boolean well) {
     processes--;
+    repeatedReboots.remove(run);
     release(run, id -> ended.accept(id, well));
   }
 

@@ -73,7 +73,9 @@ public final class ScriptEffects {
     this.guard = guard;
     this.quarantine = quarantine;
     this.tellNanos = time.monotonicNanos();
-    this.power = new PowerPrograms(submitter, runner, guard, this::ends, tellNanos);
+    this.power =
+        new PowerPrograms(
+            submitter, runner, guard, this::ends, id -> ends(id, Outcome.LOST), tellNanos);
   }
 
   public static boolean pays(EffectKind kind) {

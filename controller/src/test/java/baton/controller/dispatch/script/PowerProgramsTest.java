@@ -24,12 +24,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** ResumeProgram, when many jobs wake nodes. */
@@ -40,6 +42,7 @@ final class PowerProgramsTest {
       List<String> command, List<String> environment, Duration limit, Consumer<Boolean> told) {}
 
   private final Fixture cluster = Fixture.withNodes(NODES);
+  private final Instant firstBoot = cluster.now().minusSeconds(1000);
   private final List<Run> runs = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
   private final HandTime time = new HandTime();
@@ -249,19 +252,79 @@ final class PowerProgramsTest {
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
   }
 
-  @Test
-  void aNewLeaderReportsARebootAsLostAndDoesNotRunIt() {
-    cluster.register(NodeName.of("n1"));
+  /** Starts a job that reboots n1 and n2, by ResumeProgram or by RebootProgram. */
+  private void rebootForAJob(String program) {
+    List<Parameter> settings = new ArrayList<>(cluster.state().config().parameters());
+    settings.addAll(
+        Fixture.parameters("RebootProgram=/reboot", "SlurmctldParameters=reboot_from_controller"));
+    cluster.configure(
+        config ->
+            config.parameters(settings).release(program.equals("/reboot") ? "26.05" : "24.11"));
+    register("n1", firstBoot);
+    register("n2", firstBoot);
     cluster.apply(
         SubmitJob.builder()
             .time(cluster.now())
             .caller(Fixture.ROOT)
-            .request(Fixture.batch().requiredNodes("n1").reboot(true).build())
+            .request(Fixture.batch().requiredNodes("n[1-2]").minNodes(2).reboot(true).build())
             .build());
     cluster.schedule();
+  }
+
+  private void register(String node, Instant boot) {
+    cluster.register(NodeName.of(node), said -> said.bootTime(boot));
+  }
+
+  /** Applies what was reported, and works for one round as the dispatcher does. */
+  private void nextRound() {
+    log.commands().forEach(cluster::apply);
+    effects.known().stream()
+        .filter(id -> cluster.state().effects().get(id).isEmpty())
+        .forEach(effects::forget);
+    time.pass(Duration.ofSeconds(1));
+    cluster.state().effects().values().stream().filter(PowerPrograms::pays).forEach(effects::see);
+    effects.work(cluster.state(), time.monotonicNanos());
+  }
+
+  @Test
+  void aNewLeaderReportsARebootAsLostAndDoesNotRunIt() {
+    rebootForAJob("/resume");
     workAsNewLeader();
     assertEquals(List.of(), events);
     assertTrue(((ScriptEnded) log.commands().get(0)).lost());
+  }
+
+  /** The first run has outlived its leader, and reboots n1 before the second reaches it. */
+  @ParameterizedTest
+  @CsvSource({"/resume, true", "/resume, false", "/reboot, true", "/reboot, false"})
+  void aRepeatedRebootIsKilledWhenOneOfItsNodesIsBack(String program, boolean otherIsStillUp) {
+    rebootForAJob(program);
+    workAsNewLeader();
+    nextRound();
+    register("n1", firstBoot);
+    register("n2", firstBoot);
+    nextRound();
+    nextRound();
+    assertEquals(List.of(program + " n[1-2]"), events);
+    events.clear();
+    register("n1", cluster.now());
+    nextRound();
+    nextRound();
+    assertEquals(List.of("kill " + program + " n[1-2]"), events);
+    events.clear();
+    register("n2", otherIsStillUp ? firstBoot : cluster.now());
+    nextRound();
+    assertEquals(otherIsStillUp ? List.of(program + " n2") : List.of(), events);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/resume", "/reboot"})
+  void aFirstRebootRunsToItsEnd(String program) {
+    rebootForAJob(program);
+    nextRound();
+    register("n1", cluster.now());
+    nextRound();
+    assertEquals(List.of(program + " n[1-2]"), events);
   }
 
   /** Many sites' ResumeProgram reboots a node that is on. */
