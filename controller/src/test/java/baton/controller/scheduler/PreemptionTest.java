@@ -640,6 +640,22 @@ class PreemptionTest {
   }
 
   @Test
+  void aSparedComponentIsNotChargedForAnothersBoot() {
+    configure(PreemptMode.CANCEL.bit(), 100);
+    JobId leader = cluster.acceptedTogether(job("low", 4), job("low", 4));
+    cluster.schedule();
+    Instant end = cluster.job(leader).endTime();
+    pass(50);
+    Job booted = cluster.job(JobId.of(leader.value() + 1));
+    cluster.show(state -> state.with(booted.toBuilder().startTime(cluster.now()).build()));
+    planned(job("high", 8));
+    assertTrue(preempted().contains(leader));
+    configure(0, 100);
+    pass(100);
+    assertEquals(end.plusSeconds(50), cluster.job(leader).endTime());
+  }
+
+  @Test
   void aComponentThatHasEndedDoesNotSpareTheOthers() {
     configure(PreemptMode.CANCEL.bit(), 100);
     cluster.configure(config -> config.minJobAgeSeconds(10));
