@@ -63,6 +63,10 @@ public final class StartObstacle {
    * @param program has its working directory and environment
    */
   public static Optional<String> of(String name, ProcessBuilder program, int exitCode) {
+    // A bare name came from PATH. A file of that name here may be a user's, with a hostile loader.
+    if (!name.startsWith("/")) {
+      return Optional.empty();
+    }
     try {
       return new StartObstacle(name, program, exitCode).inFile(Path.of(name), MOST_INTERPRETERS);
     } catch (IOException | InvalidPathException cannotTell) {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,13 @@ final class StartObstacleTest {
     assertEquals(" needs another kind of processor", obstacleOf(binary));
     System.arraycopy(Files.readAllBytes(Path.of("/bin/true")), 18, binary, 18, 2);
     assertEquals("", obstacleOf(binary));
+  }
+
+  @Test
+  void aRelativeNameIsNotSoughtInTheWorkingDirectory() throws IOException {
+    Path planted = Files.writeString(directory.resolve("setpriv"), "#!/no/such/shell\n");
+    String name = Path.of("").toAbsolutePath().relativize(planted).toString();
+    assertEquals(Optional.empty(), StartObstacle.of(name, new ProcessBuilder(name), 127));
   }
 
   private static byte[] header(int width) {
