@@ -44,13 +44,17 @@ public final class LostReboots {
 
   /** The same for a program on the controller, which dies with its leader. */
   public static void doubtProgram(Change change, Effect order) {
-    boolean reboots = FeatureReboots.isOrder(order) || PowerActions.isReboot(order);
-    Node node = reboots ? change.node(NodeName.of(order.arguments().get(0))) : null;
+    Node node = isReboot(order) ? change.node(NodeName.of(order.arguments().get(0))) : null;
     if (node != null && change.follows(NodeRule.REBOOTS_ARE_SENT_ONCE) && awaitsBoot(node)) {
       Node.Builder next = node.toBuilder().rebootInDoubt(true);
       PowerActions.requested(order).ifPresent(next::powerAction);
       change.put(next.build());
     }
+  }
+
+  /** True if the effect reboots a node, for a job or for scontrol. */
+  public static boolean isReboot(Effect effect) {
+    return FeatureReboots.isOrder(effect) || PowerActions.isReboot(effect);
   }
 
   /** True if a node's order may be lost, and nobody has put the node into service since. */

@@ -20,7 +20,6 @@ import baton.protocol.type.Behaviour;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Cancels or requeues a victim of preemption, at once or after its grace time. The caller has
@@ -101,8 +100,7 @@ public final class Preempting {
 
   private static Job.Builder spared(Change change, Job job) {
     Instant start =
-        Objects.requireNonNullElse(job.suspendTime(), job.startTime())
-            .minusSeconds(job.beforeSuspendSeconds())
+        LaunchLifecycle.unsuspendedStart(job)
             .plus(LaunchLifecycle.waitForOthers(change.state(), job));
     return job.toBuilder()
         .preemptTime(null)

@@ -1,6 +1,6 @@
 package baton.controller.dispatch.script;
 
-import baton.controller.apply.health.FeatureReboots;
+import baton.controller.apply.health.LostReboots;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.ScriptEnded;
 import baton.controller.conf.value.MailProgram;
@@ -15,7 +15,6 @@ import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Ownership;
 import baton.controller.model.collection.LargeSets;
-import baton.controller.rules.node.PowerActions;
 import baton.controller.rules.setting.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,7 +119,7 @@ public final class ScriptEffects {
 
   /** A reboot that another leader may have begun is not repeated blindly (LostReboots). */
   public void see(Effect effect, boolean old) {
-    boolean reboots = FeatureReboots.isOrder(effect) || PowerActions.isReboot(effect);
+    boolean reboots = LostReboots.isReboot(effect);
     if (old && reboots && !ended.containsKey(effect.id()) && !power.known().contains(effect.id())) {
       ends(effect.id(), Outcome.LOST);
     } else {

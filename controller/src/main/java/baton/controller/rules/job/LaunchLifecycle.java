@@ -52,14 +52,23 @@ public final class LaunchLifecycle {
     return Duration.between(job.startTime(), last);
   }
 
-  /** When a job would have started, had it run without this wait and without a pause. */
+  /** When a job would have started, had it run without a pause. */
+  public static Instant unsuspendedStart(Job job) {
+    return lastSwitch(job).minusSeconds(job.beforeSuspendSeconds());
+  }
+
+  /** The same, had it not waited for its launch either. */
   public static Instant unhinderedStart(ClusterState state, Job job) {
     Duration wait = waitForLaunch(state, job);
-    Instant since = job.suspendTime() == null ? job.startTime() : job.suspendTime();
-    Instant start = since.minusSeconds(job.beforeSuspendSeconds()).plus(wait);
+    Instant start = unsuspendedStart(job).plus(wait);
     // a pause within the wait must not count twice, and put the start in the future
-    Instant latest = later(since, job.startTime().plus(wait));
+    Instant latest = later(lastSwitch(job), job.startTime().plus(wait));
     return start.isAfter(latest) ? latest : start;
+  }
+
+  /** When a job was last started, suspended or resumed. */
+  private static Instant lastSwitch(Job job) {
+    return job.suspendTime() == null ? job.startTime() : job.suspendTime();
   }
 
   private static Instant later(Instant time, Instant other) {

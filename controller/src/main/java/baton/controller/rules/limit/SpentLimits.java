@@ -177,11 +177,9 @@ public final class SpentLimits {
 
   /** When it would have started, had it run without a pause. */
   private Instant unsuspendedStart(Job job) {
-    if (books.state().facts().format().atLeast(Format.V5)) {
-      return LaunchLifecycle.unhinderedStart(books.state(), job);
-    }
-    Instant since = job.suspendTime() == null ? job.startTime() : job.suspendTime();
-    return since.minusSeconds(job.beforeSuspendSeconds());
+    return books.state().facts().format().atLeast(Format.V5)
+        ? LaunchLifecycle.unhinderedStart(books.state(), job)
+        : LaunchLifecycle.unsuspendedStart(job);
   }
 
   private Amounts held(Job job) {
