@@ -1,5 +1,6 @@
 package baton.controller.forecast;
 
+import baton.controller.rules.Instants;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -241,13 +242,13 @@ final class Rehearsal {
       return next;
     }
     Instant horizon = next.equals(Instant.MAX) ? origin.plus(LONGEST_DECAY) : next;
-    Instant end = horizon.isAfter(latest) ? latest : horizon;
+    Instant end = Instants.earlier(horizon, latest);
     long limitsNow = gradualLimits(cluster.state(), cluster.now());
     // without work left, the search ends near the present: no start is skipped unseen
     Instant lifted =
         GradualLimits.firstStart(
             cluster.now(), end, time -> cycleAt(time, limitsNow) != Cycle.QUIET);
-    return lifted.isBefore(next) ? lifted : next;
+    return Instants.earlier(lifted, next);
   }
 
   /** True if a node has returned. It really does at its next ping, whose time is not known. */

@@ -1,5 +1,6 @@
 package baton.controller.query;
 
+import baton.controller.rules.Instants;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -103,7 +104,7 @@ public final class JobTimes {
   /** As the scheduler planned it, or now if that has passed; null if nothing is known. */
   private Instant expectedStart() {
     if (job.expectedStart() != null) {
-      return job.expectedStart().isBefore(now) ? now : job.expectedStart();
+      return Instants.later(now, job.expectedStart());
     }
     Instant eligible = eligible(job, now);
     return isLater(eligible, now) ? eligible : null;

@@ -1,5 +1,6 @@
 package baton.controller.scheduler;
 
+import baton.controller.rules.Instants;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -191,8 +192,7 @@ public final class WillRun {
   }
 
   private Instant begin() {
-    Instant asked = job.request().beginTime();
-    return asked != null && asked.isAfter(now) ? asked : now;
+    return Instants.later(now, job.request().beginTime());
   }
 
   /** The error for a job that would wait for a reservation whose end never comes nearer. */

@@ -1,5 +1,6 @@
 package baton.controller.apply.reservation;
 
+import baton.controller.rules.Instants;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.ReservationChanges;
@@ -49,7 +50,7 @@ final class ChangedTimes {
     if (wanted.durationMinutes() != NoVal.NO_VAL) {
       long minutes = minutes(length(change, next.build()), wanted.durationMinutes(), asked);
       Instant end = next.build().start().plusSeconds(seconds(change, minutes));
-      next.durationMinutes(minutes).end(end.isBefore(now) ? now : end);
+      next.durationMinutes(minutes).end(Instants.later(now, end));
     }
     Reservation changed = next.build();
     return changed.start().isBefore(changed.end()) ? null : SlurmError.ESLURM_INVALID_TIME_VALUE;

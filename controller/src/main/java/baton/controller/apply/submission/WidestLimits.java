@@ -1,5 +1,6 @@
 package baton.controller.apply.submission;
 
+import baton.controller.rules.Instants;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.JobRequest;
@@ -105,7 +106,6 @@ final class WidestLimits {
   }
 
   private static Instant earliest(JobRequest request, Instant now) {
-    Instant begin = request.beginTime();
-    return begin == null || begin.isBefore(now) ? now : begin;
+    return Instants.later(now, request.beginTime());
   }
 }

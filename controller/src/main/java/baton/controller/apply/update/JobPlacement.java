@@ -1,5 +1,6 @@
 package baton.controller.apply.update;
 
+import baton.controller.rules.Instants;
 import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.Change;
@@ -260,7 +261,7 @@ final class JobPlacement {
       return SlurmError.ESLURM_JOB_NOT_PENDING;
     }
     Instant earliest = NextRun.earliestStart(change, job);
-    Instant begin = wanted.beginTime().isBefore(earliest) ? earliest : wanted.beginTime();
+    Instant begin = Instants.later(earliest, wanted.beginTime());
     request.beginTime(begin);
     boolean waits =
         request.dependency() != null

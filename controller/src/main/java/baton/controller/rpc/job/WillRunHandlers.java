@@ -1,5 +1,6 @@
 package baton.controller.rpc.job;
 
+import baton.controller.rules.Instants;
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
@@ -182,8 +183,7 @@ public final class WillRunHandlers {
   /** slurmctld predicts a start in a future reservation only if {@code --begin} reaches it. */
   private static boolean isBeforeItsReservations(ClusterState state, SubmitJob submission) {
     Instant now = submission.time();
-    Instant asked = submission.request().beginTime();
-    Instant begin = asked != null && asked.isAfter(now) ? asked : now;
+    Instant begin = Instants.later(now, submission.request().beginTime());
     List<Reservation> named =
         Reservations.namedBy(state.reservations(), submission.request()).toList();
     return !named.isEmpty()

@@ -1,5 +1,6 @@
 package baton.controller.rules.job;
 
+import baton.controller.rules.Instants;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -47,7 +48,7 @@ public final class LaunchLifecycle {
   public static Duration waitForLaunch(ClusterState state, Job job) {
     Instant last = job.startTime().plus(waitForOthers(state, job));
     for (Job other : HetGroups.withOthers(state, job)) {
-      last = later(last, other.launchTime());
+      last = Instants.later(last, other.launchTime());
     }
     return Duration.between(job.startTime(), last);
   }
@@ -62,17 +63,13 @@ public final class LaunchLifecycle {
     Duration wait = waitForLaunch(state, job);
     Instant start = unsuspendedStart(job).plus(wait);
     // a pause within the wait must not count twice, and put the start in the future
-    Instant latest = later(lastSwitch(job), job.startTime().plus(wait));
-    return start.isAfter(latest) ? latest : start;
+    Instant latest = Instants.later(lastSwitch(job), job.startTime().plus(wait));
+    return Instants.earlier(start, latest);
   }
 
   /** When a job was last started, suspended or resumed. */
   private static Instant lastSwitch(Job job) {
     return job.suspendTime() == null ? job.startTime() : job.suspendTime();
-  }
-
-  private static Instant later(Instant time, Instant other) {
-    return other != null && other.isAfter(time) ? other : time;
   }
 
   /** True while nothing is known of what became of the launch. */

@@ -1,5 +1,6 @@
 package baton.controller.rules.limit;
 
+import baton.controller.rules.Instants;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.protocol.type.JobId;
@@ -52,7 +53,7 @@ public final class MinutesWatch {
         }
         found.put(job.id(), known);
         Instant end = limits.areSpentByAll(job) ? Instant.MIN : known.end();
-        first = end.isBefore(first) ? end : first;
+        first = Instants.earlier(first, end);
       }
     }
     running = found;

@@ -1,5 +1,6 @@
 package baton.controller.rules.node;
 
+import baton.controller.rules.Instants;
 import baton.controller.model.NodeRegistration;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,8 +28,6 @@ public final class BootEvidence {
 
   /** The first moment on the node's clock at which slurmd may have read its uptime. */
   private static Instant earliestReading(NodeRegistration said) {
-    Instant earliest = said.madeAt().minus(LONGEST_REPORT);
-    Instant start = said.slurmdStartTime();
-    return start != null && start.isAfter(earliest) ? start : earliest;
+    return Instants.later(said.madeAt().minus(LONGEST_REPORT), said.slurmdStartTime());
   }
 }

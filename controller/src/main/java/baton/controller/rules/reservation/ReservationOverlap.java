@@ -1,5 +1,6 @@
 package baton.controller.rules.reservation;
 
+import baton.controller.rules.Instants;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Reservation;
@@ -54,7 +55,7 @@ public final class ReservationOverlap {
     if (overlap(first, second) || !repeats(earlier)) {
       return overlap(first, second);
     }
-    Instant from = first.start().isAfter(now) ? first.start() : now;
+    Instant from = Instants.later(now, first.start());
     if (Reservations.has(later, ReservationFlag.MAINTENANCE)
         && !repeats(later)
         && second.start().isAfter(from.plus(WEEK))

@@ -1,5 +1,6 @@
 package baton.controller.rules.reservation;
 
+import baton.controller.rules.Instants;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -68,7 +69,7 @@ public final class Reservations {
       return new Span(start, start.plusSeconds(60 * minutes));
     }
     Instant end = reservation.end();
-    return new Span(start.isAfter(end) ? end : start, end);
+    return new Span(Instants.earlier(start, end), end);
   }
 
   /** True if it holds at this moment. */

@@ -1,5 +1,6 @@
 package baton.controller.rules.share;
 
+import baton.controller.rules.Instants;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -14,15 +15,11 @@ public final class UncountedUsage {
 
   /** The time since the job's start, its last resize or the last count, whichever is latest. */
   public static long seconds(ClusterFacts facts, Job job, Instant now) {
-    Instant since = later(job.startTime(), facts.prioritiesAt());
+    Instant since = Instants.later(job.startTime(), facts.prioritiesAt());
     // Older formats count nothing at a resize (AccountingRule.USAGE_IS_OF_WHAT_JOBS_HAD).
     if (facts.format().atLeast(Format.V5)) {
-      since = later(since, job.resizeTime());
+      since = Instants.later(since, job.resizeTime());
     }
     return Math.max(0, Duration.between(since, now).toSeconds());
-  }
-
-  private static Instant later(Instant known, Instant other) {
-    return other != null && other.isAfter(known) ? other : known;
   }
 }

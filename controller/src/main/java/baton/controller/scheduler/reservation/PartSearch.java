@@ -1,5 +1,6 @@
 package baton.controller.scheduler.reservation;
 
+import baton.controller.rules.Instants;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -121,7 +122,7 @@ public final class PartSearch {
   private static Reservation draft(ReservationChanges wanted, Instant now) {
     long minutes = wanted.durationMinutes();
     long lasts = minutes == NoVal.NO_VAL || minutes == NoVal.INFINITE ? YEAR_MINUTES : minutes;
-    Instant start = wanted.start() == null || wanted.start().isBefore(now) ? now : wanted.start();
+    Instant start = Instants.later(now, wanted.start());
     return Reservation.builder()
         .start(start)
         .end(wanted.end() == null ? start.plusSeconds(60 * lasts) : wanted.end())

@@ -1,5 +1,6 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.rules.Instants;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -53,6 +54,6 @@ public final class ExpectedTimes {
     if (soft.isBefore(soon)) {
       return now.plusSeconds(Math.max(1, Duration.between(now, hard).toSeconds() / 2));
     }
-    return soft.isBefore(hard) ? soft : hard;
+    return Instants.earlier(soft, hard);
   }
 }

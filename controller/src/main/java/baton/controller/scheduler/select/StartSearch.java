@@ -1,5 +1,6 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.rules.Instants;
 import baton.controller.scheduler.profile.AvailabilitySearch;
 import baton.controller.scheduler.profile.GroupSearch;
 import baton.controller.scheduler.profile.NodeDemand;
@@ -116,7 +117,7 @@ final class StartSearch {
     Instant free = earliest(availability.free(slot, until), moment, end);
     Instant nextSlot = slots.begin(slot + 1);
     if (free != null) {
-      return free.isAfter(nextSlot) ? nextSlot : free;
+      return Instants.earlier(free, nextSlot);
     }
     if (nextSlot.isAfter(last)) {
       return nextSlot;
