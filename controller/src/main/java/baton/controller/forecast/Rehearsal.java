@@ -1,11 +1,11 @@
 package baton.controller.forecast;
 
-import baton.controller.rules.Instants;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.Instants;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.limit.ExceededLimit.Measure;

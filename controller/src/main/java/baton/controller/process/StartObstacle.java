@@ -30,6 +30,8 @@ public final class StartObstacle {
   /** glibc's loader lists the libraries of such a binary with code 0, but does not run it. */
   private static final Pattern OLD_LIBRARY = Pattern.compile(": version \\S+ not found");
 
+  private static final int OLD_LIBRARY_CODE = 1;
+
   private static final Set<String> ENV = Set.of("/usr/bin/env", "/bin/env");
 
   /** The exit codes of setsid, env and the loader if a file is missing or unfit. */
@@ -116,13 +118,16 @@ public final class StartObstacle {
     if (!OwnSession.isProgram(loader.toFile())) {
       return lacks(binary.loader());
     }
+    if (exitCode != OLD_LIBRARY_CODE && !NOT_STARTED.contains(exitCode)) {
+      return Optional.empty();
+    }
     // Libraries may be sought beside the binary, and not beside a link to it.
     Programs.Result listed =
         Programs.run(
             Map.of("LD_LIBRARY_PATH", environment.getOrDefault("LD_LIBRARY_PATH", "")),
             List.of(loader.toString(), "--list", file.toRealPath().toString()));
     String cause = " cannot be loaded: " + listed.errors().lines().findFirst().orElse("damaged");
-    if (exitCode == 1 && OLD_LIBRARY.matcher(listed.errors()).find()) {
+    if (exitCode == OLD_LIBRARY_CODE && OLD_LIBRARY.matcher(listed.errors()).find()) {
       return Optional.of(name + cause);
     }
     return listed.succeeded() ? Optional.empty() : unstarted(cause);

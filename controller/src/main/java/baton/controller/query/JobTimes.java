@@ -1,11 +1,11 @@
 package baton.controller.query;
 
-import baton.controller.rules.Instants;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.Instants;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.priority.Multifactor;
 import baton.protocol.message.JobInfo;

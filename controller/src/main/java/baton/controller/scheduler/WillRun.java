@@ -1,6 +1,5 @@
 package baton.controller.scheduler;
 
-import baton.controller.rules.Instants;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -16,6 +15,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Instants;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.FeatureRequest;

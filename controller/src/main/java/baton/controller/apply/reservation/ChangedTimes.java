@@ -1,12 +1,12 @@
 package baton.controller.apply.reservation;
 
-import baton.controller.rules.Instants;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Counts;
+import baton.controller.rules.Instants;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package baton.controller.apply.submission;
 
-import baton.controller.rules.Instants;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.JobRequest;
@@ -10,6 +9,7 @@ import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Instants;
 import baton.controller.rules.partition.JobsPartition;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;

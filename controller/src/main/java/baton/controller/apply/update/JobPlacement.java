@@ -1,6 +1,5 @@
 package baton.controller.apply.update;
 
-import baton.controller.rules.Instants;
 import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.Change;
@@ -14,6 +13,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Instants;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.fit.Constraints;

@@ -1,6 +1,5 @@
 package baton.controller.rpc.job;
 
-import baton.controller.rules.Instants;
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
@@ -17,6 +16,7 @@ import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.job.SubmissionScreening.Screened;
+import baton.controller.rules.Instants;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;

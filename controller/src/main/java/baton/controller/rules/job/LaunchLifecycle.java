@@ -1,10 +1,10 @@
 package baton.controller.rules.job;
 
-import baton.controller.rules.Instants;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.Instants;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -1,8 +1,8 @@
 package baton.controller.rules.limit;
 
-import baton.controller.rules.Instants;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.rules.Instants;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package baton.controller.rules.node;
 
-import baton.controller.rules.Instants;
 import baton.controller.model.NodeRegistration;
+import baton.controller.rules.Instants;
 import java.time.Duration;
 import java.time.Instant;
 

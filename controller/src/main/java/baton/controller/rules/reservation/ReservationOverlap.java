@@ -1,11 +1,11 @@
 package baton.controller.rules.reservation;
 
-import baton.controller.rules.Instants;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Instants;
 import baton.controller.rules.reservation.Reservations.Span;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;

@@ -1,6 +1,5 @@
 package baton.controller.rules.reservation;
 
-import baton.controller.rules.Instants;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -12,6 +11,7 @@ import baton.controller.model.ReservedJobs;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Instants;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;

@@ -1,9 +1,9 @@
 package baton.controller.rules.share;
 
-import baton.controller.rules.Instants;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.rules.Instants;
 import java.time.Duration;
 import java.time.Instant;
 

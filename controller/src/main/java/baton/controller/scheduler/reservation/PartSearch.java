@@ -1,6 +1,5 @@
 package baton.controller.scheduler.reservation;
 
-import baton.controller.rules.Instants;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -21,6 +20,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Instants;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.NodeLists;

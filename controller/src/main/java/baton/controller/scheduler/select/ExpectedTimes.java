@@ -1,11 +1,11 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.rules.Instants;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Instants;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.type.Behaviour;
