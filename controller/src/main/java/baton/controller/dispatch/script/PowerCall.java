@@ -46,14 +46,13 @@ final class PowerCall {
    * Returns one effect with the nodes of all; empty if no node is left.
    *
    * @param owed at least one, all for the same program
-   * @param repeated whether another leader may have run the program for them
    */
-  static Optional<Effect> merged(ClusterState state, List<Effect> owed, boolean repeated) {
+  static Optional<Effect> merged(ClusterState state, List<Effect> owed) {
     List<String> hosts = new ArrayList<>();
     owed.forEach(one -> hosts.addAll(hosts(one)));
     if (powersDown(owed.get(0))) {
       hosts.removeIf(host -> isInUseAgain(state, NodeName.of(host)));
-      hosts.removeIf(host -> repeated && mayBeWoken(state, NodeName.of(host)));
+      hosts.removeIf(host -> owed.get(0).repeat() && mayBeWoken(state, NodeName.of(host)));
     } else if (owed.get(0).repeat()) {
       hosts.removeIf(host -> !awaitsBoot(state, host));
     } else if (resumes(owed.get(0))) {
@@ -110,7 +109,9 @@ final class PowerCall {
     return hosts(call).stream()
         .anyMatch(
             host ->
-                call.repeat() ? !awaitsBoot(state, host) : isInUseAgain(state, NodeName.of(host)));
+                powersDown(call)
+                    ? isInUseAgain(state, NodeName.of(host))
+                    : !awaitsBoot(state, host));
   }
 
   private static boolean awaitsBoot(ClusterState state, String host) {

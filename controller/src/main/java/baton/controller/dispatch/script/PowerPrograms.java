@@ -40,16 +40,16 @@ final class PowerPrograms {
   private final EffectGuard guard;
   private final BiConsumer<EffectId, Boolean> ended;
   private final Consumer<EffectId> lost;
-  private final Set<EffectId> waiting = new LinkedHashSet<>();
+  private final Map<EffectId, Effect> waiting = new LinkedHashMap<>();
 
   /** By the effects that each pays. */
   private final Map<EffectId, Run> running = new HashMap<>();
 
-  /** The effects that power nodes down, and whose program another leader may have run. */
-  private final Set<EffectId> repeated = new LinkedHashSet<>();
-
-  /** A node's return settles its effect, so {@link #running} may no longer have these. */
-  private final Set<Run> repeatedReboots = new LinkedHashSet<>();
+  /**
+   * The runs of programs that another leader may have run. A node's return settles its reboot, so
+   * {@link #running} may no longer have them.
+   */
+  private final Set<Run> repeats = new LinkedHashSet<>();
 
   private int processes;
   private long roundNanos;
@@ -95,9 +95,10 @@ final class PowerPrograms {
    * @param old whether another leader may have run its program
    */
   void see(Effect effect, boolean old) {
-    EffectId id = effect.id();
-    if (!running.containsKey(id) && waiting.add(id) && old && PowerCall.powersDown(effect)) {
-      repeated.add(id);
+    if (!running.containsKey(effect.id())) {
+      // Only this leader knows that a power-down is old. A reboot is repeated by a new effect.
+      boolean repeat = old && PowerCall.powersDown(effect);
+      waiting.putIfAbsent(effect.id(), repeat ? effect.toBuilder().repeat(true).build() : effect);
     }
   }
 
@@ -105,11 +106,10 @@ final class PowerPrograms {
   void forget(EffectId id) {
     waiting.remove(id);
     running.remove(id);
-    repeated.remove(id);
   }
 
   List<EffectId> known() {
-    List<EffectId> all = new ArrayList<>(waiting);
+    List<EffectId> all = new ArrayList<>(waiting.keySet());
     all.addAll(running.keySet());
     return all;
   }
@@ -119,26 +119,22 @@ final class PowerPrograms {
   }
 
   int work(ClusterState state, long now) {
-    boolean idle = waiting.isEmpty() && repeated.isEmpty() && repeatedReboots.isEmpty();
-    if (idle || roundNanos - now > 0) {
+    if ((waiting.isEmpty() && repeats.isEmpty()) || roundNanos - now > 0) {
       return 0;
     }
     roundNanos = now + ROUND_NANOS;
     stopOvertakenRepeats(state);
-    stopOvertakenReboots(state);
     if (waiting.isEmpty() || processes >= MOST_AT_ONCE) {
       return 0;
     }
-    Predicate<EffectId> powersUp =
-        id -> state.effects().get(id).filter(PowerCall::powersUp).isPresent();
     if (nextPowerUpNanos - now > 0) {
-      startOldest(state, powersUp.negate());
+      startOldest(state, one -> !PowerCall.powersUp(one));
       return 1;
     }
-    boolean hadPowerUps = waiting.stream().anyMatch(powersUp);
+    boolean hadPowerUps = waiting.values().stream().anyMatch(PowerCall::powersUp);
     startOldest(state, any -> true);
     // Those that did not fit into this run must not wait for a second interval.
-    if (hadPowerUps && waiting.stream().noneMatch(powersUp)) {
+    if (hadPowerUps && waiting.values().stream().noneMatch(PowerCall::powersUp)) {
       nextPowerUpNanos =
           now + PowerSaving.of(state).map(PowerSaving::minInterval).orElse(Duration.ZERO).toNanos();
     }
@@ -146,28 +142,19 @@ final class PowerPrograms {
   }
 
   /**
-   * The first run may outlive its leader, and resume a node before the second has reached it. The
-   * second must end before ResumeProgram starts. It begins again for its other nodes.
+   * The first run may outlive its leader, and be done with a node before the repeat reaches it. The
+   * repeat would end that node's next jobs. A power-down begins again for its other nodes. Those of
+   * a reboot may be booting, so they must first show that they are not.
    */
   private void stopOvertakenRepeats(ClusterState state) {
-    for (Run run : repeated.stream().map(running::get).distinct().toList()) {
-      if (run != null && PowerCall.isOvertaken(state, run.call)) {
-        run.program.kill();
-        release(run, waiting::add);
-      }
-    }
-  }
-
-  /**
-   * The first run may outlive its leader. A node that it has rebooted gets jobs, which the second
-   * would end. The other nodes may be booting, so they must first show that they are not.
-   */
-  private void stopOvertakenReboots(ClusterState state) {
-    for (Run run : List.copyOf(repeatedReboots)) {
+    for (Run run : List.copyOf(repeats)) {
       if (PowerCall.isOvertaken(state, run.call)) {
         run.program.kill();
-        repeatedReboots.remove(run);
-        release(run, lost);
+        if (PowerCall.powersDown(run.call)) {
+          release(run, one -> waiting.put(one.id(), one));
+        } else {
+          release(run, one -> lost.accept(one.id()));
+        }
       }
     }
   }
@@ -178,33 +165,26 @@ final class PowerPrograms {
       startOldest(state, any -> true);
     }
     running.clear();
-    repeated.clear();
-    repeatedReboots.clear();
+    repeats.clear();
   }
 
   void killAll() {
-    running.values().forEach(run -> run.program.kill());
-    repeatedReboots.forEach(run -> run.program.kill());
+    Stream.concat(running.values().stream(), repeats.stream())
+        .distinct()
+        .forEach(run -> run.program.kill());
     running.clear();
-    repeated.clear();
-    repeatedReboots.clear();
+    repeats.clear();
     waiting.clear();
   }
 
   /** Runs each power program once, for the oldest effects that wait. */
-  private void startOldest(ClusterState state, Predicate<EffectId> isDue) {
+  private void startOldest(ClusterState state, Predicate<Effect> isDue) {
     Map<String, List<Effect>> byProgram = new LinkedHashMap<>();
-    for (EffectId id : waiting.stream().filter(isDue).limit(MOST_MERGED).toList()) {
-      waiting.remove(id);
-      state
-          .effects()
-          .get(id)
-          .ifPresent(
-              one ->
-                  byProgram
-                      .computeIfAbsent(
-                          PowerCall.mergeKey(one) + repeated.contains(id), any -> new ArrayList<>())
-                      .add(one));
+    for (Effect one : waiting.values().stream().filter(isDue).limit(MOST_MERGED).toList()) {
+      waiting.remove(one.id());
+      if (state.effects().contains(one.id())) {
+        byProgram.computeIfAbsent(PowerCall.mergeKey(one), any -> new ArrayList<>()).add(one);
+      }
     }
     for (List<Effect> owed : byProgram.values()) {
       try {
@@ -217,7 +197,7 @@ final class PowerPrograms {
   }
 
   private void start(ClusterState state, List<Effect> owed) {
-    Effect call = PowerCall.merged(state, owed, repeated.contains(owed.get(0).id())).orElse(null);
+    Effect call = PowerCall.merged(state, owed).orElse(null);
     List<String> command = call == null ? List.of() : PowerActions.command(state, call);
     if (command.isEmpty()) {
       owed.forEach(one -> ended.accept(one.id(), true));
@@ -232,22 +212,22 @@ final class PowerPrograms {
             well -> submitter.post(() -> ends(run, well)));
     processes++;
     if (call.repeat()) {
-      repeatedReboots.add(run);
+      repeats.add(run);
     }
     owed.forEach(one -> running.put(one.id(), run));
   }
 
   private void ends(Run run, boolean well) {
     processes--;
-    repeatedReboots.remove(run);
-    release(run, id -> ended.accept(id, well));
+    release(run, one -> ended.accept(one.id(), well));
   }
 
-  /** Passes on the effects that still depend on this run. */
-  private void release(Run run, Consumer<EffectId> next) {
+  /** Forgets a run, and passes on the effects that still depend on it. */
+  private void release(Run run, Consumer<Effect> next) {
+    repeats.remove(run);
     for (Effect one : run.owed) {
       if (running.remove(one.id(), run)) {
-        next.accept(one.id());
+        next.accept(one);
       }
     }
   }
