@@ -8,6 +8,7 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerActions;
 
@@ -66,6 +67,21 @@ public final class LostReboots {
   public static boolean awaitsBoot(Node node) {
     return NodeLifecycle.has(node, NodeFlag.POWERING_UP)
         || (NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED) && NodeLifecycle.isDown(node));
+  }
+
+  /** True if the run of ResumeProgram that was to boot this node may be lost. */
+  public static boolean mayHaveLostResume(ClusterState state, Node node) {
+    return isInDoubt(node)
+        && !NodeLifecycle.isDown(node)
+        && !ChangeableFeatures.isRebooting(state, node);
+  }
+
+  /**
+   * Such a node has been silent for ResumeTimeout. It may be off, and so cannot show the loss. An
+   * earlier repeat could hit a node that boots. From now on only a later boot starts its job.
+   */
+  public static void resumeAgain(Change change, Node node) {
+    FeatureReboots.repeat(change, node.toBuilder().powerTime(change.now()).build());
   }
 
   /** The node has registered with its old boot time. */

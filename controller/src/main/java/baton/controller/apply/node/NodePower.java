@@ -4,6 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.FeatureReboots;
+import baton.controller.apply.health.LostReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.PowerDownOnIdle;
 import baton.controller.apply.job.JobLaunch;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Nodes are powered down when nobody has used them for a while, and up again for the jobs that get
@@ -56,9 +58,10 @@ public final class NodePower {
   private NodePower() {}
 
   /** What time alone does to nodes. */
-  private record Due(List<Node> idle, List<Node> off, List<Node> late, List<Node> asked) {
+  private record Due(
+      List<Node> idle, List<Node> off, List<Node> late, List<Node> lost, List<Node> asked) {
     boolean any() {
-      return !(idle.isEmpty() && off.isEmpty() && late.isEmpty() && asked.isEmpty());
+      return !Stream.of(idle, off, late, lost, asked).allMatch(List::isEmpty);
     }
   }
 
@@ -80,6 +83,7 @@ public final class NodePower {
     List<Node> idle = new ArrayList<>();
     List<Node> off = new ArrayList<>();
     List<Node> late = new ArrayList<>();
+    List<Node> lost = new ArrayList<>();
     List<Node> asked = new ArrayList<>();
     Set<NodeName> usable = new HashSet<>();
     Set<NodeName> busy = new HashSet<>();
@@ -94,7 +98,7 @@ public final class NodePower {
         }
       } else if (NodeLifecycle.has(node, NodeFlag.POWERING_UP)) {
         if (NodePowerUp.isOverdue(state, node, saving.upTime(node.name()), now, listeningSince)) {
-          late.add(node);
+          (LostReboots.mayHaveLostResume(state, node) ? lost : late).add(node);
         }
       } else if (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)) {
         if (NodeLifecycle.has(node, NodeFlag.POWER_UP)) {
@@ -121,7 +125,7 @@ public final class NodePower {
             ? PowerSettings.RESUME_RATE
             : PowerSettings.RESUME_RATE_BEFORE_V5;
     asked = PowerRates.atMost(asked, saving.rate(resumeRate), state, NodeFlag.POWERING_UP, now);
-    return new Due(idle, off, late, asked);
+    return new Due(idle, off, late, lost, asked);
   }
 
   /**
@@ -186,6 +190,11 @@ public final class NodePower {
     change.each("powering down node", due.off(), Node::name, node -> isOff(change, node));
     change.each(
         "timing out the power-up of node", due.late(), Node::name, node -> isLate(change, node));
+    change.each(
+        "repeating the boot of node",
+        due.lost(),
+        Node::name,
+        node -> LostReboots.resumeAgain(change, change.node(node.name())));
     due.idle().forEach(node -> goDown(change, node));
     due.asked().forEach(node -> change.put(NodePowerUp.comingUp(node, change.now())));
     PowerRates.count(change, due.idle().size(), due.asked().size());

@@ -228,7 +228,6 @@ class FeatureRebootsTest {
             .effectId(orders().get(0).id())
             .lost(true)
             .build());
-    pass(61);
     cluster.setNode(N1, NodeFlag.POWER_UP.bit());
     pass(1);
     register(N1, "a", firstBoot);

@@ -16,10 +16,14 @@ import baton.controller.dispatch.effect.EffectGuard;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.Submitter;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.JobLifecycle;
+import baton.protocol.type.JobId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -315,6 +319,65 @@ final class PowerProgramsTest {
     register("n2", otherIsStillUp ? firstBoot : cluster.now());
     nextRound();
     assertEquals(otherIsStillUp ? List.of(program + " n2") : List.of(), events);
+  }
+
+  /** The nodes are off, so they cannot show that the boot was lost. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLostBootIsRepeatedOnceInPlaceOfItsTimeout(boolean comesUp) {
+    JobId job = wakeIntoAFeature();
+    workAsNewLeader();
+    nextRound();
+    passTime(300);
+    assertEquals(List.of(), events, "the first run may have begun the boot");
+    passTime(1);
+    assertEquals(List.of("/resume n[1-2] b"), events);
+    runs.get(0).told().accept(true);
+    submitter.takeUp();
+    nextRound();
+    if (comesUp) {
+      registerBoth("b", cluster.now());
+    }
+    passTime(301);
+    assertEquals(comesUp, cluster.job(job).launchState() == LaunchState.OWED);
+    assertEquals(!comesUp, events.contains("/failed n[1-2]"));
+  }
+
+  /** The repeat may be about to reboot that node. */
+  @Test
+  void aBootFromBeforeTheRepeatStartsNoJob() {
+    JobId job = wakeIntoAFeature();
+    workAsNewLeader();
+    nextRound();
+    passTime(301);
+    registerBoth("b", cluster.now().minusSeconds(100));
+    assertTrue(JobLifecycle.isRunning(cluster.job(job)));
+    assertTrue(JobLifecycle.isConfiguring(cluster.job(job)));
+  }
+
+  /** Starts a job on n1 and n2, which were powered down with another feature. */
+  private JobId wakeIntoAFeature() {
+    FeatureHelpers helpers = FeatureHelpers.builder().changeable(List.of("a", "b")).build();
+    cluster.configure(config -> config.featureHelpers(helpers));
+    registerBoth("a", firstBoot);
+    allNodesSleep();
+    JobId job = cluster.accepted(Fixture.batch().minNodes(2).features("b"));
+    cluster.schedule();
+    return job;
+  }
+
+  private void registerBoth(String feature, Instant boot) {
+    for (String node : List.of("n1", "n2")) {
+      cluster.register(
+          NodeName.of(node),
+          said -> said.featuresAvailable("a,b").featuresActive(feature).bootTime(boot));
+    }
+  }
+
+  private void passTime(long seconds) {
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    nextRound();
   }
 
   @ParameterizedTest
