@@ -640,6 +640,22 @@ class PreemptionTest {
   }
 
   @Test
+  void aSparedJobIsNotChargedForPrologSlurmctld() {
+    configure(PreemptMode.CANCEL.bit(), 100);
+    JobId low = planned(job("low", 8));
+    Instant end = cluster.job(low).endTime().plusSeconds(50);
+    pass(50);
+    Instant launch = cluster.job(low).startTime().plusSeconds(50);
+    Job launched = cluster.job(low).toBuilder().launchTime(launch).endTime(end).build();
+    cluster.show(state -> state.with(launched));
+    planned(job("high", 1));
+    assertEquals(List.of(low), preempted());
+    configure(0, 100);
+    pass(100);
+    assertEquals(end, cluster.job(low).endTime());
+  }
+
+  @Test
   void aSparedComponentIsNotChargedForAnothersBoot() {
     configure(PreemptMode.CANCEL.bit(), 100);
     JobId leader = cluster.acceptedTogether(job("low", 4), job("low", 4));

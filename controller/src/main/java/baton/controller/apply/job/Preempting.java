@@ -99,9 +99,7 @@ public final class Preempting {
   }
 
   private static Job.Builder spared(Change change, Job job) {
-    Instant start =
-        LaunchLifecycle.unsuspendedStart(job)
-            .plus(LaunchLifecycle.waitForOthers(change.state(), job));
+    Instant start = LaunchLifecycle.unhinderedStart(change.state(), job);
     return job.toBuilder()
         .preemptTime(null)
         .endTime(RunLimit.endAfter(start, job.timeLimitMinutes()));

@@ -85,14 +85,17 @@ public final class RestoredJobs {
     return Reply.ACCEPTED;
   }
 
-  /** A script that no node had accepted yet may or may not have run, like that of a pending job. */
+  /**
+   * A script that no node had accepted yet may or may not have run, like that of a pending job. A
+   * suspended job may have been resumed since.
+   */
   private static void requeueUnlaunched(Change change) {
     List<Job> unlaunched =
         change.jobs().values().stream()
-            .filter(job -> JobLifecycle.isRunningOrGangSuspended(job) && !HetGroups.isFollower(job))
+            .filter(job -> JobLifecycle.isActive(job) && !HetGroups.isFollower(job))
             .filter(job -> JobLaunch.isHeldBack(job) || LaunchLifecycle.isUnanswered(job))
             .flatMap(job -> HetGroups.withOthers(change.state(), job).stream())
-            .filter(JobLifecycle::isRunningOrGangSuspended)
+            .filter(JobLifecycle::isActive)
             .toList();
     for (Job job : unlaunched) {
       JobEnd.requeue(change, NextRun.again(change, job).build(), JobState.NODE_FAIL);

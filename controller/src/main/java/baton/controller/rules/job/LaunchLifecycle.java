@@ -21,7 +21,7 @@ public final class LaunchLifecycle {
       return false;
     }
     return HetGroups.withOthers(state, job).stream()
-        .anyMatch(one -> JobLifecycle.isRunning(one) && JobLifecycle.isConfiguring(one));
+        .anyMatch(one -> JobLifecycle.isActive(one) && JobLifecycle.isConfiguring(one));
   }
 
   /** A boot resets only its own component's start time, but the script waits for the last one. */

@@ -106,13 +106,17 @@ final class RestoredJobsTest {
     assertEquals(JobState.NODE_FAIL, cluster.job(id).state());
   }
 
-  @Test
-  void aJobThatWasConfiguringIsNotLaunchedAgain() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobThatWasConfiguringIsNotLaunchedAgain(boolean suspended) {
     Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/bin/true").build();
     cluster.configure(config -> config.parameters(List.of(prolog)));
     JobId id = cluster.accepted(Fixture.batch());
     cluster.schedule();
     assertTrue(JobLifecycle.isConfiguring(cluster.job(id)));
+    if (suspended) {
+      cluster.suspend(id);
+    }
     restore();
     cluster.register(N1, script(id));
     assertTrue(cluster.state().effects().isEmpty());

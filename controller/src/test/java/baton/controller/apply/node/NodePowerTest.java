@@ -15,6 +15,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.JobChanges;
 import baton.controller.command.NodeRegistered;
+import baton.controller.command.RestoreCluster;
 import baton.controller.command.SignalJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
@@ -35,6 +36,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
@@ -411,6 +413,37 @@ class NodePowerTest {
     signal(JobId.of(leader.value() + 1), SIGKILL, kill -> kill);
     assertEquals(LaunchState.NONE, fixture.job(leader).launchState());
     pass(5);
+    fixture.setSuspended(leader, false);
+    assertEquals(LaunchState.OWED, fixture.job(leader).launchState());
+    assertEquals(fixture.now().plusSeconds(60), fixture.job(leader).endTime());
+  }
+
+  /** It may have been resumed, and have run, since the backup. */
+  @Test
+  void aResumeAfterARestoreLaunchesNoScriptThatWaitedForAComponent() {
+    JobId leader = startWhileAComponentBoots();
+    fixture.suspend(leader);
+    fixture.apply(RestoreCluster.builder().time(fixture.now()).build());
+    fixture.setSuspended(leader, false);
+    assertEquals(List.of(), List.copyOf(fixture.state().effectsOf(leader)));
+    for (Job job : fixture.state().jobs().values()) {
+      assertEquals(JobState.PENDING, job.state());
+      assertEquals(BackedUpRuns.IN_DOUBT, job.stateDescription());
+    }
+  }
+
+  /** A resume can be refused for one component alone, as under --core-spec. */
+  @Test
+  void noTimePassesWhileTheScriptWaitsForASuspendedComponent() {
+    JobId leader = startWhileAComponentBoots();
+    fixture.suspend(leader);
+    Job refused = fixture.job(JobId.of(leader.value() + 1));
+    fixture.setSuspended(leader, false);
+    fixture.show(state -> state.with(refused));
+    boots("n1");
+    fixture.pass(100);
+    fixture.apply(TimePassed.builder().time(fixture.now()).build());
+    assertEquals(JobState.RUNNING, fixture.job(leader).state());
     fixture.setSuspended(leader, false);
     assertEquals(LaunchState.OWED, fixture.job(leader).launchState());
     assertEquals(fixture.now().plusSeconds(60), fixture.job(leader).endTime());
