@@ -1,5 +1,6 @@
 package baton.importer;
 
+import baton.controller.apply.job.JobLaunch;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -15,6 +16,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.setting.Settings;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * Batch jobs that slurmctld had begun, and whose script it may not have sent. It saves neither when
@@ -84,13 +86,7 @@ final class UnsentScripts {
   static ClusterState afterDeath(ClusterState state) {
     ClusterState next = state;
     for (Job job : state.jobs().values()) {
-      boolean isLeft =
-          JobLifecycle.isRunningOrGangSuspended(job)
-              && JobLifecycle.isConfiguring(job)
-              && job.request().batch()
-              && job.batchHost() != null
-              && (!HetGroups.isComponent(job) || HetGroups.isLeader(job));
-      if (isLeft && Holding.heldBy(job).stream().noneMatch(held -> isOff(state, held.node()))) {
+      if (mayBeReadySince(state, job)) {
         next =
             next.with(
                 job.toBuilder()
@@ -102,6 +98,23 @@ final class UnsentScripts {
       }
     }
     return next;
+  }
+
+  /** The script of a heterogeneous job waits for all components, whichever is ready last. */
+  private static boolean mayBeReadySince(ClusterState state, Job job) {
+    if (!JobLifecycle.isRunningOrGangSuspended(job)
+        || HetGroups.isFollower(job)
+        || !JobLaunch.isHeldBack(job)) {
+      return false;
+    }
+    List<Job> awaited =
+        HetGroups.withOthers(state, job).stream()
+            .filter(one -> JobLifecycle.isActive(one) && JobLifecycle.isConfiguring(one))
+            .toList();
+    return !awaited.isEmpty()
+        && awaited.stream()
+            .flatMap(one -> Holding.heldBy(one).stream())
+            .noneMatch(held -> isOff(state, held.node()));
   }
 
   private static boolean isOff(ClusterState state, NodeName name) {

@@ -6,6 +6,7 @@ import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShowFlag;
 import baton.controller.query.JobHoldings;
@@ -249,7 +250,9 @@ final class AllocationExport {
     if (elsewhere) {
       saved.expectedEndTime(expectedEnd(now, saved.endTime()));
     }
-    if (now.startTime() == null) {
+    if (now.startTime() == null || awaitsBoot(now)) {
+      // slurmctld would subtract it from the next start on, and take a negative time for a huge one
+      saved.totalSuspendTime(0);
       return;
     }
     boolean isPaused = saved.suspendTime() != was.suspendTime();
@@ -264,6 +267,11 @@ final class AllocationExport {
           JobFacts.pausedSeconds(
               saved.startTime(), saved.suspendTime(), now.beforeSuspendSeconds()));
     }
+  }
+
+  /** The boot will reset the job's start time. */
+  private static boolean awaitsBoot(Job job) {
+    return JobLifecycle.isActive(job) && JobFlag.POWER_UP_NODE.isIn(job.stateFlags());
   }
 
   private boolean isLaunchedSince(Job now, SavedJob was) {

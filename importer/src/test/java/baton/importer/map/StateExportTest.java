@@ -25,6 +25,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.RequestFlag;
@@ -564,6 +565,52 @@ class StateExportTest {
     assertEquals(210, savedAlone(fixture, runs.build()).totalSuspendTime());
     runs.state(JobState.SUSPENDED).suspendTime(start.plusSeconds(10));
     assertEquals(10, savedAlone(fixture, runs.build()).totalSuspendTime());
+  }
+
+  /** slurmctld keeps it when it sets a new start time, and would find a negative run time. */
+  @Test
+  void aJobWhoseStartIsStillToComeHasNoSuspendedTime() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    Instant start = fixture.state().facts().now();
+    Job leader = allocated(fixture.job("script"), start.plusSeconds(200)).build();
+    leader = leader.toBuilder().hetJobId(leader.id()).launchTime(leader.startTime()).build();
+    Job boots =
+        allocated(fixture.job("later"), start)
+            .hetJobId(leader.id())
+            .hetOffset(1)
+            .stateFlags(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit())
+            .build();
+    leader = leader.toBuilder().hetJobIds(leader.id() + "," + boots.id()).build();
+    SavedJob saved = saved(fixture, with(fixture.state(), leader, boots), boots).get(0);
+    assertEquals(start.getEpochSecond(), saved.startTime());
+    assertEquals(0, saved.totalSuspendTime());
+  }
+
+  private static Job.Builder allocated(Job waits, Instant start) {
+    return started(waits, start, NodeName.of("n3")).toBuilder()
+        .launchState(LaunchState.NONE)
+        .launchTime(null)
+        .request(waits.request().toBuilder().batch(false).build());
+  }
+
+  @Test
+  void aRequeuedJobLosesTheSuspendedTimeOfItsLastRun() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    Job two = fixture.job("two");
+    Job requeued =
+        two.toBuilder()
+            .state(JobState.PENDING)
+            .restartCount(1)
+            .startTime(null)
+            .endTime(null)
+            .allocation(List.of())
+            .batchHost(null)
+            .launchState(LaunchState.NONE)
+            .build();
+    StateExport export = fixture.export(with(fixture.state(), requeued));
+    fixture.jobs().records().forEach(export::note);
+    SavedJob waited = fixture.saved(two).toBuilder().totalSuspendTime(200).build();
+    assertEquals(0, export.of(waited).get(0).totalSuspendTime());
   }
 
   /** The others would hold their nodes for a script that never starts. */

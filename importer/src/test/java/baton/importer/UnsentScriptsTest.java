@@ -1,0 +1,69 @@
+package baton.importer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.LaunchState;
+import baton.protocol.type.JobId;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Heterogeneous jobs that a crashed slurmctld has saved while one of their nodes booted. */
+final class UnsentScriptsTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  @BeforeEach
+  void powerIsSaved() {
+    cluster.configure(
+        config ->
+            config.parameters(
+                Fixture.parameters(
+                    "SuspendProgram=/suspend", "ResumeProgram=/resume", "SuspendTime=60")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void aScriptMayRunIfTheLastNodeHasComeUpSince(String booting) {
+    JobId leader = startWhileOff(booting);
+    setFlags(booting, 0);
+    assertEquals(LaunchState.SENDING, afterDeath(leader));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void aScriptIsUnsentWhileANodeBoots(String booting) {
+    assertEquals(LaunchState.NONE, afterDeath(startWhileOff(booting)));
+  }
+
+  @Test
+  void aScriptIsUnsentWhileAnotherComponentsNodeBoots() {
+    setFlags("n1", NodeFlag.POWERED_DOWN.bit());
+    JobId leader = startWhileOff("n2");
+    setFlags("n1", 0);
+    assertEquals(LaunchState.NONE, afterDeath(leader));
+  }
+
+  /** The leader is on n1. */
+  private JobId startWhileOff(String node) {
+    setFlags(node, NodeFlag.POWERED_DOWN.bit());
+    JobId leader =
+        cluster.acceptedTogether(
+            Fixture.batch().requiredNodes("n1"), Fixture.batch().requiredNodes("n2"));
+    assertEquals(2, cluster.schedule().starts().size());
+    return leader;
+  }
+
+  private void setFlags(String name, long flags) {
+    Node node = cluster.state().nodes().require(NodeName.of(name));
+    cluster.show(state -> state.with(node.toBuilder().flags(flags).build()));
+  }
+
+  private LaunchState afterDeath(JobId leader) {
+    return UnsentScripts.afterDeath(cluster.state()).jobs().require(leader).launchState();
+  }
+}
