@@ -401,6 +401,30 @@ class StepLifeTest {
     created(asks(2, 8));
     assertFalse(cluster.state().stepsOf(job).isEmpty());
     cluster.pass(60);
+    assertEndsOnceNobodyKnowsIt();
+    assertEquals(0, cluster.job(job).derivedExitCode());
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+    created(asks(2, 8));
+  }
+
+  @Test
+  void soIsOneWhoseTimeIsUp() {
+    created(asks(2, 8).timeLimitMinutes(1));
+    cluster.pass(60);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    owed(EffectKind.KILL_STEP_TIME_LIMIT);
+    assertEndsOnceNobodyKnowsIt();
+  }
+
+  @Test
+  void soIsOneOfASuspendedJob() {
+    created(asks(2, 8));
+    cluster.pass(60);
+    cluster.suspend(job);
+    assertEndsOnceNobodyKnowsIt();
+  }
+
+  private void assertEndsOnceNobodyKnowsIt() {
     for (String name : List.of("n1", "n2")) {
       assertEquals(1, cluster.state().stepsOf(job).size());
       cluster.register(NodeName.of(name), alive(BATCH));
@@ -408,9 +432,6 @@ class StepLifeTest {
       cluster.apply(ClientsTold.builder().time(cluster.now()).gone(List.of(effect.id())).build());
     }
     assertTrue(cluster.state().stepsOf(job).isEmpty());
-    assertEquals(0, cluster.job(job).derivedExitCode());
-    assertEquals(JobState.RUNNING, cluster.job(job).state());
-    created(asks(2, 8));
   }
 
   private static final long BATCH = 0xfffffffbL;

@@ -62,7 +62,9 @@ public enum StepRule implements FormatRule {
   DEFAULT_PORTS_NEED_A_RANGE(Format.V5),
 
   /** From 24.11 a step is refused for a feature that no node has active; it waited for ever. */
-  UNKNOWN_FEATURES_REFUSE_STEPS(Format.V5);
+  UNKNOWN_FEATURES_REFUSE_STEPS(Format.V5),
+  /** A step that is on no node ends even after its time limit, or in a suspended job. */
+  LOST_STEPS_ALWAYS_END(Format.V5);
 
   private final Format since;
 

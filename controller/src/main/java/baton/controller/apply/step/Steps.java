@@ -183,7 +183,7 @@ public final class Steps {
     for (Step step : change.stepsOf(job.id())) {
       List<NodeName> all = step.shares().stream().map(StepShare::node).toList();
       List<NodeName> lost = all.stream().filter(gone::contains).toList();
-      if (step.state() != JobState.RUNNING || lost.isEmpty()) {
+      if (!mayBeLost(change, step) || lost.isEmpty()) {
         continue;
       }
       int nodes = all.size();
@@ -227,7 +227,7 @@ public final class Steps {
           StepKey::of,
           step -> {
             boolean old = step.lastActive() != null && step.lastActive().isBefore(known);
-            if (((old && runsOn(step, node))
+            if (((old && mayBeLost(change, step) && isOn(step, node))
                     || boot.filter(time -> predatesBoot(step, node, time)).isPresent())
                 && alive.stream().noneMatch(there -> isSame(there, step))) {
               StepSignals.missing(change, step, node);
@@ -243,10 +243,19 @@ public final class Steps {
   public static void abandoned(Change change, Job job, Effect missing) {
     StepKey key = new StepKey(job.id(), missing.stepId(), missing.hetComponent(), 0);
     Step step = change.step(key);
-    if (step == null || step.state() != JobState.RUNNING || !JobLifecycle.isRunning(job)) {
-      return;
+    boolean goesOn =
+        change.follows(StepRule.LOST_STEPS_ALWAYS_END)
+            ? JobLifecycle.isActive(job)
+            : JobLifecycle.isRunning(job);
+    if (step != null && mayBeLost(change, step) && goesOn) {
+      endOn(change, job, step, missing.text());
     }
-    endOn(change, job, step, missing.text());
+  }
+
+  /** A step keeps its CPUs after its time limit, until each node has reported its end. */
+  private static boolean mayBeLost(Change change, Step step) {
+    return step.state() == JobState.RUNNING
+        || (step.state() == JobState.TIMEOUT && change.follows(StepRule.LOST_STEPS_ALWAYS_END));
   }
 
   private static void endOn(Change change, Job job, Step step, String node) {
@@ -275,12 +284,15 @@ public final class Steps {
 
   /** Whether a step has not ended on a node, and began before that node booted. */
   public static boolean predatesBoot(Step step, NodeName node, Instant boot) {
-    return runsOn(step, node) && step.startTime() != null && step.startTime().isBefore(boot);
+    return step.state() == JobState.RUNNING
+        && isOn(step, node)
+        && step.startTime() != null
+        && step.startTime().isBefore(boot);
   }
 
-  private static boolean runsOn(Step step, NodeName node) {
+  private static boolean isOn(Step step, NodeName node) {
     int number = step.shares().stream().map(StepShare::node).toList().indexOf(node);
-    return step.state() == JobState.RUNNING && number >= 0 && !exited(step).get(number);
+    return number >= 0 && !exited(step).get(number);
   }
 
   private static boolean isSame(RunningStep there, Step step) {

@@ -98,6 +98,7 @@ public final class NodeWatch implements Worker {
   private final WakeSignal wakeSignal;
   private final Quarantine quarantine;
   private final Submitter submitter;
+  private final BlockingSteps blockingSteps;
   private final Map<NodeName, Sight> sights = new HashMap<>();
   private final Set<NodeName> asked = ConcurrentHashMap.newKeySet();
   private final Map<NodeName, Long> later = new ConcurrentHashMap<>();
@@ -133,6 +134,7 @@ public final class NodeWatch implements Worker {
     this.time = time;
     this.wakeSignal = wakeSignal;
     this.submitter = new Submitter(log, wakeSignal);
+    this.blockingSteps = new BlockingSteps(quarantine, asked::add, time.monotonicNanos());
     this.roundNanos = time.monotonicNanos();
     this.healthNanos = time.monotonicNanos();
   }
@@ -254,6 +256,7 @@ public final class NodeWatch implements Worker {
   private void round(long now) {
     ClusterState state = log.state();
     takeUpLater(now);
+    blockingSteps.look(state, now);
     checkHealth(state, now);
     Set<NodeName> wanted = new HashSet<>(asked);
     asked.removeAll(wanted);

@@ -7,8 +7,11 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.CreateStep;
 import baton.controller.command.StepCompleted;
+import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateStep;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
@@ -115,6 +118,25 @@ final class LostStepNodesTest {
     ends(job, 0, 0);
     cluster.setNode(N2, NodeState.DOWN.value());
     assertEquals(9, cluster.job(job).derivedExitCode());
+    assertInstanceOf(Reply.StepCreated.class, srun(job, 1));
+  }
+
+  @Test
+  void soDoesOneWhoseTimeIsUp() {
+    JobId job = started(2);
+    srun(job, 2);
+    cluster.apply(
+        UpdateStep.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(job)
+            .timeLimitMinutes(1)
+            .build());
+    cluster.pass(60);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.TIMEOUT, cluster.state().stepsOf(job).iterator().next().state());
+    ends(job, 0, 0);
+    cluster.setNode(N2, NodeState.DOWN.value());
     assertInstanceOf(Reply.StepCreated.class, srun(job, 1));
   }
 
