@@ -278,6 +278,19 @@ final class EarlierRunTest {
     assertEquals(0, asked.state().steps().size());
   }
 
+  /** No fence is pending any more. The last sender is no node, so it is an srun. */
+  @ParameterizedTest
+  @CsvSource({"192.0.2.1, 1", "192.0.2.2, 0", "192.0.2.99, 0"})
+  void aStepOnTheFormerNodeEndsNoStepOfTheNextRun(String sender, int stepsLeft) {
+    start(batch());
+    requeue();
+    cleanUp();
+    restartWithoutN1();
+    createStep();
+    completeStep(sender, Release.V22_05, 0);
+    assertEquals(stepsLeft, asked.state().steps().size());
+  }
+
   @Test
   void aFencedNodeReportsNoFailureOfTheNextLaunch() {
     restartOnN2();

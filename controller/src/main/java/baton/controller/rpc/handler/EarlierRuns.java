@@ -6,6 +6,8 @@ import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.Step;
+import baton.controller.model.StepKey;
 import baton.controller.model.job.Sluid;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
@@ -57,6 +59,22 @@ public final class EarlierRuns {
             .flatMap(one -> Holding.heldBy(one).stream())
             .map(held -> address(state, held.node()))
             .noneMatch(known -> known == null || known.equals(sender) || Loopback.is(known));
+  }
+
+  /**
+   * True if a step's end is reported by a node that has no part in it or in the job's current run.
+   * slurmstepd repeats its report until it is answered, which may be long after its node's fence.
+   */
+  public static boolean isEndOnFormerNode(Request request, ClusterState state, StepId named) {
+    StepKey key = new StepKey(named.jobId(), named.stepId(), named.stepHetComponent(), 0);
+    Step step = state.steps().get(key).orElse(null);
+    if (step == null || !isFromOutsideThisRun(request, state, named.jobId())) {
+      return false;
+    }
+    String sender = request.peer().getAddress().getHostAddress();
+    // srun reports a failed launch from any host, and --no-kill keeps steps on a lost node
+    return step.shares().stream().noneMatch(share -> sender.equals(address(state, share.node())))
+        && state.nodes().values().stream().anyMatch(node -> sender.equals(node.sourceAddress()));
   }
 
   /** A script goes on where slurmd has died or is cut off, until the node gets its fence. */

@@ -332,7 +332,8 @@ public final class SlurmdHandlers {
     if (!may) {
       return refused(request, Answer.returnCode(SlurmError.ESLURM_USER_ID_MISSING));
     }
-    if (isOfEarlierRun(request, said.stepId())) {
+    if (isOfEarlierRun(request, said.stepId())
+        || EarlierRuns.isEndOnFormerNode(request, log.state(), said.stepId())) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     StepCompleted command =
