@@ -44,6 +44,7 @@ public final class Auditor {
   private final Tiers tiers;
   private final PreemptionAudit preemption;
   private final PowerAudit power = new PowerAudit(this::found);
+  private final StepAudit steps;
   private final LongSupplier now;
   private final long startSeconds;
   private final long memoryOfNode;
@@ -70,6 +71,7 @@ public final class Auditor {
   public Auditor(LongSupplier now, long startSeconds, long memoryOfNode, Tiers tiers) {
     this.tiers = tiers;
     this.preemption = new PreemptionAudit(tiers, this::found);
+    this.steps = new StepAudit(this::found, () -> startSeconds + now.getAsLong() / NANOS);
     this.now = now;
     this.startSeconds = startSeconds;
     this.memoryOfNode = memoryOfNode;
@@ -93,6 +95,10 @@ public final class Auditor {
 
   public HetAudit het() {
     return het;
+  }
+
+  public StepAudit steps() {
+    return steps;
   }
 
   /** Scripts that were started. */
@@ -179,6 +185,7 @@ public final class Auditor {
     }
     power.check(before, after);
     het.check(before, after);
+    steps.check(before, after);
     if (tiers.preempts()) {
       preemption.check(before, after);
     }
@@ -428,6 +435,7 @@ public final class Auditor {
 
   /** Time has passed without faults, so nodes must catch up with the state. */
   public void healthyFor(long nanos) {
+    steps.healthyFor(nanos);
     for (NodeBook node : nodes.values()) {
       for (NodeBook.Use use : node.uses) {
         JobBook job = jobs.get(use.job);
@@ -507,6 +515,7 @@ public final class Auditor {
   public void nodeDied(String node) {
     book(node).uses.forEach(use -> lost(use.job));
     book(node).uses.clear();
+    steps.nodeDied(node);
   }
 
   /** A node has lost a job that it had taken, and has not started its script. */
@@ -528,6 +537,7 @@ public final class Auditor {
       }
     }
     jobs.values().forEach(this::judge);
+    steps.judge();
   }
 
   private void judge(JobBook job) {

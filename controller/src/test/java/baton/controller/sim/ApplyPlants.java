@@ -7,8 +7,11 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
+import baton.controller.command.CreateStep;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobStart;
+import baton.controller.command.SignalJob;
+import baton.controller.command.StepCompleted;
 import baton.controller.command.SubmitJob;
 import baton.controller.journal.CommandCodec;
 import baton.controller.leader.SchedulerWorker.Planner;
@@ -20,13 +23,18 @@ import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.StepKey;
+import baton.controller.model.StepRequest;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.KillFlag;
+import baton.controller.model.flag.StepFlag;
 import baton.controller.replication.state.Applied;
 import baton.controller.replication.state.ReplicatedState;
 import baton.controller.rules.job.HetGroups;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -285,6 +293,69 @@ final class ApplyPlants {
       }
     }
     return new Applied<>(next, applied.reply(), applied.delta(), applied.blobs());
+  }
+
+  /** A bug about steps. */
+  private abstract static class OfSteps extends Wrapped {
+    @Override
+    public Set<Feature> needs() {
+      return Set.of(Feature.STEPS);
+    }
+  }
+
+  /** A new step may get any CPUs of its job. */
+  static final class StepCpusNotCounted extends OfSteps {
+    @Override
+    Applied<ClusterState, Reply, Delta> apply(
+        ReplicatedState<ClusterState, Reply, Delta> sound,
+        TimeSource clock,
+        ClusterState state,
+        Command command) {
+      if (!(command instanceof CreateStep create)) {
+        return ApplyPlants.apply(sound, state, command);
+      }
+      StepRequest asked = create.request().toBuilder().flags(StepFlag.OVERLAP.bit()).build();
+      return ApplyPlants.apply(sound, state, create.toBuilder().request(asked).build());
+    }
+  }
+
+  /** The end of a step on one node ends it on all. */
+  static final class StepEndsWithOneNode extends OfSteps {
+    @Override
+    Applied<ClusterState, Reply, Delta> apply(
+        ReplicatedState<ClusterState, Reply, Delta> sound,
+        TimeSource clock,
+        ClusterState state,
+        Command command) {
+      if (!(command instanceof StepCompleted end)) {
+        return ApplyPlants.apply(sound, state, command);
+      }
+      int nodes =
+          state
+              .steps()
+              .get(StepKey.of(end.jobId(), end.stepId()))
+              .map(step -> step.shares().size())
+              .orElse(1);
+      return ApplyPlants.apply(
+          sound, state, end.toBuilder().firstNode(0).lastNode(nodes - 1L).build());
+    }
+  }
+
+  /** A signal for one step goes to all steps of its job. */
+  static final class AllStepsSignalled extends OfSteps {
+    @Override
+    Applied<ClusterState, Reply, Delta> apply(
+        ReplicatedState<ClusterState, Reply, Delta> sound,
+        TimeSource clock,
+        ClusterState state,
+        Command command) {
+      return ApplyPlants.apply(
+          sound,
+          state,
+          command instanceof SignalJob signal && signal.stepId() != NoVal.NO_VAL
+              ? signal.toBuilder().flags(KillFlag.FULL_JOB.bit()).build()
+              : command);
+    }
   }
 
   /** Who asks for devices gets the first ones, whoever has them. */

@@ -130,6 +130,7 @@ final class BusyCluster {
         Integer.MAX_VALUE,
         seed % 5 == 4 ? new Tiers(tiers, 0) : Tiers.NONE,
         null,
+        false,
         false);
   }
 

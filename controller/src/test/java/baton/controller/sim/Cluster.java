@@ -32,6 +32,7 @@ final class Cluster implements ControllerMachine.World {
   private final List<ControllerMachine> controllers = new ArrayList<>();
   private final List<Slurmd> nodes = new ArrayList<>();
   private final Users users;
+  private final StepUsers steps;
   private final Trouble trouble;
   private final Moments moments;
   private final PowerSwitches switches;
@@ -52,11 +53,11 @@ final class Cluster implements ControllerMachine.World {
     for (int node = 0; node < shape.nodes(); node++) {
       Chance own = chance.of("node" + node);
       NodeLink link = new NodeLink(this, shape.controllers() + node);
-      nodes.add(
-          new Slurmd(ClusterShape.nodeName(node), shape, timeline, clock(own), own, auditor, link));
+      nodes.add(new Slurmd(ClusterShape.nodeName(node), this, clock(own), own, link));
     }
     switches = new PowerSwitches(this, chance.of("switches"));
-    users = new Users(this, chance.of("users"), hosts() - 1);
+    steps = new StepUsers(this, chance.of("steps"));
+    users = new Users(this, steps, chance.of("users"), hosts() - 1);
     controllers.forEach(ControllerMachine::start);
   }
 
@@ -78,6 +79,19 @@ final class Cluster implements ControllerMachine.World {
 
   List<Slurmd> nodes() {
     return nodes;
+  }
+
+  Slurmd node(String name) {
+    return nodes.get(hostOf(name) - shape.controllers());
+  }
+
+  /** A node's place in the network. */
+  int hostOf(String node) {
+    return shape.controllers() + Integer.parseInt(node.substring(1)) - 1;
+  }
+
+  StepUsers steps() {
+    return steps;
   }
 
   PowerSwitches switches() {
@@ -145,14 +159,19 @@ final class Cluster implements ControllerMachine.World {
 
   @Override
   public ClientChannel clientChannel(ControllerLife from) {
-    return (host, port, release, message, reader, replyExpected, told) ->
-        network.<SendOutcome>ask(
-            from.machine().id(),
-            from.process(),
-            hosts() - 1,
-            users::process,
-            answer -> answer.accept(users.receive(port, granted(message.body()))),
-            answered -> told.accept(SimulatedChannel.outcome(answered)));
+    return (host, port, release, message, reader, replyExpected, told) -> {
+      if (steps.hasOpened(port)) {
+        steps.send(from, port, message, told);
+        return;
+      }
+      network.<SendOutcome>ask(
+          from.machine().id(),
+          from.process(),
+          hosts() - 1,
+          users::process,
+          answer -> answer.accept(users.receive(port, granted(message.body()))),
+          answered -> told.accept(SimulatedChannel.outcome(answered)));
+    };
   }
 
   /** The job that a message grants; 0 for none. */

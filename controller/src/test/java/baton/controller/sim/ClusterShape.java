@@ -35,6 +35,7 @@ import java.util.Set;
  * @param tiers the partitions that preempt each other
  * @param power null where no power is saved
  * @param hasHetJobs whether users submit heterogeneous jobs
+ * @param hasSteps whether scripts and allocations start steps
  */
 record ClusterShape(
     int controllers,
@@ -52,16 +53,18 @@ record ClusterShape(
     int snapshotEvery,
     Tiers tiers,
     PowerShape power,
-    boolean hasHetJobs) {
+    boolean hasHetJobs,
+    boolean hasSteps) {
   static final String LICENSE = "matlab";
 
   static ClusterShape of(Chance chance, Set<Feature> features) {
     boolean preempts = features.contains(Feature.PREEMPT);
     boolean hasHetJobs = features.contains(Feature.HET);
+    boolean hasSteps = features.contains(Feature.STEPS);
     return new ClusterShape(
         chance.perMille(250) ? 1 : 3,
-        // components share no node
-        chance.pick(hasHetJobs ? List.of(2, 3, 3, 4, 4) : List.of(1, 1, 2, 3, 4)),
+        // components share no node, and steps span several
+        chance.pick(hasHetJobs || hasSteps ? List.of(2, 3, 3, 4, 4) : List.of(1, 1, 2, 3, 4)),
         chance.pick(List.of(2, 4)),
         1000,
         chance.pick(List.of(2, 5, 10)),
@@ -75,7 +78,8 @@ record ClusterShape(
         chance.number(40, 200),
         preempts ? randomTiers(chance.of("tiers")) : Tiers.NONE,
         features.contains(Feature.POWER) ? PowerShape.of(chance.of("power"), preempts) : null,
-        hasHetJobs);
+        hasHetJobs,
+        hasSteps);
   }
 
   private static Tiers randomTiers(Chance chance) {

@@ -103,6 +103,9 @@ final class ControllerLife
     HandlerTable.Builder table = HandlerTable.builder();
     new SlurmdHandlers(this, clusterClock, () -> PATIENCE, () -> Fixture.NODE_LINES)
         .register(table);
+    if (world.shape().hasSteps()) {
+      StepRequests.register(this, clusterClock, table);
+    }
     this.handlers = table.build(this::pass, quarantine);
     this.starting = false;
     feed(() -> followers.forEach(follower -> follower.loaded(published)));
@@ -141,7 +144,7 @@ final class ControllerLife
     agents.doubtLaunch(node, wait);
   }
 
-  /** Answers slurmd and slurmstepd. */
+  /** Answers slurmd, slurmstepd and requests about steps. */
   CompletionStage<Answer> handle(Request request) {
     return handlers.handle(request);
   }
@@ -353,7 +356,7 @@ final class ControllerLife
       quarantine.failed(applied.passedOver());
       machine.blobs().putAll(applied.blobs());
       world.auditor().commandApplied(position, state, applied.next());
-      if ((world.shape().savesPower() || world.shape().hasHetJobs())
+      if ((world.shape().savesPower() || world.shape().hasHetJobs() || world.shape().hasSteps())
           && position.index() > world.auditor().newestIndex()) {
         NodeTrace.sayChanges(world.trace(), state, applied.next());
       }

@@ -8,7 +8,8 @@ import java.util.Optional;
 enum Feature {
   PREEMPT(5, 4),
   POWER(7, 3),
-  HET(6, 0);
+  HET(6, 0),
+  STEPS(11, 2);
 
   private final int period;
   private final int rest;

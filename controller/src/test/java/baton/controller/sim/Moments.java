@@ -4,6 +4,7 @@ import baton.protocol.message.BatchJobLaunch;
 import baton.protocol.message.KillJob;
 import baton.protocol.message.SuspendInternal;
 import baton.protocol.net.frame.Message;
+import baton.protocol.type.JobId;
 import java.util.List;
 
 /**
@@ -25,11 +26,13 @@ final class Moments {
   private final Chance power;
   private final Chance credentials;
   private final Chance programs;
+  private final Chance steps;
   private final int perMille;
   private final Moment chosen;
   private int left;
   private int rejectionsLeft;
   private int failoversLeft;
+  private int stepFaultsLeft;
 
   Moments(Cluster cluster, Chance chance) {
     this.cluster = cluster;
@@ -41,6 +44,8 @@ final class Moments {
     this.left = chance.pick(List.of(0, 1, 1, 2, 4));
     this.programs = chance.of("programs");
     this.failoversLeft = programs.pick(List.of(0, 1, 2));
+    this.steps = chance.of("steps");
+    this.stepFaultsLeft = steps.pick(List.of(0, 1, 2, 4));
     this.credentials = chance.of("credentials");
     // planted bugs keep the seeds that find them
     this.rejectionsLeft =
@@ -196,6 +201,56 @@ final class Moments {
     if (strikes(Moment.END)) {
       int timeout = cluster.shape().slurmdTimeoutSeconds();
       comeBackByHalves(node, timeout + chance.between(5, 25), chance.between(60, 120));
+    }
+  }
+
+  private boolean strikesStep(int often) {
+    boolean now = stepFaultsLeft > 0 && !trouble.isOver() && steps.perMille(often);
+    stepFaultsLeft -= now ? 1 : 0;
+    return now;
+  }
+
+  /** An srun is about to ask for a step, and may never get the answer. */
+  void creatingStep() {
+    if (!strikesStep(100)) {
+      return;
+    }
+    ControllerMachine first = cluster.controllers().get(0);
+    long soon = steps.between(0, 10 * Timeline.MILLI);
+    switch (steps.number(0, 3)) {
+      case 0 -> lose();
+      case 1 -> delay();
+      case 2 ->
+          trouble.later(soon, () -> trouble.kill(first, steps.perMille(500), steps.between(0, 20)));
+      default -> trouble.later(soon, () -> stallOrStop(first));
+    }
+  }
+
+  /** An srun is launching its step on this node, and perhaps on others. */
+  void launchingStep(Slurmd node, JobId job) {
+    if (!strikesStep(200)) {
+      return;
+    }
+    int host = cluster.hostOf(node.name());
+    trouble.later(
+        steps.between(0, steps.pick(List.of(MIDWAY, 20 * Timeline.SECOND, 70 * Timeline.SECOND))),
+        () -> {
+          switch (steps.number(0, 5)) {
+            case 0 -> trouble.powerOff(node, steps.between(5, 60));
+            case 1 -> trouble.crash(node, silence() + steps.between(0, 200));
+            case 2 -> trouble.stop(node, silence());
+            case 3 -> cluster.users().requeue(job.value());
+            default -> trouble.isolate(host, true, true, silence() + steps.between(0, 200));
+          }
+        });
+  }
+
+  /** A step's tasks have ended on a host, whose report may come in the job's next run. */
+  void stepEnded(int host) {
+    if (strikesStep(100)) {
+      long silent = silence();
+      trouble.isolate(host, true, true, silent);
+      trouble.bar(host, silent + steps.between(0, 250));
     }
   }
 

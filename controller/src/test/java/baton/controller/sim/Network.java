@@ -55,6 +55,10 @@ final class Network {
     barred[host] = closed;
   }
 
+  boolean connects(int from, int to) {
+    return !cut[from][to] && !cut[to][from];
+  }
+
   void heal() {
     java.util.Arrays.fill(barred, false);
     for (boolean[] from : cut) {

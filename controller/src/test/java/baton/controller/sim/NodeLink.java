@@ -21,11 +21,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A node's way to the controllers: it takes the first of slurm.conf that listens; what that says,
+ * A host's way to the controllers: it takes the first of slurm.conf that listens; what that says,
  * or does not say, counts.
  */
 final class NodeLink implements Slurmd.Surroundings {
-  private static final InetSocketAddress PEER = new InetSocketAddress("10.0.0.1", 40000);
+  private static final Caller USER =
+      new Caller(Users.ALICE.uid(), Users.ALICE.gid(), Optional.empty());
   private static final Caller SLURMD = new Caller(Uid.ROOT, Gid.of(0), Optional.empty());
   private static final baton.controller.command.Caller ROOT =
       baton.controller.command.Caller.builder()
@@ -45,20 +46,42 @@ final class NodeLink implements Slurmd.Surroundings {
     this.host = host;
   }
 
-  @Override
-  public void report(Actor speaker, MessageType type, Object body, Consumer<Boolean> answered) {
-    report(
-        0,
-        speaker,
-        new Request(Release.V22_05, type, body, SLURMD, PEER, Optional.empty(), 0),
-        answered);
+  /** The name by which an srun on this host is reached. */
+  String hostName() {
+    int node = host - cluster.shape().controllers();
+    return node < cluster.shape().nodes() ? ClusterShape.nodeName(node) : "login";
   }
 
-  private void report(int first, Actor speaker, Request request, Consumer<Boolean> answered) {
-    if (first == cluster.controllers().size()) {
-      answered.accept(false);
-      return;
-    }
+  /**
+   * Only its address tells that a step's message is about an earlier run. Without steps all hosts
+   * share one, which is the harder case for scripts.
+   */
+  private InetSocketAddress peer() {
+    int number = cluster.shape().hasSteps() ? host - cluster.shape().controllers() + 1 : 1;
+    return new InetSocketAddress("10.0.0." + number, 40000);
+  }
+
+  @Override
+  public void report(Actor speaker, MessageType type, Object body, Consumer<Boolean> answered) {
+    ask(
+        0,
+        speaker,
+        request(type, body, SLURMD),
+        outcome ->
+            answered.accept(
+                outcome instanceof Answered.Told<Answer> told
+                    && !told.answer().messages().isEmpty()));
+  }
+
+  void askAsUser(Actor speaker, MessageType type, Object body, Consumer<Answered<Answer>> told) {
+    ask(0, speaker, request(type, body, USER), told);
+  }
+
+  private Request request(MessageType type, Object body, Caller caller) {
+    return new Request(Release.V22_05, type, body, caller, peer(), Optional.empty(), 0);
+  }
+
+  private void ask(int first, Actor speaker, Request request, Consumer<Answered<Answer>> told) {
     ControllerMachine machine = cluster.controllers().get(first);
     cluster
         .network()
@@ -68,21 +91,31 @@ final class NodeLink implements Slurmd.Surroundings {
             first,
             machine::listener,
             answer ->
-                machine.life().handle(request).whenComplete((given, fault) -> answer.accept(given)),
+                machine
+                    .life()
+                    .handle(request)
+                    .whenComplete((given, fault) -> answer.accept(checked(given, fault))),
             outcome -> {
-              if (outcome instanceof Answered.Told<Answer> told) {
-                answered.accept(!told.answer().messages().isEmpty());
-              } else if (isNotConnected(((Answered.Failed<Answer>) outcome).failure())) {
-                report(first + 1, speaker, request, answered);
+              if (isNotConnected(outcome) && first + 1 < cluster.controllers().size()) {
+                ask(first + 1, speaker, request, told);
               } else {
-                answered.accept(false);
+                told.accept(outcome);
               }
             });
   }
 
-  private static boolean isNotConnected(SendFailure failure) {
-    return failure.reason() == SendFailure.Reason.REFUSED
-        || failure.reason() == SendFailure.Reason.UNREACHABLE;
+  /** A handler's stage would swallow its exception. */
+  private Answer checked(Answer given, Throwable fault) {
+    if (fault != null && cluster.plant().equals(Plant.NONE)) {
+      cluster.auditor().found("fault", "a handler throws " + fault);
+    }
+    return given;
+  }
+
+  static boolean isNotConnected(Answered<Answer> outcome) {
+    return outcome instanceof Answered.Failed<Answer> failed
+        && (failed.failure().reason() == SendFailure.Reason.REFUSED
+            || failed.failure().reason() == SendFailure.Reason.UNREACHABLE);
   }
 
   @Override
@@ -92,10 +125,7 @@ final class NodeLink implements Slurmd.Surroundings {
 
   @Override
   public void say(Object... parts) {
-    Object[] all = new Object[parts.length + 1];
-    all[0] = ClusterShape.nodeName(host - cluster.shape().controllers());
-    System.arraycopy(parts, 0, all, 1, parts.length);
-    cluster.trace().say(all);
+    cluster.trace().sayAs(hostName(), parts);
   }
 
   @Override
@@ -146,10 +176,10 @@ final class NodeLink implements Slurmd.Surroundings {
 
   @Override
   public void duplicate(Actor speaker, JobId jobId) {
-    String node = ClusterShape.nodeName(host - cluster.shape().controllers());
+
     for (ControllerMachine machine : cluster.controllers()) {
       if (machine.life() != null && machine.life().isLeader()) {
-        machine.life().doubtLaunch(NodeName.of(node), Duration.ofSeconds(GRACE_SECONDS));
+        machine.life().doubtLaunch(NodeName.of(hostName()), Duration.ofSeconds(GRACE_SECONDS));
       }
     }
   }

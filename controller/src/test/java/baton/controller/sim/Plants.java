@@ -67,6 +67,12 @@ enum Plants {
   COMPONENTS_NOT_AWAITED(1, ApplyPlants.ComponentsNotAwaited::new),
   /** The other components run on when the script has ended. */
   COMPONENTS_LEFT_RUNNING(2, ApplyPlants.ComponentsLeftRunning::new),
+  /** Exclusive steps get CPUs that others have. */
+  STEP_CPUS_NOT_COUNTED(1, ApplyPlants.StepCpusNotCounted::new),
+  /** A step ends when the first of its nodes reports. */
+  STEP_ENDS_WITH_ONE_NODE(6, ApplyPlants.StepEndsWithOneNode::new),
+  /** scancel for one step kills the others too. */
+  ALL_STEPS_SIGNALLED(1, ApplyPlants.AllStepsSignalled::new),
   /** Entries for another term are applied too. */
   STAMP_NOT_CHECKED(
       891,

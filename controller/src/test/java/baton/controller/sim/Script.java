@@ -10,12 +10,10 @@ final class Script {
   private final BatchJobLaunch launch;
   private final BitSet cores;
   private final Actor process;
-  private boolean started;
+  private Countdown time;
+  private Shell shell;
   private boolean over;
   private boolean aborted;
-  private boolean stopped;
-  private long ranNanos;
-  private long sinceNanos;
 
   Script(BatchJobLaunch launch, Actor process) {
     this.launch = launch;
@@ -25,6 +23,10 @@ final class Script {
         launch.credential().body().socketsPerNode().get(0)
             * launch.credential().body().coresPerSocket().get(0);
     this.cores = launch.credential().body().jobCores().toBitSet().get(0, size);
+  }
+
+  BatchJobLaunch launch() {
+    return launch;
   }
 
   JobId jobId() {
@@ -71,28 +73,27 @@ final class Script {
     return "#!/bin/sh\nsleep " + runSeconds + "\nexit " + exitCode + "\n";
   }
 
-  boolean isStarted() {
-    return started;
+  Shell shell() {
+    return shell;
   }
 
-  void start(long now) {
-    started = true;
-    sinceNanos = now;
+  void start(long now, Shell sruns) {
+    time = new Countdown(runSeconds() * Timeline.SECOND, now);
+    shell = sruns;
   }
 
   boolean isStopped() {
-    return stopped;
+    return time.isStopped();
   }
 
   void setStopped(boolean stop, long now) {
-    ranNanos += stopped ? 0 : now - sinceNanos;
-    sinceNanos = now;
-    stopped = stop;
+    time.setStopped(stop, now);
+    shell.setStopped(stop);
   }
 
-  /** When it ends unless it is stopped. A stopped script makes no progress. */
+  /** When its sleep ends unless it is stopped. */
   long endNanos() {
-    return stopped ? Long.MAX_VALUE : sinceNanos + runSeconds() * Timeline.SECOND - ranNanos;
+    return time.endNanos();
   }
 
   /** The script has ended, whether the controller knows it or not. */
@@ -102,6 +103,7 @@ final class Script {
 
   void end() {
     over = true;
+    shell.kill();
   }
 
   boolean isAborted() {

@@ -46,6 +46,8 @@ final class Simulation {
       int borrowings,
       int wakes,
       int hetStarts,
+      int stepStarts,
+      int stepWaits,
       long seconds,
       List<String> trace) {
     String summary() {
@@ -76,7 +78,8 @@ final class Simulation {
     ClusterShape shape = ClusterShape.of(chance.of("shape"), features);
     boolean savesPower = shape.savesPower();
     this.cluster = new Cluster(shape, plant, trace, chance);
-    this.troubled = scale.between(60, 300) * Timeline.SECOND;
+    // a fault must last into the next run of a job, to mix up the steps of both
+    this.troubled = scale.between(60, shape.hasSteps() ? 500 : 300) * Timeline.SECOND;
     new Disturbances(cluster, chance.of("disturbances")).plan(troubled);
     // nodes must be idle between jobs to go down
     cluster.users().plan(scale.number(5, 14), savesPower ? troubled * 3 / 4 : troubled / 3);
@@ -124,6 +127,8 @@ final class Simulation {
         auditor.borrowings(),
         auditor.power().wakes(),
         auditor.het().starts(),
+        auditor.steps().starts(),
+        auditor.steps().waits(),
         timeline.now() / Timeline.SECOND,
         simulation.trace.lines());
   }

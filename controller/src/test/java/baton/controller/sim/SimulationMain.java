@@ -67,6 +67,7 @@ public final class SimulationMain {
     long scripts = 0;
     long preemptions = 0;
     long suspensions = 0;
+    long steps = 0;
     long failed = 0;
     long runs = 0;
     for (long each = seed; each < seed + count; each++) {
@@ -76,6 +77,7 @@ public final class SimulationMain {
       scripts += result.scripts();
       preemptions += result.preemptions();
       suspensions += result.suspensions();
+      steps += result.stepStarts();
       result.trace().forEach(System.out::println);
       if (traced || listed || count == 1) {
         System.out.println(result.summary());
@@ -93,13 +95,14 @@ public final class SimulationMain {
     System.out.printf(
         Locale.ROOT,
         "%d seeds, %d violations, %d events, %d scripts, %d preemptions, %d suspensions,"
-            + " %.1f s, %.0f seeds/s%n",
+            + " %d step launches, %.1f s, %.0f seeds/s%n",
         runs,
         failed,
         events,
         scripts,
         preemptions,
         suspensions,
+        steps,
         seconds,
         runs / seconds);
     return failed == 0 ? 0 : FOUND;

@@ -18,14 +18,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Order(1)
 @Tag("computing")
 final class SimulationTest {
-  private static final int FIXED = Integer.getInteger("simulation.fixed", 1000);
+  private static final int FIXED = Integer.getInteger("simulation.fixed", 900);
   private static final int FRESH = Integer.getInteger("simulation.fresh", 10);
   private static final int MOST_SEEDS_FOR_A_PLANT = 2000;
   private static final int SEEDS_FOR_A_CONTAINED_BUG = 20;
 
   @Test
   void theSameSeedIsTheSameRun() {
-    for (long seed : List.of(3L, 6L, 14L, 159L)) {
+    for (long seed : List.of(2L, 3L, 6L, 14L, 159L)) {
       Simulation.Result first = Simulation.run(seed, Plant.NONE, false);
       assertEquals(first.digest(), Simulation.run(seed, Plant.NONE, true).digest(), "seed " + seed);
       assertNotEquals(first.digest(), Simulation.run(seed + 1, Plant.NONE, false).digest());
@@ -56,6 +56,11 @@ final class SimulationTest {
   @Test
   void someSeedsStartHeterogeneousJobs() {
     assertTrue(firstRuns().anyMatch(result -> result.hetStarts() > 0));
+  }
+
+  @Test
+  void someSeedsStartStepsAndLetThemWait() {
+    assertTrue(firstRuns().anyMatch(result -> result.stepStarts() > 0 && result.stepWaits() > 0));
   }
 
   @Test

@@ -23,6 +23,7 @@ import baton.protocol.net.frame.Message;
 import baton.protocol.slurmd.Revocations;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import baton.protocol.wire.NodeGresCodec;
@@ -41,8 +42,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One node: its slurmd and the slurmstepds of its batch scripts, as docs/engineer/slurmd-behaviour
- * has them. Scripts live on when slurmd dies, and die with the machine.
+ * One node: its slurmd and the slurmstepds of its scripts and steps, as
+ * docs/engineer/slurmd-behaviour has them. Scripts live on when slurmd dies, and die with the
+ * machine.
  */
 final class Slurmd {
   private static final long BATCH_STEP = 0xfffffffbL;
@@ -74,6 +76,8 @@ final class Slurmd {
   }
 
   private final String name;
+  private final Cluster cluster;
+  private final NodeSteps steps;
   private final ClusterShape shape;
   private final Timeline timeline;
   private final MachineClock clock;
@@ -96,20 +100,15 @@ final class Slurmd {
   private boolean rejecting;
   private boolean switchedOff;
 
-  Slurmd(
-      String name,
-      ClusterShape shape,
-      Timeline timeline,
-      MachineClock clock,
-      Chance chance,
-      Auditor auditor,
-      Surroundings around) {
+  Slurmd(String name, Cluster cluster, MachineClock clock, Chance chance, Surroundings around) {
     this.name = name;
-    this.shape = shape;
-    this.timeline = timeline;
+    this.cluster = cluster;
+    this.shape = cluster.shape();
+    this.timeline = cluster.timeline();
+    this.steps = new NodeSteps(cluster, this, chance.of("steps"));
     this.clock = clock;
     this.chance = chance;
-    this.auditor = auditor;
+    this.auditor = cluster.auditor();
     this.around = around;
     this.revocations = new Revocations(shape.credentialSeconds() * Timeline.SECOND);
     // it was up before the cluster was looked at
@@ -127,7 +126,11 @@ final class Slurmd {
   }
 
   boolean isIdle() {
-    return scripts.isEmpty() && starting.isEmpty() && ending.isEmpty();
+    return scripts.isEmpty() && starting.isEmpty() && ending.isEmpty() && steps.ids().isEmpty();
+  }
+
+  NodeSteps steps() {
+    return steps;
   }
 
   // --- faults ---
@@ -141,7 +144,11 @@ final class Slurmd {
     process = new Actor(name);
     suspendOrders =
         new SuspendOrders(
-            timeline, process, chance.of("suspend"), launched::contains, this::setStopped);
+            timeline,
+            process,
+            chance.of("suspend"),
+            id -> launched.contains(id) || steps.has(id),
+            this::setStopped);
     startSeconds = clock.now().getEpochSecond();
     launched.clear();
     launched.addAll(scripts.keySet());
@@ -161,7 +168,9 @@ final class Slurmd {
     crash();
     on = false;
     scripts.values().forEach(script -> timeline.kill(script.process()));
+    scripts.values().forEach(script -> script.shell().kill());
     scripts.clear();
+    steps.losePower();
     auditor.nodeDied(name);
   }
 
@@ -215,8 +224,8 @@ final class Slurmd {
                 answer.accept(reply);
                 return true;
               });
-      case REQUEST_TERMINATE_JOB, REQUEST_KILL_TIMELIMIT ->
-          terminate((KillJob) message.body(), answer);
+      case REQUEST_TERMINATE_JOB -> terminate((KillJob) message.body(), answer);
+      case REQUEST_KILL_TIMELIMIT -> timeOut((KillJob) message.body(), answer);
       case REQUEST_KILL_PREEMPTED -> preempt((KillJob) message.body(), answer);
       case REQUEST_SUSPEND_INT -> {
         code(answer, SlurmError.SLURM_SUCCESS);
@@ -224,6 +233,7 @@ final class Slurmd {
       }
       case REQUEST_ABORT_JOB -> abort((KillJob) message.body(), answer);
       case REQUEST_SIGNAL_TASKS -> code(answer, signal((SignalTasks) message.body()));
+      case REQUEST_TERMINATE_TASKS -> code(answer, steps.signal((SignalTasks) message.body()));
       case REQUEST_REBOOT_NODES -> {
         code(answer, SlurmError.SLURM_SUCCESS);
         timeline.after(chance.between(1, 3) * Timeline.SECOND, process, this::reboot);
@@ -296,13 +306,13 @@ final class Slurmd {
 
   private void begin(Script script) {
     JobId jobId = script.jobId();
-    starting.computeIfPresent(jobId, (id, count) -> count == 1 ? null : count - 1);
+    started(jobId);
     if (revocations.isRevoked(jobId, script.credentialTime(), timeline.now())) {
       // only if it had begun to start the script; the harder case is the rule here
       timeline.after(Timeline.SECOND, process, () -> around.cancel(process, jobId));
       return;
     }
-    script.start(timeline.now());
+    script.start(timeline.now(), cluster.steps().shellOf(script.launch(), cluster.hostOf(name)));
     scripts.put(jobId, script);
     launched.add(jobId);
     if (launched.size() > LAUNCHED_KEPT) {
@@ -314,7 +324,37 @@ final class Slurmd {
     awaitExit(script);
   }
 
+  /** Takes srun's launch, and answers whether it was taken. The credential may have expired. */
+  void launchTasks(StepLaunch step, Consumer<Boolean> answer) {
+    JobId jobId = step.id().jobId();
+    long made = step.credentialTime();
+    if (rejecting
+        || clock.now().getEpochSecond() > made + shape.credentialSeconds()
+        || revocations.refuses(jobId, made, timeline.now())) {
+      answer.accept(false);
+      return;
+    }
+    boolean isFirst = !scripts.containsKey(jobId) && !steps.has(jobId);
+    long prolog = shape.hasProlog() && isFirst ? chance.between(0, 3 * Timeline.SECOND) : 0;
+    starting.merge(jobId, 1, Integer::sum);
+    timeline.after(
+        prolog + 20 * Timeline.MILLI,
+        process,
+        () -> {
+          started(jobId);
+          if (!revocations.isRevoked(jobId, made, timeline.now())) {
+            steps.start(step);
+          }
+          answer.accept(true);
+        });
+  }
+
+  private void started(JobId jobId) {
+    starting.computeIfPresent(jobId, (id, count) -> count == 1 ? null : count - 1);
+  }
+
   private void setStopped(JobId jobId, boolean stop) {
+    steps.setStopped(jobId, stop);
     Script script = scripts.get(jobId);
     if (script == null || script.isOver() || script.isStopped() == stop) {
       return;
@@ -328,12 +368,21 @@ final class Slurmd {
   }
 
   private void awaitExit(Script script) {
+    awaitExit(script, script.endNanos() - timeline.now());
+  }
+
+  private void awaitExit(Script script, long nanos) {
     JobId jobId = script.jobId();
     timeline.after(
-        script.endNanos() - timeline.now(),
+        nanos,
         script.process(),
         () -> {
-          if (!script.isOver() && script.endNanos() <= timeline.now()) {
+          if (script.isOver() || script.endNanos() > timeline.now()) {
+            return;
+          }
+          if (script.shell().isBusy()) {
+            awaitExit(script, Timeline.SECOND);
+          } else {
             script.end();
             auditor.scriptEnded(name, jobId.value(), script.restartCount(), script.exitCode());
             around.say("job", jobId, "has ended");
@@ -381,6 +430,15 @@ final class Slurmd {
     }
   }
 
+  private void timeOut(KillJob kill, Consumer<Replied> answer) {
+    if (kill.stepId().stepId() == NoVal.NO_VAL) {
+      terminate(kill, answer);
+    } else {
+      code(answer, SlurmError.SLURM_SUCCESS);
+      steps.timeOut(kill.stepId());
+    }
+  }
+
   /** slurmd answers first. If nothing is left to end, it reports that as an epilog. */
   private void preempt(KillJob kill, Consumer<Replied> answer) {
     code(answer, SlurmError.SLURM_SUCCESS);
@@ -401,7 +459,8 @@ final class Slurmd {
       code(answer, SlurmError.SLURM_SUCCESS);
       return;
     }
-    boolean nothing = !starting.containsKey(jobId) && !scripts.containsKey(jobId);
+    boolean nothing =
+        !starting.containsKey(jobId) && !scripts.containsKey(jobId) && !steps.has(jobId);
     if (nothing && !shape.hasEpilog()) {
       launched.remove(jobId);
       suspendOrders.forget(jobId);
@@ -423,6 +482,7 @@ final class Slurmd {
     if (script != null) {
       script.abort();
     }
+    steps.end(jobId, true);
     if (ending.putIfAbsent(jobId, true) == null) {
       end(jobId, true);
     }
@@ -442,13 +502,14 @@ final class Slurmd {
       long after = atOnce || obeys ? chance.between(0, Timeline.SECOND) : last;
       timeline.after(after, script.process(), () -> kill(script, atOnce || !obeys ? 9 : 15));
     }
+    steps.end(jobId, abort);
     awaitGone(jobId, abort);
   }
 
   private void awaitGone(JobId jobId, boolean abort) {
     Script script = scripts.get(jobId);
     boolean gone = script == null || (abort && script.isOver());
-    if (!gone) {
+    if (!gone || (abort ? steps.hasTasks(jobId) : steps.has(jobId))) {
       timeline.after(LOOK_AGAIN, process, () -> awaitGone(jobId, abort));
       return;
     }
@@ -479,12 +540,15 @@ final class Slurmd {
     if (starting.containsKey(jobId) && asked.signal() != 0) {
       return SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE;
     }
+    if (asked.stepId().stepId() != BATCH_STEP && steps.signal(asked) == SlurmError.SLURM_SUCCESS) {
+      return SlurmError.SLURM_SUCCESS;
+    }
     return scripts.containsKey(jobId) ? SlurmError.SLURM_SUCCESS : SlurmError.ESLURM_INVALID_JOB_ID;
   }
 
   // --- what slurmd says ---
 
-  private void report(Actor speaker, MessageType type, Object body, Consumer<Boolean> heard) {
+  void report(Actor speaker, MessageType type, Object body, Consumer<Boolean> heard) {
     if (rejecting) {
       timeline.after(Timeline.MILLI, speaker, () -> heard.accept(false));
     } else {
@@ -505,9 +569,9 @@ final class Slurmd {
   }
 
   private void register(Actor life, int flags, Consumer<Boolean> heard) {
-    List<StepId> steps = new ArrayList<>();
+    List<StepId> listed = new ArrayList<>(steps.ids());
     for (JobId jobId : scripts.keySet()) {
-      steps.add(StepId.builder().jobId(jobId).stepId(BATCH_STEP).build());
+      listed.add(StepId.builder().jobId(jobId).stepId(BATCH_STEP).build());
     }
     Bytes gres = gres();
     NodeRegistrationStatus body =
@@ -525,7 +589,7 @@ final class Slurmd {
             .threadsPerCore(1)
             .realMemoryMib(shape.memoryMiB())
             .uptimeSeconds((timeline.now() - bootNanos) / Timeline.SECOND)
-            .steps(steps)
+            .steps(listed)
             .flags(flags)
             .build();
     report(life, MessageType.MESSAGE_NODE_REGISTRATION_STATUS, body, heard);

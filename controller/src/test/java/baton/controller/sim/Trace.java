@@ -45,6 +45,14 @@ final class Trace {
     lines.add(line.toString());
   }
 
+  /** As {@link #say}, after the speaker's name. */
+  void sayAs(String speaker, Object... parts) {
+    Object[] all = new Object[parts.length + 1];
+    all[0] = speaker;
+    System.arraycopy(parts, 0, all, 1, parts.length);
+    say(all);
+  }
+
   long digest() {
     return digest;
   }

@@ -175,9 +175,6 @@ final class Trouble {
   }
 
   private void say(Object... parts) {
-    Object[] all = new Object[parts.length + 1];
-    all[0] = "fate:";
-    System.arraycopy(parts, 0, all, 1, parts.length);
-    cluster.trace().say(all);
+    cluster.trace().sayAs("fate:", parts);
   }
 }

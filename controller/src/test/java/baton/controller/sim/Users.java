@@ -61,6 +61,7 @@ final class Users {
   private final Chance tiered;
 
   private final HetUsers het;
+  private final StepUsers steps;
   private final Set<String> suspended = new HashSet<>();
   private final int host;
   private final Actor process = new Actor("users");
@@ -71,7 +72,8 @@ final class Users {
   private boolean left;
 
   /** {@code host} is their place in the network. */
-  Users(ControllerMachine.World world, Chance chance, int host) {
+  Users(ControllerMachine.World world, StepUsers steps, Chance chance, int host) {
+    this.steps = steps;
     this.world = world;
     this.auditor = world.auditor();
     this.chance = chance;
@@ -142,6 +144,9 @@ final class Users {
           .environment(BlobStore.idOf(environment))
           .arrayIndexes(array ? "1-" + tasks : null)
           .priorityAsked(chance.perMille(100) ? 0 : NoVal.NO_VAL);
+    }
+    if (world.shape().hasSteps()) {
+      steps.widen(request);
     }
     auditor.submitting(token, tasks);
     JobRequest asked = request.build();
@@ -287,7 +292,9 @@ final class Users {
   }
 
   private void use(long granted, int port) {
-    if (chance.perMille(950)) {
+    if (world.shape().hasSteps()) {
+      steps.use(JobId.of(granted), () -> giveBack(granted, port, 20));
+    } else if (chance.perMille(950)) {
       long used = chance.between(1, 40) * Timeline.SECOND;
       world.timeline().after(used, process, () -> giveBack(granted, port, 20));
     }
