@@ -202,6 +202,23 @@ class BatchJobLifeTest {
   }
 
   @Test
+  void aRefusalNamesWhatTheLastOfTheHeaviestNodesLacks() {
+    assertEquals("CPU count per node can not be satisfied", refusalIfTheSmallNodeWeighs(5));
+    assertEquals("Memory specification can not be satisfied", refusalIfTheSmallNodeWeighs(1));
+  }
+
+  private static String refusalIfTheSmallNodeWeighs(long weight) {
+    Fixture mixed = Fixture.withNodes(2);
+    List<NodeDefinition> nodes = mixed.state().config().nodes();
+    NodeDefinition small =
+        nodes.get(0).toBuilder().cpus(2).coresPerSocket(2).weight(weight).build();
+    NodeDefinition large = nodes.get(1).toBuilder().weight(1).build();
+    mixed.configure(config -> config.nodes(List.of(small, large)));
+    Reply refused = mixed.submit(Fixture.batch().minCpusPerNode(4).memoryMiB(5000).build());
+    return assertInstanceOf(Reply.JobFailed.class, refused).text();
+  }
+
+  @Test
   void aJobThatNoNodeCanHoldIsRefused() {
     JobId waits = cluster.accepted(Fixture.batch().minCpus(100));
     assertEquals(JobReason.PARTITION_CONFIG, cluster.job(waits).reason());

@@ -38,6 +38,9 @@ public enum SubmissionRule implements FormatRule {
   /** A refusal does not name what small nodes lack if a large one fails for another reason. */
   SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT(Format.V5),
 
+  /** If all nodes are too small, a refusal names what the last by weight lacks. */
+  HEAVIEST_NODE_IS_BLAMED(Format.V5),
+
   /** A refusal does not name a node's CPUs if --ntasks-per-core would make up for them. */
   TASKS_PER_CORE_EXCUSE_CPUS(Format.V5),
 

@@ -154,7 +154,7 @@ public record Feasibility(ClusterState state) {
     boolean hasRoom = !sinceV5 || allowsNodesForTasks(request);
     TopologyFit near = new TopologyFit(state, request, partition, among, least, counted);
     Map<NodeName, Integer> listed = listedTasks(request);
-    String text = null;
+    Node blamed = null;
     boolean hasLargeNode = false;
     FeatureFit fit =
         new FeatureFit(
@@ -172,9 +172,8 @@ public record Feasibility(ClusterState state) {
           || !features.accepts(node)) {
         continue;
       }
-      String lacks = blamedFor(request, node.definition());
-      if (lacks != null) {
-        text = lacks;
+      if (blamedFor(request, node.definition()) != null) {
+        blamed = lastByWeight(blamed, node);
         continue;
       }
       hasLargeNode = true;
@@ -201,7 +200,14 @@ public record Feasibility(ClusterState state) {
     }
     // SubmissionRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
     boolean nowhere = sinceV5 ? !hasLargeNode : fit.isEmpty();
-    return new Infeasible(near.error(), nowhere ? text : null, nowhere);
+    String text = nowhere && blamed != null ? blamedFor(request, blamed.definition()) : null;
+    return new Infeasible(near.error(), text, nowhere);
+  }
+
+  /** SubmissionRule.HEAVIEST_NODE_IS_BLAMED. The earlier node may be null. */
+  private Node lastByWeight(Node earlier, Node next) {
+    boolean isHeavier = earlier != null && earlier.weight() > next.weight();
+    return isHeavier && state.facts().format().atLeast(Format.V5) ? earlier : next;
   }
 
   /** FitRule.NAMED_NODES_LIMIT_ALTERNATIVES. With helpers, a reboot may change their features. */
