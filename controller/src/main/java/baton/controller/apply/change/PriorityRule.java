@@ -24,7 +24,10 @@ public enum PriorityRule implements FormatRule {
   ADDED_CPUS_RANK_AFTER_SUBMISSION(Format.V5),
 
   /** A priority adds its TRES factors as one sum. Added one by one, they rounded differently. */
-  TRES_FACTORS_ARE_SUMMED_FIRST(Format.V5);
+  TRES_FACTORS_ARE_SUMMED_FIRST(Format.V5),
+
+  /** In one of a job's several partitions or QOS, a priority adds the partition's factor last. */
+  CHOICES_ADD_THE_PARTITION_LAST(Format.V5);
 
   private final Format since;
 

@@ -79,18 +79,31 @@ public final class Multifactor {
 
     /** Their sum within 1 to 2^32 - 1; 0 is for jobs that are held. */
     public long priority() {
-      // The sum is truncated, so another order of additions can change it by one.
+      return truncated(sum(partition));
+    }
+
+    /** The same for one of a job's several partitions or QOS, where the partition comes last. */
+    long priorityOfChoice() {
+      return truncated(sum(0) + partition);
+    }
+
+    // The sum is truncated, so another order of additions can change it by one.
+    private double sum(double ofPartition) {
       double sum =
           age
               + association
               + fairShare
               + size
-              + partition
+              + ofPartition
               + qos
               + (sumsTresFirst ? plusTres(0) : 0)
               + (site - Nice.OFFSET)
               - (nice - Nice.OFFSET);
-      return (long) Math.max(1, Math.min(0xffffffffL, sumsTresFirst ? sum : plusTres(sum)));
+      return sumsTresFirst ? sum : plusTres(sum);
+    }
+
+    private static long truncated(double sum) {
+      return (long) Math.max(1, Math.min(0xffffffffL, sum));
     }
 
     private double plusTres(double start) {
@@ -281,7 +294,13 @@ public final class Multifactor {
    * @param partition where it would run; null if that is gone
    */
   public long priority(Job job, Partition partition, Instant now) {
-    return last(job, partition, now).priority();
+    Factors factors = last(job, partition, now);
+    JobRequest request = job.request();
+    boolean chooses = request.partitions().size() > 1 || JobQos.isList(request.qos());
+    // PriorityRule.CHOICES_ADD_THE_PARTITION_LAST
+    return chooses && state.facts().format().atLeast(Format.V5)
+        ? factors.priorityOfChoice()
+        : factors.priority();
   }
 
   /**

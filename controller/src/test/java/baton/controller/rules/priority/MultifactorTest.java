@@ -36,8 +36,10 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -441,6 +443,44 @@ class MultifactorTest {
             PriorityConfig.builder().weightPartition(4000).weightTres("CPU=1.2,Mem=1.2,Node=0.8"));
     state = state.toBuilder().facts(state.facts().toBuilder().format(format).build()).build();
     assertEquals(expected, factors(Multifactor.of(state), request().build()).priority());
+  }
+
+  /** slurmctld gives this job 1949 at its submission, and 1950 at its start in one of two. */
+  @ParameterizedTest
+  @CsvSource({"1, 1949", "2, 1950"})
+  void aJobWithAChoiceAddsItsPartitionLast(int choices, long expected) {
+    Fixture cluster = Fixture.withNodes(3);
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.toBuilder().realMemoryMiB(2000).build())
+            .collect(Collectors.toCollection(ArrayList::new));
+    nodes.set(1, nodes.get(1).toBuilder().cpus(2).coresPerSocket(2).build());
+    List<Partition> partitions = List.of(LOW, partition("other", LOW.priorityJobFactor()));
+    PriorityConfig.Builder priority =
+        PriorityConfig.builder()
+            .favorSmall(true)
+            .weightJobSize(1000)
+            .weightPartition(1000)
+            .weightTres("CPU=1000,Mem=2000");
+    cluster.configure(
+        config ->
+            config
+                .nodes(nodes)
+                .partitions(partitions)
+                .priorityType("priority/multifactor")
+                .priority(priority.build()));
+    nodes.forEach(node -> cluster.register(node.name(), told -> told.realMemoryMiB(2000)));
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .partitions(partitions.stream().limit(choices).map(Partition::name).toList())
+                .minNodes(2)
+                .minCpus(2)
+                .memoryMiB(50)
+                .memoryPerCpu(true));
+    assertEquals(1949, cluster.job(id).priority());
+    assertEquals(1, cluster.schedule().starts().size());
+    assertEquals(expected, cluster.job(id).priority());
   }
 
   @Test
