@@ -124,7 +124,8 @@ final class JobShape {
 
   private long tasks() {
     if (tasksGiven()) {
-      long tasks = pending ? request.taskCount() : TaskCount.of(state, job);
+      long tasks =
+          pending || request.tasksImplied() ? request.taskCount() : TaskCount.of(state, job);
       boolean shrunk =
           job.resizeTime() != null
               && !shares.isEmpty()

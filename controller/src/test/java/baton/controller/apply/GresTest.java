@@ -30,6 +30,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.gres.GresText;
+import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.error.SlurmError;
@@ -155,6 +156,25 @@ class GresTest {
         Reply.ACCEPTED, cluster.update(id, JobChanges.builder().tresPerTask("gres:gpu:2")));
     cluster.schedule();
     assertEquals(List.of("gpu:a100:2(IDX:0-1),gpu:v100:0(IDX:)"), devices(cluster.job(id)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, gres:gpu:1, 0", "22.05, gres:gpu:1, 1", "24.11, gres/gpu:1, 0"})
+  void aScriptIsNotToldTheTasksThatAnUpdateHasImplied(String release, String gpus, long maxNodes) {
+    cluster.configure(config -> config.release(release));
+    JobId implied = cluster.accepted(Fixture.batch().maxNodes(maxNodes));
+    JobId later = cluster.accepted(Fixture.batch().maxNodes(maxNodes));
+    JobId given = cluster.accepted(Fixture.batch().maxNodes(maxNodes).taskCount(1));
+    List<JobId> jobs = List.of(implied, later, given);
+    for (JobId id : jobs) {
+      assertEquals(Reply.ACCEPTED, cluster.update(id, JobChanges.builder().tresPerTask(gpus)));
+      assertEquals(Reply.ACCEPTED, cluster.update(id, JobChanges.builder().tresPerTask(gpus)));
+    }
+    assertEquals(Reply.ACCEPTED, cluster.update(later, JobChanges.builder().taskCount(1)));
+    assertEquals(3, cluster.schedule().starts().size());
+    assertEquals(
+        List.of(0L, 1L, 1L),
+        jobs.stream().map(id -> TaskCount.forScript(cluster.state(), cluster.job(id))).toList());
   }
 
   @Test

@@ -392,6 +392,7 @@ class AnyJobTest {
                 .addedCpus(0)
                 .originalSize(null)
                 .writtenNodes(null)
+                .tasksImplied(false)
                 .addedEnvironment(
                     asked.addedEnvironment().stream()
                         .filter(variable -> !array && variable.indexOf('=') > 0)

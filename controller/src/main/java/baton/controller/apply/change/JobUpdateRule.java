@@ -107,7 +107,10 @@ public enum JobUpdateRule implements FormatRule {
   CHANGEABLE_FEATURES_ARE_CHECKED_FIRST(Format.V5),
 
   /** A running job holds its updated licenses in the spelling of a start, with every count. */
-  UPDATED_LICENSES_ARE_SPELLED_OUT(Format.V5);
+  UPDATED_LICENSES_ARE_SPELLED_OUT(Format.V5),
+
+  /** A job knows whether its number of tasks only follows from updated resources per task. */
+  IMPLIED_TASKS_ARE_MARKED(Format.V5);
 
   private final Format since;
 

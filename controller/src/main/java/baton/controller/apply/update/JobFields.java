@@ -190,6 +190,9 @@ final class JobFields {
       before = before.toBuilder().maxNodes(0).build();
       request.bitFlags(request.build().bitFlags() & ~RequestFlag.IMPLICIT_MAX_NODES.bit());
     }
+    if (wanted.taskCount() != NoVal.NO_VAL) {
+      request.tasksImplied(false);
+    }
     if (wanted.taskCount() != NoVal.NO_VAL
         && change.follows(FitRule.DERIVED_TASKS_ARE_NOT_GIVEN)
         && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(EmulatedRelease.of(change.config()))) {

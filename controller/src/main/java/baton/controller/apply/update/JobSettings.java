@@ -161,6 +161,10 @@ final class JobSettings {
         .maxNodes(taken.maxNodes())
         .tasksPerNode(taken.tasksPerNode())
         .cpusPerTask(taken.cpusPerTask());
+    if (before.taskCount() == NoVal.NO_VAL
+        && change.follows(JobUpdateRule.IMPLIED_TASKS_ARE_MARKED)) {
+      request.tasksImplied(taken.taskCount() != NoVal.NO_VAL);
+    }
     if (!allFields) {
       return null;
     }

@@ -20,7 +20,8 @@ public final class TaskCount {
    */
   public static long of(ClusterState state, Job job) {
     JobRequest request = job.request();
-    long asked = request.taskCount() == NoVal.NO_VAL ? 0 : request.taskCount();
+    long asked =
+        request.taskCount() == NoVal.NO_VAL || request.tasksImplied() ? 0 : request.taskCount();
     boolean fills =
         asked != 0
             && request.tasksPerNode() > 0
