@@ -42,6 +42,11 @@ reset_cluster() {
     { [[ $played = *'scontrol suspend'* ]] || grep -q '^PreemptMode=.*GANG' "$dir/conf/slurm.conf"; }; then
     event_restart controller
   fi
+  # On 22.05 under select/linear, a restart gives each node of a job the GPU types of its other nodes.
+  if [[ $release = 22.05 && $played = *'event restart controller'* ]] && grep -q '^GresTypes=' "$dir/conf/slurm.conf" &&
+    grep -q '^SelectType=select/linear' "$dir/conf/slurm.conf"; then
+    event_restart controller
+  fi
   # slurmctld leaves an MCS label on the nodes that a job gives up, until they go down.
   if [[ $played =~ NumNodes=|\ NodeList= ]] && grep -q '^MCSPlugin=' "$dir/conf/slurm.conf"; then
     quietly 'scontrol update NodeName=ALL State=DOWN Reason=reset'

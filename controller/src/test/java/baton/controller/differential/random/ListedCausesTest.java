@@ -1320,6 +1320,48 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aRestartUnderLinearExcusesOnlyAnotherTypeOfNoGpus() throws IOException {
+    String steps =
+        "conf SelectType=select/linear;conf GresTypes=gpu;a = bob sbatch -N2 x;%s;b = bob sbatch x";
+    String restart = steps.formatted("event restart controller");
+    String job = "JobId={b} JOB_GRES=";
+    Results total = new Results("22.05", job + "gpu:a100:0,gpu:t4:0", job + "gpu:t4:0");
+    assertTrue(total.passAfter(restart));
+    assertFalse(total.passAfter(steps.formatted("event wait 1")));
+    assertTrue(
+        new Results("22.05", job + "gpu:t4:0,gpu:a100:0,gpu:0", job + "gpu:t4:0,gpu:0")
+            .passAfter(restart));
+    assertFalse(
+        new Results("22.05", job + "gpu:a100:0,gpu:t4:2", job + "gpu:a100:0").passAfter(restart));
+  }
+
+  @Test
+  void allPartitionsExcusesEarlyRecordsAsAListDoes() throws IOException {
+    String steps = "conf JobSubmitPlugins=%s;a = bob sbatch x;root %s {a};root sacct -P -D -X";
+    String head = "JobID|State|Partition|NodeList;{a}|";
+    String cancelled = head + "CANCELLED by 0|%s|None assigned";
+    String requeued = head + "REQUEUED|%s|n1";
+    Results one =
+        new Results("22.05", cancelled.formatted("short"), cancelled.formatted("main,short"));
+    Results all =
+        new Results("22.05", requeued.formatted("short,main"), requeued.formatted("short"));
+    assertTrue(one.passAfter(steps.formatted("all_partitions,require_timelimit", "scancel")));
+    assertFalse(one.passAfter(steps.formatted("require_timelimit", "scancel")));
+    assertTrue(all.passAfter(steps.formatted("all_partitions", "scontrol requeue")));
+    assertFalse(all.passAfter(steps.formatted("require_timelimit", "scontrol requeue")));
+  }
+
+  @Test
+  void onlyAnUnlimitedJobMayLoseItsTimeAtARequeue() throws IOException {
+    String steps = "a = bob sbatch --time=%s x;root scontrol requeue {a};root sacct -P -D -X";
+    String run = "JobID|State|Timelimit;{a}|REQUEUED|";
+    Results unset = new Results("22.05", run + "Partition_Limit", run + "UNLIMITED");
+    assertTrue(unset.passAfter(steps.formatted("0")));
+    assertTrue(unset.passAfter(steps.formatted("UNLIMITED")));
+    assertFalse(unset.passAfter(steps.formatted("10")));
+  }
+
+  @Test
   void aLiftedMaxWallExcusesOnlyMoreTime() throws IOException {
     String steps =
         "conf AccountingStorageEnforce=limits;root scontrol update PartitionName=main QOS=shared"
