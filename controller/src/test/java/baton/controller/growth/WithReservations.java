@@ -45,6 +45,9 @@ final class WithReservations {
             "a plan is made for jobs that maintenance keeps waiting",
             WithReservations::beforeMaintenance),
         Event.ofAll("a plan is made for jobs in a busy reservation", WithReservations::inBusyOne),
+        Event.ofAll("a plan fills a reservation", size -> filling(size, inReservation())),
+        Event.ofAll(
+            "a plan fills the nodes beside a reservation", size -> filling(size, Fixture.batch())),
         Event.ofOne(
             "a reservation is deleted",
             size -> {
@@ -90,6 +93,16 @@ final class WithReservations {
       cluster.accepted(inReservation().timeLimitMinutes(10 + i));
     }
     return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+  }
+
+  /** Half of the nodes are reserved, and the jobs need either half. */
+  private static Runnable filling(int size, JobRequest.Builder request) {
+    Fixture cluster = Events.cluster(size);
+    cluster.apply(counted(cluster, NAME, size / 2));
+    cluster.accepted(request.minCpus(2).timeLimitMinutes(5).arrayIndexes("1-" + size));
+    return () ->
+        assertEquals(
+            size, Scheduler.starts(cluster.state(), cluster.now(), Budget.unlimited()).size());
   }
 
   private static JobRequest.Builder inReservation() {

@@ -11,9 +11,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
-import baton.controller.model.ReservationName;
 import baton.controller.model.ReservedCores;
-import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
@@ -25,6 +23,8 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 
 /**
  * What reservations leave of a partition to one job, in a span of time: the nodes of its own one,
@@ -41,6 +40,9 @@ import java.util.function.BiFunction;
 public final class ReservedNodes {
   /** Nothing is reserved. */
   public static final ReservedNodes NONE = new ReservedNodes(null, null);
+
+  /** The job can use none of the reservations that it names. */
+  static final ReservedNodes UNUSABLE = new ReservedNodes(JobReason.RESERVATION, null);
 
   /** What jobs are told that maintenance keeps from starting. */
   public static final String MAINTENANCE = "ReqNodeNotAvail, Reserved for maintenance";
@@ -54,6 +56,9 @@ public final class ReservedNodes {
   private Set<NodeName> own;
 
   private ReservedNodes firstChoice;
+
+  /** Kept because it costs a pass over the nodes; 0 until it is known. */
+  private int hash;
 
   private ReservedNodes(JobReason hindrance, String text) {
     this.hindrance = hindrance;
@@ -69,47 +74,19 @@ public final class ReservedNodes {
    */
   public static ReservedNodes of(
       ClusterState state, Job job, Partition partition, Instant now, Instant from, Instant end) {
-    return of(
-        state,
-        job,
-        partition,
-        now,
-        from,
-        end,
-        (closed, until) -> outside(closed, partition, now, from, until));
-  }
-
-  /**
-   * {@code outside} gives what a job without a reservation has, from the reservations that are
-   * closed to it and its latest end.
-   */
-  static ReservedNodes of(
-      ClusterState state,
-      Job job,
-      Partition partition,
-      Instant now,
-      Instant from,
-      Instant end,
-      BiFunction<Collection<Reservation>, Instant, ReservedNodes> outside) {
-    return between(state, job, partition, now, from, until(state, partition, from, end), outside);
+    return between(state, job, partition, now, from, until(state, partition, from, end));
   }
 
   private static ReservedNodes between(
-      ClusterState state,
-      Job job,
-      Partition partition,
-      Instant now,
-      Instant from,
-      Instant until,
-      BiFunction<Collection<Reservation>, Instant, ReservedNodes> outside) {
-    JobRequest request = job.request();
-    OrderedTable<ReservationName, Reservation> reservations = state.reservations();
-    if (request.reservation() == null) {
-      return reservations.isEmpty() ? NONE : outside.apply(closedTo(state, job), until);
+      ClusterState state, Job job, Partition partition, Instant now, Instant from, Instant until) {
+    if (job.request().reservation() == null) {
+      return state.reservations().isEmpty()
+          ? NONE
+          : outside(closedTo(state, job), partition, now, from, until);
     }
     return chosen(state, job, partition, from)
-        .map(mine -> inside(state, mine, now, from, until))
-        .orElseGet(() -> new ReservedNodes(JobReason.RESERVATION, null));
+        .map(mine -> inside(state, mine, obstacles(state, mine, now, from, until)))
+        .orElse(UNUSABLE);
   }
 
   /** The same for the job's time limit, or MaxTime. A later DefaultTime does not count here. */
@@ -122,8 +99,7 @@ public final class ReservedNodes {
   public static ReservedNodes forEstimate(
       ClusterState state, Job job, Partition partition, Instant now, Instant from) {
     Instant end = Gang.latestEnd(state, partition, from, from.plus(timeLimit(job, partition)));
-    return between(
-        state, job, partition, now, from, end, (all, to) -> outside(all, partition, now, from, to));
+    return between(state, job, partition, now, from, end);
   }
 
   /** The same for only those reservations whose end floats, so that waiting does not help. */
@@ -188,11 +164,10 @@ public final class ReservedNodes {
         || (has && !mine.start().isAfter(from) && !mine.end().isBefore(from));
   }
 
-  private static ReservedNodes inside(
-      ClusterState state, Reservation mine, Instant now, Instant from, Instant until) {
-    ReservedNodes left = inside(state, mine, binds(mine), now, from, until);
+  static ReservedNodes inside(ClusterState state, Reservation mine, List<Reservation> obstacles) {
+    ReservedNodes left = inside(state, mine, binds(mine), obstacles);
     if (Reservations.has(mine, ReservationFlag.FLEXIBLE) && !mine.nodes().isEmpty()) {
-      ReservedNodes its = inside(state, mine, true, now, from, until);
+      ReservedNodes its = inside(state, mine, true, obstacles);
       left.firstChoice = its.hindrance == null ? its : null;
     }
     return left;
@@ -202,18 +177,22 @@ public final class ReservedNodes {
    * @param bound whether the job is to have the reservation's nodes alone
    */
   private static ReservedNodes inside(
-      ClusterState state,
-      Reservation mine,
-      boolean bound,
-      Instant now,
-      Instant from,
-      Instant until) {
+      ClusterState state, Reservation mine, boolean bound, List<Reservation> obstacles) {
     ReservedNodes left = bound ? confinedTo(state, mine) : new ReservedNodes(null, null);
+    obstacles.forEach(left::close);
+    boolean none = bound && left.closed.containsAll(mine.nodes());
+    return none ? new ReservedNodes(JobReason.NODE_NOT_AVAILABLE, MAINTENANCE) : left;
+  }
+
+  /** The other reservations that keep their nodes from the jobs of this one, in that span. */
+  static List<Reservation> obstacles(
+      ClusterState state, Reservation mine, Instant now, Instant from, Instant until) {
     boolean overlaps = Reservations.has(mine, ReservationFlag.OVERLAP);
     boolean avoidsCores =
         Reservations.has(mine, ReservationFlag.FLEXIBLE)
             && state.facts().format().atLeast(Format.V5)
             && Behaviour.FLEX_JOBS_AVOID_RESERVED_CORES.in(EmulatedRelease.of(state.config()));
+    List<Reservation> met = new ArrayList<>();
     for (Reservation other : state.reservations().values()) {
       boolean maintained = Reservations.has(other, ReservationFlag.MAINTENANCE);
       boolean gives =
@@ -222,11 +201,10 @@ public final class ReservedNodes {
               || (overlaps && !maintained)
               || !(avoidsCores || Reservations.hasWholeNodes(other));
       if (!gives && Reservations.span(other, now).overlaps(from, until)) {
-        left.close(other);
+        met.add(other);
       }
     }
-    boolean none = bound && left.closed.containsAll(mine.nodes());
-    return none ? new ReservedNodes(JobReason.NODE_NOT_AVAILABLE, MAINTENANCE) : left;
+    return met;
   }
 
   /** What a reservation gives its jobs at best: in its time, and with no other in the way. */
@@ -439,11 +417,9 @@ public final class ReservedNodes {
     return held;
   }
 
-  /** Nodes that are not for this job, if it may have all others whole and alike; else empty. */
-  public Optional<Set<NodeName>> closedAlone() {
-    return own == null && firstChoice == null && closedParts.isEmpty()
-        ? Optional.of(closed)
-        : Optional.empty();
+  /** True if the job may have each of its open nodes whole, and prefers none of them. */
+  public boolean leavesEqualWholeNodes() {
+    return firstChoice == null && closedParts.isEmpty();
   }
 
   /** True if the job may have the node, or a part of it. */
@@ -501,5 +477,22 @@ public final class ReservedNodes {
       return false;
     }
     return shares.stream().allMatch(share -> isLeft(share.node(), NodeResources.heldBy(share)));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other == this || (other instanceof ReservedNodes that && fields().equals(that.fields()));
+  }
+
+  @Override
+  public int hashCode() {
+    if (hash == 0) {
+      hash = fields().hashCode();
+    }
+    return hash;
+  }
+
+  private List<Object> fields() {
+    return Arrays.asList(hindrance, text, closed, closedParts, own, firstChoice);
   }
 }

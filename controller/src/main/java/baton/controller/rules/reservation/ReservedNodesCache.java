@@ -25,7 +25,8 @@ public final class ReservedNodesCache {
   private final Instant now;
   private final LruCache<Key, ReservedNodes> known = new LruCache<>(MOST);
 
-  private record Key(PartitionName partition, List<ReservationName> reservations) {}
+  /** Has the job's own reservation, or else its partition. */
+  private record Key(ReservationName own, PartitionName partition, List<ReservationName> met) {}
 
   public ReservedNodesCache(ClusterState state, Instant now) {
     this.state = state;
@@ -34,14 +35,21 @@ public final class ReservedNodesCache {
 
   /** What reservations leave to a job that runs from {@code from} until {@code end}. */
   public ReservedNodes of(Job job, Partition partition, Instant from, Instant end) {
-    return ReservedNodes.of(
-        state,
-        job,
-        partition,
-        now,
-        from,
-        end,
-        (closed, until) -> outside(closed, one -> meets(one, from, until), partition));
+    Instant until = ReservedNodes.until(state, partition, from, end);
+    if (job.request().reservation() != null) {
+      return ReservedNodes.chosen(state, job, partition, from)
+          .map(mine -> inside(mine, from, until))
+          .orElse(ReservedNodes.UNUSABLE);
+    }
+    return state.reservations().isEmpty()
+        ? ReservedNodes.NONE
+        : outside(ReservedNodes.closedTo(state, job), one -> meets(one, from, until), partition);
+  }
+
+  private ReservedNodes inside(Reservation mine, Instant from, Instant until) {
+    List<Reservation> met = ReservedNodes.obstacles(state, mine, now, from, until);
+    return known.get(
+        new Key(mine.name(), null, names(met)), () -> ReservedNodes.inside(state, mine, met));
   }
 
   /** A floating reservation will have moved by then, so no job can be planned behind its end. */
@@ -81,7 +89,11 @@ public final class ReservedNodesCache {
   private ReservedNodes outside(
       Collection<Reservation> closed, Predicate<Reservation> inTheWay, Partition partition) {
     List<Reservation> met = closed.stream().filter(inTheWay).toList();
-    Key key = new Key(partition.name(), met.stream().map(Reservation::name).toList());
+    Key key = new Key(null, partition.name(), names(met));
     return known.get(key, () -> ReservedNodes.outside(met, partition));
+  }
+
+  private static List<ReservationName> names(List<Reservation> reservations) {
+    return reservations.stream().map(Reservation::name).toList();
   }
 }

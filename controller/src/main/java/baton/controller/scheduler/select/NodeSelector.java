@@ -630,8 +630,7 @@ public final class NodeSelector {
 
   /** What nodes offer to all who ask alike; null where each is to be looked at for this job. */
   private ConsecutiveNodeCache standing(Sharing share, boolean near) {
-    Set<NodeName> others = reserved.closedAlone().orElse(null);
-    if (others == null
+    if (!reserved.leavesEqualWholeNodes()
         || mayReboot()
         || pool.isConfined()
         || !(pool.isNow() || pool.isIdle())
@@ -646,7 +645,7 @@ public final class NodeSelector {
         share,
         near,
         pool.nodes().region(request, partition),
-        others,
+        reserved,
         barred,
         () -> bound(offers(share), near),
         place -> anew(place, share, near));

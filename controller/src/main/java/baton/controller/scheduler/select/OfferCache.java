@@ -1,11 +1,11 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.JobRequest;
-import baton.controller.model.NodeName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeExclusivity;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.profile.ResourceProfile.Region;
 import baton.controller.scheduler.select.NodeOffers.Sharing;
 import baton.controller.scheduler.select.strategy.ConsecutiveNodeCache;
@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -140,7 +139,7 @@ final class OfferCache {
    * Who may have the same nodes and asks the same of each.
    *
    * @param region which of a partition's nodes do
-   * @param reserved those that are reserved for others
+   * @param reserved what reservations leave of them
    * @param closed those that others wait for, by their places
    * @param devices null for none
    * @param overlap null for none
@@ -148,7 +147,7 @@ final class OfferCache {
    */
   private record Key(
       Region region,
-      Set<NodeName> reserved,
+      ReservedNodes reserved,
       BitSet closed,
       Asked asked,
       Sharing share,
@@ -201,7 +200,7 @@ final class OfferCache {
       Sharing share,
       boolean near,
       Region region,
-      Set<NodeName> reserved,
+      ReservedNodes reserved,
       BitSet closed,
       Supplier<List<NodeOffer>> first,
       IntFunction<NodeOffer> anew) {
