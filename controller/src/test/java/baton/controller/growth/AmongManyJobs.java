@@ -1,5 +1,6 @@
 package baton.controller.growth;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
@@ -16,16 +17,20 @@ import baton.controller.command.UpdateCrontab;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.fault.Failures;
+import baton.controller.model.EventTrigger;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.TriggerId;
 import baton.controller.query.Requester;
 import baton.controller.query.StepAnswers;
+import baton.controller.rules.TriggerEvent;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
@@ -46,7 +51,9 @@ final class AmongManyJobs {
         arrayWithGapCancelled(),
         secondPasses(),
         jobSubmitted(),
+        jobSubmittedBesideTriggers(),
         jobStarts(),
+        hetJobsStart(),
         jobEnds(),
         jobIsPreempted(),
         hetJobEnds(),
@@ -137,6 +144,45 @@ final class AmongManyJobs {
         size -> {
           Fixture cluster = waiting(size);
           return Events.command(cluster, submission(cluster, Fixture.batch().build()));
+        });
+  }
+
+  private static Event jobSubmittedBesideTriggers() {
+    return Event.ofOne(
+        "a job is submitted while each other one has a trigger",
+        size -> {
+          Fixture cluster = waiting(size);
+          EventTrigger.Builder trigger =
+              EventTrigger.builder()
+                  .resourceType(TriggerEvent.OF_JOB)
+                  .events(TriggerEvent.FINISHED)
+                  .userId(Uid.ROOT)
+                  .program("/site/tell");
+          // set directly, because each command would look for a duplicate
+          for (JobId id : cluster.state().jobs().keys()) {
+            trigger.id(TriggerId.of(id.value())).resource(id.toString());
+            cluster.show(state -> state.with(trigger.build()));
+          }
+          return Events.command(cluster, submission(cluster, Fixture.batch().build()));
+        });
+  }
+
+  private static Event hetJobsStart() {
+    return Event.ofAll(
+        "many heterogeneous jobs start",
+        size -> {
+          Fixture cluster = Events.cluster(size / 2);
+          cluster.configure(
+              config ->
+                  config
+                      .schedulerType("sched/backfill")
+                      .schedulerParameters("bf_max_job_test=" + size));
+          for (int i = 0; i < size / 4; i++) {
+            cluster.acceptedTogether(Fixture.batch().minCpus(4), Fixture.batch().minCpus(4));
+          }
+          Plan plan = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+          assertEquals(size / 2, plan.starts().size());
+          return Events.command(cluster, plan.toCommand(cluster.now()));
         });
   }
 

@@ -68,12 +68,13 @@ public final class JobStarts {
     }
     ReplacedNodes.replace(change, command.replacements());
     Map<JobId, ArraySplit> splits = new LinkedHashMap<>();
+    Map<JobId, List<JobStart>> components = componentsByLeader(change, command.starts());
     LimitRecheck limits = LimitRecheck.ofPlan(change);
     change.each(
         "starting job",
         command.starts(),
         JobStart::jobId,
-        start -> start(change, command, start, splits, limits));
+        start -> start(change, start, components, splits, limits));
     // if this throws, nothing of the plan may stand: the tasks would be in the record as well
     splits.values().forEach(ArraySplit::finish);
     ProposedPreemptions.apply(change, command.preemptions(), limits);
@@ -91,16 +92,28 @@ public final class JobStarts {
     return change.accepted();
   }
 
+  private static Map<JobId, List<JobStart>> componentsByLeader(
+      Change change, List<JobStart> starts) {
+    Map<JobId, List<JobStart>> components = new HashMap<>();
+    for (JobStart start : starts) {
+      Job job = change.job(start.jobId());
+      if (job != null && HetGroups.isComponent(job)) {
+        components.computeIfAbsent(job.hetJobId(), leader -> new ArrayList<>()).add(start);
+      }
+    }
+    return components;
+  }
+
   private static void start(
       Change change,
-      ApplyPlan command,
       JobStart start,
+      Map<JobId, List<JobStart>> components,
       Map<JobId, ArraySplit> splits,
       LimitRecheck limits) {
     Job job = change.job(start.jobId());
     if (job != null && HetGroups.isComponent(job)) {
       if (HetGroups.isLeader(job)) {
-        startTogether(change, command, job, limits);
+        startTogether(change, components.get(job.id()), job, limits);
       }
       return;
     }
@@ -142,18 +155,15 @@ public final class JobStarts {
 
   /** The components of a heterogeneous job have no node in common: each can be judged alone. */
   private static void startTogether(
-      Change change, ApplyPlan command, Job leader, LimitRecheck limits) {
-    List<JobStart> starts = new ArrayList<>();
+      Change change, List<JobStart> planned, Job leader, LimitRecheck limits) {
+    List<JobStart> starts = new ArrayList<>(planned);
     Set<NodeName> nodes = new HashSet<>();
     boolean fit = true;
-    for (JobStart start : command.starts()) {
+    for (JobStart start : starts) {
       Job job = change.job(start.jobId());
-      if (job != null && leader.id().equals(job.hetJobId())) {
-        starts.add(start);
-        fit &= isCurrent(job, start.version()) && fits(change, job, start);
-        for (NodeAllocation share : start.allocation().nodes()) {
-          fit &= nodes.add(share.node());
-        }
+      fit &= isCurrent(job, start.version()) && fits(change, job, start);
+      for (NodeAllocation share : start.allocation().nodes()) {
+        fit &= nodes.add(share.node());
       }
     }
     if (!fit || starts.size() != 1 + HetGroups.components(change.state(), leader).size()) {

@@ -152,6 +152,9 @@ public final class Triggers {
   /** All at once: a trigger for a list of nodes is not to read that list for each of them. */
   private static void note(Change change, Map<NodeName, Long> events) {
     long any = events.values().stream().reduce(0L, (one, other) -> one | other);
+    if (any == 0) {
+      return; // as after most commands, and a site may have a trigger for each job
+    }
     change(
         change,
         trigger ->
