@@ -10,7 +10,7 @@ import baton.protocol.type.Behaviour;
 
 /**
  * The mode in which slurmctld's scheduler builds no queue. It goes through its job list unsorted,
- * and through all partitions of each job, ignoring priorities and MAGNETIC.
+ * and through all partitions of each job, ignoring priorities, MAGNETIC and who may preempt whom.
  *
  * <p>Source of the behaviour: 22.05 src/slurmctld/job_scheduler.c.
  */

@@ -15,6 +15,7 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.TierOrder;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.priority.FifoOrder;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
@@ -127,7 +128,9 @@ public final class JobQueue {
       }
     }
     waiting.sort(fifo ? oldestFirst(snapshot) : JobQueue::compare);
-    return PreemptorsFirst.order(snapshot, waiting, now);
+    // even there, older jobs must not take the room for which victims have ended
+    return PreemptorsFirst.order(
+        snapshot, waiting, now, fifo ? PreemptionPolicy::awaitsRoom : job -> true);
   }
 
   /** Ids above the next one were given out before the ids wrapped. */

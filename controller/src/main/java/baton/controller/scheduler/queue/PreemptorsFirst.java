@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Moves each pending job behind those that may preempt it. Otherwise it would take the room that
@@ -28,16 +29,20 @@ final class PreemptorsFirst {
 
   private final PreemptionPolicy policy;
   private final List<Entry> queue;
+  private final Predicate<Job> overtakes;
 
   /** Positions of the preemptors seen so far, by QOS or partition, with rising job priority. */
   private final Map<Object, List<Integer>> preemptors = new HashMap<>();
 
-  private PreemptorsFirst(PreemptionPolicy policy, List<Entry> queue) {
+  private PreemptorsFirst(PreemptionPolicy policy, List<Entry> queue, Predicate<Job> overtakes) {
     this.policy = policy;
     this.queue = queue;
+    this.overtakes = overtakes;
   }
 
-  static List<Entry> order(ClusterState snapshot, List<Entry> sorted, Instant now) {
+  /** Only the preemptors that {@code overtakes} accepts move ahead. */
+  static List<Entry> order(
+      ClusterState snapshot, List<Entry> sorted, Instant now, Predicate<Job> overtakes) {
     PreemptionPolicy policy = PreemptionPolicy.of(snapshot);
     // tiers order the queue already, except for the expedited and reserved jobs at its front
     if (!policy.isEnabled()
@@ -50,7 +55,7 @@ final class PreemptorsFirst {
     List<Entry> queue = sorted;
     for (int pass = 0; pass < MAX_PASSES; pass++) {
       Optional<List<Entry>> next =
-          new PreemptorsFirst(policy, queue).reordered(snapshot.config(), now);
+          new PreemptorsFirst(policy, queue, overtakes).reordered(snapshot.config(), now);
       if (next.isEmpty()) {
         break;
       }
@@ -72,7 +77,8 @@ final class PreemptorsFirst {
       if (last >= 0) {
         behind.computeIfAbsent(last, unused -> new ArrayDeque<>()).addFirst(entry);
         moved.set(i);
-      } else if (policy.isPreemptor(entry.job(), entry.partition())) {
+      } else if (overtakes.test(entry.job())
+          && policy.isPreemptor(entry.job(), entry.partition())) {
         note(entry, i);
       }
     }
