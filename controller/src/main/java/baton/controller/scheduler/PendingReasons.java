@@ -363,7 +363,7 @@ final class PendingReasons {
                     .allMatch(partition -> partitionFilter.isQueuedIn(job, partition)));
   }
 
-  private boolean namesReservedNode(JobQueue.Entry entry) {
+  boolean namesReservedNode(JobQueue.Entry entry) {
     Job job = entry.asked();
     return hasReservations
         && job.request().requiredNodes() != null
@@ -376,12 +376,22 @@ final class PendingReasons {
   }
 
   private Shown select(JobQueue.Entry entry, RequestShape shape, Selected found) {
+    if (missesNodesInVain(entry, found)) {
+      return RESOURCES;
+    }
     BitSet closed = blocked.awaited();
     boolean isPlain = found.reason() == JobReason.RESOURCES && closed.isEmpty();
     if (isPlain || searchesInFront++ >= MOST_SEARCHES) {
       return new Shown(found.reason(), found.text());
     }
     return search(entry.asked(), entry.partition(), shape, closed);
+  }
+
+  /** slurmctld blames drained or reserved nodes only if the job would fit with them. */
+  private boolean missesNodesInVain(JobQueue.Entry entry, Selected found) {
+    return found.reason() == JobReason.NODE_NOT_AVAILABLE
+        && entry.job().request().reservation() == null
+        && partitionFilter.neverFits(entry.asked(), entry.partition());
   }
 
   private Shown search(Job job, Partition partition, RequestShape shape, BitSet closed) {

@@ -10,8 +10,10 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -58,7 +60,7 @@ final class UnfitJobsInOrderTest {
 
   @Test
   void aJobBesideAPermanentReservationBlocksNobody() {
-    reserve();
+    reserve("n2");
     JobId unfit = unfit(MAIN);
     assertEquals(JobState.RUNNING, scheduled(Fixture.batch()).state());
     assertEquals(JobReason.RESERVATION, cluster.job(unfit).reason());
@@ -66,15 +68,31 @@ final class UnfitJobsInOrderTest {
 
   @Test
   void aJobWithSeveralPartitionsAlsoBlamesTheReservation() {
-    reserve();
+    reserve("n2");
     JobId unfit = unfit(MAIN, SIDE);
     cluster.schedule();
     assertEquals(JobReason.RESERVATION, cluster.job(unfit).reason());
   }
 
   @Test
+  void aJobWithSeveralPartitionsDoesNotBlameMaintenance() {
+    reserve("ALL");
+    JobId unfit = unfit(MAIN, SIDE);
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(unfit).reason());
+  }
+
+  @Test
+  void aJobWithSeveralPartitionsDoesNotBlameADrainedNode() {
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    JobId unfit = unfit(MAIN, SIDE);
+    assertEquals(JobState.RUNNING, scheduled(Fixture.batch()).state());
+    assertEquals(JobReason.RESOURCES, cluster.job(unfit).reason());
+  }
+
+  @Test
   void aJobBesideAReservationAndABlockedPartitionBlocksNobody() {
-    reserve();
+    reserve("n2");
     scheduled(Fixture.batch().partitions(List.of(SIDE)).minCpus(4));
     scheduled(Fixture.batch().partitions(List.of(SIDE)).minCpus(4));
     JobId unfit = unfit(MAIN);
@@ -90,12 +108,12 @@ final class UnfitJobsInOrderTest {
     assertEquals("n3", scheduled(Fixture.batch().timeLimitMinutes(5)).batchHost().value());
   }
 
-  private void reserve() {
+  private void reserve(String nodes) {
     ReservationChanges kept =
         ReservationChanges.builder()
             .name("kept")
             .users("root")
-            .nodes("n2")
+            .nodes(nodes)
             .start(cluster.now())
             .durationMinutes(NoVal.INFINITE)
             .build();
