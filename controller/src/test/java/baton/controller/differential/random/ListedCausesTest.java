@@ -2386,6 +2386,32 @@ final class ListedCausesTest {
     assertFalse(new Results("22.05", theirs, second + "CANCELLED||Resources").passAfter(steps));
   }
 
+  @Test
+  void onlyGpusUnderLinearExcuseTheFailedLaunchOfAWaitingSrun() throws IOException {
+    String failed = STATES + "FAILED|n2|JobLaunchFailure";
+    String completed = STATES + "COMPLETED|n2|None";
+    String steps =
+        "conf SelectType=select/linear;a = bob programs/in-background srun --gres=gpu:1 x";
+    Results launch = new Results("22.05", failed, completed);
+    assertTrue(launch.passAfter(steps));
+    assertFalse(launch.passAfter(steps.replace("linear", "cons_tres")));
+    assertFalse(launch.passAfter(steps.replace("--gres=gpu:1", "--ntasks=1")));
+    assertFalse(new Results("22.05", completed, failed).passAfter(steps));
+  }
+
+  @Test
+  void onlyAnOverflowedTimeLimitExcusesOtherNodesAfterARequeue() throws IOException {
+    String states = STATES + "PENDING||Resources;{b}|RUNNING|%s|None";
+    String steps =
+        "a = bob sbatch --time=30 x;b = bob sbatch x;"
+            + "root scontrol update JobId={b} TimeLimit+=5;bob scontrol requeue {b}";
+    Results nodes = new Results("22.05", states.formatted("n1"), states.formatted("n2"));
+    assertTrue(nodes.passAfter(steps));
+    assertFalse(nodes.passAfter(steps.replace("sbatch x", "sbatch --time=20 x")));
+    assertFalse(nodes.passAfter(steps.replace("TimeLimit+=5", "Comment=one")));
+    assertFalse(nodes.passAfter(steps.replace("scontrol requeue", "scontrol release")));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
