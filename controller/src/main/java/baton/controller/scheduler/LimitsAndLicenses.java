@@ -142,15 +142,21 @@ final class LimitsAndLicenses {
     return limits.holdOnAnyNodes(entry.job(), entry.partition());
   }
 
-  /**
-   * True if the limit that a job shows still holds its whole cores or nodes. They are estimated,
-   * because its nodes may be down.
-   */
+  /** True if the limit that a job shows still holds its whole cores or nodes. */
   boolean stillHolds(JobQueue.Entry entry) {
+    JobReason shown = entry.job().reason();
+    return StartLimits.followsSelection(shown) && estimatedLimit(entry) == shown;
+  }
+
+  /**
+   * The limit that a job's whole cores or nodes exceed; null for none. They are estimated, because
+   * its nodes may be down.
+   */
+  JobReason estimatedLimit(JobQueue.Entry entry) {
     Job job = entry.job();
     Partition partition = entry.partition();
-    if (!StartLimits.followsSelection(job.reason()) || partition.members().isEmpty()) {
-      return false;
+    if (partition.members().isEmpty()) {
+      return null;
     }
     JobRequest asked = PartitionMemory.in(snapshot, partition, job.request());
     JobRequest tried =
@@ -159,7 +165,7 @@ final class LimitsAndLicenses {
             .addedCpus(0)
             .originalSize(null)
             .build();
-    return limits.ofRequest(job, partition, tried) == job.reason();
+    return limits.ofRequest(job, partition, tried);
   }
 
   /** The time limit with which limits judge the job on these nodes. */

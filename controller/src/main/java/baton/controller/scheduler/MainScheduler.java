@@ -5,9 +5,12 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.StartDeadline;
@@ -16,6 +19,7 @@ import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.CycleContext.Held;
 import baton.controller.scheduler.PendingReasons.Stage;
@@ -367,7 +371,7 @@ final class MainScheduler {
             && !isFutile
             && !(entry.prefers() && preferringHoldsNobodyUp);
     // slurmctld counts whole cores and nodes even while they are busy, and then blames the limit
-    JobReason limit = blocks ? likelyLimit(entry) : null;
+    JobReason limit = blocks ? likelyLimit(entry) : limitOnMissingNodes(entry, shown);
     if (limit != null) {
       waiting.of(job).refused(entry, limit, null);
     }
@@ -384,6 +388,31 @@ final class MainScheduler {
         && !entry.prefers()) {
       blocked.blockNamedIfLeft(job.request());
     }
+  }
+
+  /**
+   * Null for none. slurmctld counts the CPUs of its last trial. Under select/linear it makes one on
+   * drained and reserved nodes, unless the job names such a node. Older releases also try a job at
+   * the end of any reservation that postpones it.
+   */
+  private JobReason limitOnMissingNodes(JobQueue.Entry entry, PendingReasons.Shown shown) {
+    JobRequest request = entry.job().request();
+    if (shown.reason() != JobReason.NODE_NOT_AVAILABLE
+        || !AccountingSettings.enforcesLimits(config)
+        || request.reservation() != null
+        || NodeSelector.misses(pool, entry.asked(), entry.partition())) {
+      return null;
+    }
+    boolean isPostponed =
+        ReservedNodes.MAINTENANCE.equals(shown.text()) || reasons.namesReservedNode(entry);
+    boolean isTriedNow =
+        SelectPlugin.isLinear(config) && (!isPostponed || request.requiredNodes() == null);
+    if (isTriedNow && partitionFilter.needsUnavailableNodes(entry.asked(), entry.partition())) {
+      return limits.estimatedLimit(entry);
+    }
+    boolean isTriedLater =
+        isPostponed && !Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS.in(EmulatedRelease.of(config));
+    return isTriedNow || isTriedLater ? likelyLimit(entry) : null;
   }
 
   /** While nodes are out of service, the selection might succeed with them. */

@@ -10,6 +10,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.limit.LimitedCluster;
@@ -154,16 +155,76 @@ final class LikelyLimitsTest {
   @Test
   void selectLinearJudgesTheNodeOfTheLowestWeight() {
     enlargeFirstNode(100);
-    cluster.configure(
-        config ->
-            config
-                .selectType("select/linear")
-                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+    selectLinear();
     limited.qos(one -> one.maxTresPerJob(TresAmounts.of("2=1500")));
     JobId id = cluster.accepted(job().memoryPerCpu(false).memoryMiB(0));
     cluster.schedule();
     assertEquals(JobReason.NONE, cluster.job(id).reason());
     assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, n[1-2], , 2, QOS_MAX_CPU_PER_JOB",
+    "22.05, n[1-2], n2, 2, QOS_MAX_CPU_PER_JOB",
+    "22.05, ALL, , 2, QOS_MAX_CPU_PER_JOB",
+    "22.05, n[1-2], , 4, NODE_NOT_AVAILABLE",
+    "24.11, ALL, , 2, QOS_MAX_CPU_PER_JOB",
+    "24.11, ALL, n2, 2, NODE_NOT_AVAILABLE",
+    "24.11, n[1-2], n2, 2, NODE_NOT_AVAILABLE"
+  })
+  void selectLinearCountsWholeNodesWhileTheyAreReserved(
+      String release, String reserved, String named, int cpus, JobReason reason) {
+    cluster.configure(config -> config.release(release));
+    selectLinear();
+    reserve(reserved);
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=" + cpus)));
+    JobId id = cluster.accepted(job().requiredNodes(named));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(id).reason());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n2, , QOS_MAX_CPU_PER_JOB", ", n1, NODE_NOT_AVAILABLE"})
+  void selectLinearCountsADrainedNodeUnlessTheJobNamesIt(
+      String excluded, String named, JobReason reason) {
+    selectLinear();
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=2")));
+    JobId id = cluster.accepted(job().excludedNodes(excluded).requiredNodes(named));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(id).reason());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, ALL, , QOS_MAX_CPU_PER_JOB",
+    "22.05, n[1-2], n2, QOS_MAX_CPU_PER_JOB",
+    "22.05, n[1-2], , NODE_NOT_AVAILABLE",
+    "24.11, ALL, , NODE_NOT_AVAILABLE"
+  })
+  void wholeNodesOnceCountedIfAReservationPostponedTheJob(
+      String release, String reserved, String named, JobReason reason) {
+    cluster.configure(config -> config.release(release));
+    reserve(reserved);
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=2")));
+    JobId id = cluster.accepted(job().shareMode(ShareMode.ALONE).requiredNodes(named));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(id).reason());
+    }
+  }
+
+  private void selectLinear() {
+    cluster.configure(
+        config ->
+            config
+                .selectType("select/linear")
+                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
   }
 
   private static JobRequest.Builder job() {
