@@ -41,21 +41,24 @@ public final class JobLaunch {
     if (prologRuns || !NodePowerUp.areUp(change, job)) {
       return;
     }
-    boolean booted = JobFlag.POWER_UP_NODE.isIn(job.stateFlags());
-    if (!booted && !change.follows(JobRule.TIME_WAITS_FOR_NODES)) {
-      launch(change, job);
-      return;
+    if (JobFlag.POWER_UP_NODE.isIn(job.stateFlags())
+        || change.follows(JobRule.TIME_WAITS_FOR_NODES)) {
+      change.put(withTimeFromNow(change, job));
     }
+    launch(change, change.job(job.id()));
+  }
+
+  /** A job whose wait is over. A boot also resets its start time. */
+  static Job.Builder withTimeFromNow(Change change, Job job) {
+    boolean booted = JobFlag.POWER_UP_NODE.isIn(job.stateFlags());
     Job.Builder next = job.toBuilder();
     if (booted && job.suspendTime() != null && change.follows(JobRule.BOOTS_ARE_NO_RUN_TIME)) {
       next.suspendTime(change.now()).beforeSuspendSeconds(0);
     }
-    change.put(
-        next.stateFlags(job.stateFlags() & ~JobFlag.POWER_UP_NODE.bit())
-            .startTime(booted ? change.now() : job.startTime())
-            .clientSeen(seenAnew(change, job))
-            .endTime(endFromNow(change, job)));
-    launch(change, change.job(job.id()));
+    return next.stateFlags(job.stateFlags() & ~JobFlag.POWER_UP_NODE.bit())
+        .startTime(booted ? change.now() : job.startTime())
+        .clientSeen(seenAnew(change, job))
+        .endTime(endFromNow(change, job));
   }
 
   /** A client that no ping reaches could not show itself by a step until now. */

@@ -8,10 +8,12 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.DoubtfulHolds;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
@@ -106,6 +108,34 @@ public final class UnsavedWork {
   private static boolean mayRunUnderAnotherId(ClusterFacts facts, Job job) {
     return JobArrays.isHead(job)
         || (JobArrays.isTask(job) && job.id().value() > facts.lastIdInDoubt());
+  }
+
+  /**
+   * True for a script that is still held back, in a run that slurmctld started. The boot or the
+   * suspension that it waits for may have ended after the last save.
+   */
+  public static boolean mayBeLaunched(Change change, Job job) {
+    Instant taken = change.facts().unsavedAt();
+    return taken != null
+        && JobLifecycle.isActive(job)
+        && JobLaunch.isHeldBack(job)
+        && !job.startTime().isAfter(taken)
+        && change.follows(ClusterRule.SHOWN_SCRIPTS_ARE_LAUNCHED);
+  }
+
+  /** Its node shows such a script, so no component waits any longer. Their time counts from now. */
+  public static void launched(Change change, Job leader) {
+    for (Job job : HetGroups.withOthers(change.state(), leader)) {
+      if (JobLifecycle.isActive(job)) {
+        Job.Builder next = JobLaunch.withTimeFromNow(change, job);
+        change.put(next.stateFlags(next.stateFlags() & ~JobFlag.CONFIGURING.bit()));
+      }
+    }
+    change.put(
+        change.job(leader.id()).toBuilder()
+            .launchState(LaunchState.ACCEPTED)
+            .launchTime(change.now())
+            .launchAnswerTime(change.now()));
   }
 
   /**

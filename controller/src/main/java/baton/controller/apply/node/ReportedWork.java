@@ -173,6 +173,8 @@ final class ReportedWork {
         && (!job.launchTime().isAfter(seen) || isFirstRunOfImport(change, job))) {
       change.put(job.toBuilder().launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now()));
       settleLaunch(change, job.id());
+    } else if (step.stepId() == BATCH_STEP && UnsavedWork.mayBeLaunched(change, job)) {
+      UnsavedWork.launched(change, job);
     } else if (change.facts().restoredAt() != null
         && step.stepId() >= job.nextStepId()
         && step.stepId() < change.config().maxStepCount()) {

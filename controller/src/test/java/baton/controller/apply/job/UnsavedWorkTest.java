@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.health.NodePowerUp;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Configure;
 import baton.controller.command.EpilogCompleted;
@@ -119,6 +120,46 @@ final class UnsavedWorkTest {
     cluster.setNode(N1, NodeState.DOWN.value());
     assertEquals(state, cluster.job(ID).state());
     assertEquals(late, DoubtfulHolds.isOn(cluster.job(ID)));
+  }
+
+  /** Saved while its node boots. */
+  private void takeBooting(JobState state) {
+    cluster.configure(
+        config ->
+            config.parameters(
+                Fixture.parameters("SuspendProgram=/off", "ResumeProgram=/on", "SuspendTime=60")));
+    cluster.show(
+        now ->
+            now.with(
+                NodePowerUp.comingUp(now.nodes().require(N1), cluster.now().minusSeconds(500))));
+    take(
+        running(true)
+            .state(state)
+            .suspendTime(state == JobState.SUSPENDED ? cluster.now().minusSeconds(400) : null)
+            .stateFlags(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit())
+            .beforeSuspendSeconds(state == JobState.SUSPENDED ? 100 : 0)
+            .timeLimitMinutes(10)
+            .endTime(cluster.now().plusSeconds(100))
+            .launchState(LaunchState.NONE)
+            .launchAnswerTime(null),
+        true);
+    cluster.pass(5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RUNNING, true", "RUNNING, false", "SUSPENDED, true", "SUSPENDED, false"})
+  void aJobSavedDuringItsBootIsLaunchedUnlessItsNodeShowsTheScript(JobState saved, boolean shown) {
+    takeBooting(saved);
+    register(shown ? new int[] {7} : new int[0]);
+    if (saved == JobState.SUSPENDED) {
+      cluster.setSuspended(ID, false);
+    }
+    Job job = cluster.job(ID);
+    assertEquals(shown ? LaunchState.ACCEPTED : LaunchState.OWED, job.launchState());
+    assertEquals(!shown, owes(EffectKind.LAUNCH_BATCH));
+    assertEquals(JobState.RUNNING, job.state());
+    assertEquals(0, job.stateFlags());
+    assertEquals(cluster.now().plusSeconds(600), job.endTime(), "the boot is no run time");
   }
 
   @Test
