@@ -1,5 +1,7 @@
 package baton.controller.check;
 
+import java.time.Instant;
+
 /** One srun, from its start until it exits. */
 public final class SrunBook {
   /**
@@ -29,6 +31,9 @@ public final class SrunBook {
 
   /** For how long it has waited while its job had room. */
   long roomNanos;
+
+  /** Its job's last suspension or resumption, when the auditor last looked. */
+  Instant switched;
 
   /** {@code run} is the restart count of the script that started it. */
   public SrunBook(long job, int run, Wish wish) {

@@ -10,6 +10,7 @@ import baton.controller.model.Step;
 import baton.controller.model.StepShare;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.LaunchState;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
@@ -112,7 +113,30 @@ public final class StepAudit {
         follow(step, before, old);
       }
       step.parts.forEach((node, part) -> checkIsKnown(step, node, part));
+      step.parts.forEach((node, part) -> part.isUnseen |= part.isPresent && isUnseen(step, node));
     }
+  }
+
+  /**
+   * Before a restart only the batch host is asked. Another node may have been unable to register.
+   */
+  private boolean isUnseen(StepBook step, String node) {
+    Job job = state.jobs().get(step.key.jobId()).orElse(null);
+    return job != null
+        && isActive(job)
+        && job.restartCount() > step.srun.run
+        && job.launchState() == LaunchState.OWED
+        && !coresOf(job, node).isEmpty()
+        && !NodeName.of(node).equals(job.batchHost())
+        && state.nodes().require(NodeName.of(node)).registration().stream()
+            .allMatch(last -> last.madeAt().isBefore(job.submitTime()));
+  }
+
+  private boolean hasUnseenNamesake(StepBook step) {
+    return steps.values().stream()
+        .filter(old -> old.key.equals(step.key))
+        .flatMap(old -> old.parts.values().stream())
+        .anyMatch(part -> part.isUnseen && part.isPresent);
   }
 
   static Step recordOf(ClusterState state, StepBook step) {
@@ -152,6 +176,9 @@ public final class StepAudit {
       if (!foreign.isEmpty() || share.cores().cardinality() == 0) {
         found.accept("I3", book + " gets cores " + share.cores() + " of " + share.node());
       }
+    }
+    if (hasUnseenNamesake(book)) {
+      book.parts.values().forEach(part -> part.isDisowned = true);
     }
     steps.put(book.port, book);
   }

@@ -21,13 +21,16 @@ final class StepBook {
     /** Its slurmstepd is there. That outlives the tasks until it has reported their end. */
     boolean isPresent;
 
-    /** srun has reported a failed launch here, though the tasks may have started. */
+    /** It may count as ended while it runs, as after srun's report of a failed launch. */
     boolean isDisowned;
 
     /** The job has lost the node, or the node has lost its power. */
     boolean isLost;
 
     boolean gotTimeLimit;
+
+    /** A later run got this node beside the slurmstepd, and no controller could know that. */
+    boolean isUnseen;
   }
 
   final SrunBook srun;

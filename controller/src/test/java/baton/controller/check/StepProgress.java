@@ -9,6 +9,7 @@ import baton.controller.model.StepShare;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /** In a healthy cluster, waiting steps start, empty ones go, and time limits are enforced. */
@@ -29,7 +30,14 @@ final class StepProgress {
 
   void check(ClusterState state, Collection<StepBook> steps, List<SrunBook> waiting, long nanos) {
     for (SrunBook srun : waiting) {
-      srun.roomNanos = hasRoom(state, steps, srun) ? srun.roomNanos + nanos : 0;
+      Job job = StepAudit.jobOf(state, srun);
+      // under gang scheduling each retry may meet a suspension, as with slurmctld
+      boolean runs =
+          job != null
+              && job.state() == JobState.RUNNING
+              && Objects.equals(job.suspendTime(), srun.switched);
+      srun.switched = job == null ? null : job.suspendTime();
+      srun.roomNanos = runs && hasRoom(state, steps, srun, job) ? srun.roomNanos + nanos : 0;
       if (srun.roomNanos > LAG_NANOS) {
         found.accept("live", srun + " waits though its job has room");
       }
@@ -54,7 +62,7 @@ final class StepProgress {
   }
 
   private void checkLimit(StepBook step, long nanos) {
-    long limitNanos = step.srun.wish.limitMinutes() * 60 * NANOS;
+    long limitNanos = step.srun.wish.limitMinutes() * 60L * NANOS;
     if (limitNanos > 0
         && step.parts.values().stream().anyMatch(part -> part.runs && !part.gotTimeLimit)) {
       step.overdueNanos += nanos;
@@ -64,11 +72,8 @@ final class StepProgress {
     }
   }
 
-  private static boolean hasRoom(ClusterState state, Collection<StepBook> steps, SrunBook srun) {
-    Job job = StepAudit.jobOf(state, srun);
-    if (job == null || job.state() != JobState.RUNNING) {
-      return false;
-    }
+  private static boolean hasRoom(
+      ClusterState state, Collection<StepBook> steps, SrunBook srun, Job job) {
     int fitting = 0;
     for (NodeAllocation held : job.allocation().get(0).nodes()) {
       BitSet free = held.cores().toBitSet();

@@ -181,6 +181,37 @@ final class LaunchTest extends DispatcherScene {
   }
 
   @Test
+  void soAreItsSteps() {
+    restartBesideAnOldStep();
+    register();
+    pass(3);
+    assertEquals(2, launches().size());
+  }
+
+  /** The job's time runs meanwhile. */
+  @Test
+  void aRunIsGivenUpIfAnOldStepStays() {
+    JobId id = restartBesideAnOldStep();
+    pass(30);
+    assertEquals(JobState.PENDING, job(id).state());
+    assertEquals(1, launches().size());
+  }
+
+  private JobId restartBesideAnOldStep() {
+    JobId id = runJob();
+    log.apply(RequeueJob.builder().time(time.now()).caller(ROOT).jobId(id).build());
+    work();
+    endEpilog(id);
+    pass(200);
+    plan();
+    pass(3);
+    register(RunningStep.builder().jobId(id).stepId(0).build());
+    pass(3);
+    assertEquals(1, launches().size(), "its report would end step 0 of the new run");
+    return id;
+  }
+
+  @Test
   void aLaunchWhoseCredentialIsRejectedIsFencedAndNotRepeated() {
     JobId id = startJob();
     work();

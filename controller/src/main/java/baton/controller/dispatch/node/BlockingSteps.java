@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 final class BlockingSteps {
   private static final String TASK = "looking for the steps that block step";
   private static final long LOOK_NANOS = Duration.ofSeconds(30).toNanos();
-  private static final long AGAIN_NANOS = Duration.ofSeconds(120).toNanos();
+  private static final long AGAIN_NANOS = Duration.ofMinutes(2).toNanos();
 
   /** A job's steps as they were last seen, and when to ask if they stay so. */
   private record Stall(List<Step> steps, long askNanos) {}

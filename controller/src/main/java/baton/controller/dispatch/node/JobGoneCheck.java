@@ -9,6 +9,7 @@ import baton.controller.model.RunningStep;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -49,6 +50,10 @@ final class JobGoneCheck {
   /** Of every step of the job. */
   static JobGoneCheck ofJob(JobId jobId, NodeName node, Consumer<NodeName> askNode) {
     return new JobGoneCheck(node, step -> step.jobId().equals(jobId), askNode);
+  }
+
+  static JobGoneCheck ofSteps(Set<RunningStep> steps, NodeName node, Consumer<NodeName> askNode) {
+    return new JobGoneCheck(node, steps::contains, askNode);
   }
 
   /** What a node said last; null if it never registered. */

@@ -52,6 +52,9 @@ final class Launch {
 
   private final Consumer<NodeName> askNode;
   private JobGoneCheck earlier;
+  private EarlierSteps earlierSteps;
+  private long stepsSinceNanos;
+  private boolean awaitsSteps;
 
   Launch(Effect effect, Consumer<NodeName> askNode, Stage stage) {
     this.effectId = effect.id();
@@ -75,7 +78,7 @@ final class Launch {
   /**
    * An earlier run may have left its slurmstepd there, which is still to say how that ended: nobody
    * could tell it from the end of this run once that may have been sent. So the node must have
-   * said, since this run was given its nodes, that it is gone.
+   * said, since this run was given its nodes, that it is gone. The same holds for its steps.
    */
   boolean mayBeThereStill(ClusterState state, long now) {
     if (restartCount == 0) {
@@ -84,13 +87,22 @@ final class Launch {
     if (earlier == null) {
       earlier = JobGoneCheck.ofScript(jobId, node, askNode);
     }
-    return !earlier.isTold(state, now);
+    if (!earlier.isTold(state, now)) {
+      return true;
+    }
+    if (earlierSteps == null) {
+      earlierSteps = new EarlierSteps(state, state.jobs().require(jobId), askNode);
+      stepsSinceNanos = now;
+    }
+    awaitsSteps = !earlierSteps.areGone(state, now);
+    return awaitsSteps;
   }
 
   /** Whether it has waited in vain for its node's word, while the job's time runs. */
   boolean isUnanswered(ClusterState state, long now) {
     return earlier != null
         && JobRule.UNMARKED_LAUNCHES_CAN_BE_GIVEN_UP.holdsIn(state)
-        && earlier.isSilentFor(WORD_WITHIN, state, now);
+        && (earlier.isSilentFor(WORD_WITHIN, state, now)
+            || (awaitsSteps && now - stepsSinceNanos >= WORD_WITHIN.toNanos()));
   }
 }
