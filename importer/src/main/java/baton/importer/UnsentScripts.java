@@ -5,7 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.NodeName;
+import baton.controller.model.Node;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
@@ -111,17 +111,23 @@ final class UnsentScripts {
         HetGroups.withOthers(state, job).stream()
             .filter(one -> JobLifecycle.isActive(one) && JobLifecycle.isConfiguring(one))
             .toList();
-    return !awaited.isEmpty()
-        && awaited.stream()
-            .flatMap(one -> Holding.heldBy(one).stream())
-            .noneMatch(held -> isOff(state, held.node()));
+    return !awaited.isEmpty() && awaited.stream().allMatch(one -> hasEnoughNodesUp(state, one));
   }
 
-  private static boolean isOff(ClusterState state, NodeName name) {
-    return state.nodes().get(name).stream()
-        .anyMatch(
-            node ->
-                NodeLifecycle.hasAny(
-                    node, NodeFlag.POWERED_DOWN, NodeFlag.POWERING_DOWN, NodeFlag.POWERING_UP));
+  /**
+   * Unlike Baton, slurmctld by default launches a script while the job's other nodes still boot.
+   *
+   * <p>Source: 22.05-26.05 src/slurmctld/job_mgr.c, test_job_nodes_ready.
+   */
+  private static boolean hasEnoughNodesUp(ClusterState state, Job job) {
+    boolean awaitsAll = job.request().waitAllNodes() == 1 || job.request().batchFeatures() != null;
+    return Holding.heldBy(job).stream()
+        .flatMap(held -> state.nodes().get(held.node()).stream())
+        .noneMatch(node -> isInTheWay(node, awaitsAll || node.name().equals(job.batchHost())));
+  }
+
+  private static boolean isInTheWay(Node node, boolean mustBeUp) {
+    return NodeLifecycle.hasAny(node, NodeFlag.POWERED_DOWN, NodeFlag.POWERING_DOWN)
+        || (mustBeUp && NodeLifecycle.has(node, NodeFlag.POWERING_UP));
   }
 }

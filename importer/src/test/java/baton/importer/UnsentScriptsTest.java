@@ -11,9 +11,10 @@ import baton.protocol.type.JobId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Heterogeneous jobs that a crashed slurmctld has saved while one of their nodes booted. */
+/** Batch jobs that a crashed slurmctld has saved while one of their nodes booted. */
 final class UnsentScriptsTest {
   private final Fixture cluster = Fixture.withNodes(2);
 
@@ -46,6 +47,24 @@ final class UnsentScriptsTest {
     JobId leader = startWhileOff("n2");
     setFlags("n1", 0);
     assertEquals(LaunchState.NONE, afterDeath(leader));
+  }
+
+  /** The batch host is n1. */
+  @ParameterizedTest
+  @CsvSource({
+    "n2, POWERING_UP, 0, SENDING",
+    "n2, POWERING_UP, 1, NONE",
+    "n2, POWERED_DOWN, 0, NONE",
+    "n1, POWERING_UP, 0, NONE"
+  })
+  void aScriptMayRunWhileItsOtherNodesBoot(
+      String node, NodeFlag flag, int waitAllNodes, LaunchState expected) {
+    setFlags(node, NodeFlag.POWERED_DOWN.bit());
+    JobId job = cluster.accepted(Fixture.batch().minNodes(2).waitAllNodes(waitAllNodes));
+    cluster.schedule();
+    assertEquals(NodeName.of("n1"), cluster.job(job).batchHost());
+    setFlags(node, flag.bit());
+    assertEquals(expected, afterDeath(job));
   }
 
   /** The leader is on n1. */
