@@ -22,6 +22,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.Instants;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
@@ -369,7 +370,7 @@ public final class NodeWatch implements Worker {
           && node.equals(job.batchHost())
           && !LaunchLifecycle.isAnEarlierRuns(job, true)
           && job.startTime() != null
-          && job.startTime().isAfter(latest)) {
+          && Instants.later(job.startTime(), job.launchTime()).isAfter(latest)) {
         return true;
       }
     }

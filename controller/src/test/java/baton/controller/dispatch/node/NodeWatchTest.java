@@ -276,6 +276,25 @@ final class NodeWatchTest {
     assertEquals(before + 1, asked(), "it is asked after that");
   }
 
+  /** It has waited for PrologSlurmctld, or for another component's nodes. */
+  @Test
+  void norWhileOneMayBeStartingLongAfterItsJob() {
+    new OneNode(log, time, 4).join();
+    log.put(SCRIPT, JobText.ofScript("#!/bin/sh\n"));
+    log.apply(JobStream.submission(SCRIPT, time.now()).build());
+    log.apply(Scheduler.plan(log.state(), time.now(), () -> true).toCommand(time.now()));
+    pass(30);
+    Job job = log.state().jobs().values().iterator().next();
+    Job launched = job.toBuilder().launchTime(time.now()).build();
+    log.show(state -> state.with(launched));
+    int before = asked();
+    watch.ask(N1);
+    pass(4);
+    assertEquals(before, asked());
+    pass(6);
+    assertEquals(before + 1, asked());
+  }
+
   /** The script is sent only after that registration, so each would wait for the other. */
   @Test
   void aRestartedJobPostponesARegistrationOnlyOnceItsScriptMayBeSent() {
