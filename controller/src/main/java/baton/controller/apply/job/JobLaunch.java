@@ -38,7 +38,7 @@ public final class JobLaunch {
     boolean prologRuns =
         change.effectsOf(job.id()).stream()
             .anyMatch(effect -> effect.kind() == EffectKind.RUN_PROLOG);
-    if (prologRuns || !NodePowerUp.areUp(change, job)) {
+    if (prologRuns || !NodePowerUp.areUp(change, job) || UnsavedWork.awaitsHost(change, job)) {
       return;
     }
     if (JobFlag.POWER_UP_NODE.isIn(job.stateFlags())

@@ -123,6 +123,14 @@ public final class UnsavedWork {
         && change.follows(ClusterRule.SHOWN_SCRIPTS_ARE_LAUNCHED);
   }
 
+  /** True while the only node that could show such a script has not registered. */
+  static boolean awaitsHost(Change change, Job job) {
+    return HetGroups.withOthers(change.state(), job).stream()
+        .filter(one -> !HetGroups.isFollower(one) && mayBeLaunched(change, one))
+        .flatMap(leader -> change.nodes().get(leader.batchHost()).stream())
+        .anyMatch(host -> host.registration().isEmpty());
+  }
+
   /** Its node shows such a script, so no component waits any longer. Their time counts from now. */
   public static void launched(Change change, Job leader) {
     for (Job job : HetGroups.withOthers(change.state(), leader)) {

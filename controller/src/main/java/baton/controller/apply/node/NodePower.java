@@ -8,6 +8,7 @@ import baton.controller.apply.health.LostReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.PowerDownOnIdle;
 import baton.controller.apply.job.JobLaunch;
+import baton.controller.apply.job.UnsavedWork;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -17,6 +18,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerActions;
@@ -332,8 +334,12 @@ public final class NodePower {
         Holding::jobId,
         holding -> {
           Job job = change.job(holding.jobId());
-          if (JobLifecycle.isRunning(job) && JobLifecycle.isConfiguring(job)) {
-            JobLaunch.configured(change, job);
+          // the other components may have waited for the batch host's registration
+          boolean all = UnsavedWork.mayBeLaunched(change, job);
+          for (Job one : all ? HetGroups.withOthers(change.state(), job) : List.of(job)) {
+            if (JobLifecycle.isRunning(one) && JobLifecycle.isConfiguring(one)) {
+              JobLaunch.configured(change, change.job(one.id()));
+            }
           }
         });
   }

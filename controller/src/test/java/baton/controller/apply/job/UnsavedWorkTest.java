@@ -162,6 +162,37 @@ final class UnsavedWorkTest {
     assertEquals(cluster.now().plusSeconds(600), job.endTime(), "the boot is no run time");
   }
 
+  /** The batch host n1 was saved as up, and registers after the node that was saved booting. */
+  @ParameterizedTest
+  @CsvSource({"false, true", "false, false", "true, true", "true, false"})
+  void anotherNodesBootLaunchesNothingBeforeTheHostHasSpoken(boolean together, boolean shown) {
+    NodeName other = NodeName.of("n2");
+    cluster.configure(
+        config ->
+            config.parameters(
+                Fixture.parameters("SuspendProgram=/off", "ResumeProgram=/on", "SuspendTime=60")));
+    Node off =
+        cluster.state().nodes().require(other).toBuilder()
+            .flags(NodeFlag.POWERED_DOWN.bit())
+            .build();
+    cluster.show(now -> now.with(off));
+    JobId id =
+        together
+            ? cluster.acceptedTogether(
+                Fixture.batch().requiredNodes("n1"), Fixture.batch().requiredNodes("n2"))
+            : cluster.accepted(Fixture.batch().minNodes(2).waitAllNodes(1));
+    cluster.schedule();
+    Node unheard = cluster.state().nodes().require(N1).toBuilder().registration(List.of()).build();
+    cluster.show(
+        now -> now.with(unheard).with(now.facts().toBuilder().unsavedAt(cluster.now()).build()));
+    cluster.pass(5);
+    cluster.register(other, said -> said.bootTime(cluster.now()));
+    assertEquals(LaunchState.NONE, cluster.job(id).launchState());
+    register(shown ? new int[] {(int) id.value()} : new int[0]);
+    assertEquals(shown ? LaunchState.ACCEPTED : LaunchState.OWED, cluster.job(id).launchState());
+    assertTrue(cluster.state().jobs().values().stream().noneMatch(JobLifecycle::isConfiguring));
+  }
+
   @Test
   void whatHadBegunIsHeldAndRunsOn() {
     take(waiting(), true);
