@@ -18,6 +18,7 @@ import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.TextLimits;
 import baton.controller.rpc.job.SubmissionScreening.Verdicts;
 import baton.controller.rpc.submit.UserMessages;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.Cron;
 import baton.protocol.error.SlurmError;
@@ -29,6 +30,7 @@ import baton.protocol.message.JobDescription;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import java.time.Instant;
@@ -109,6 +111,7 @@ public final class CrontabHandlers {
     if (asked.crontab() != null && asked.crontab().length() > MAX_CHARACTERS) {
       return refused(SlurmError.ESLURM_WRITING_TO_FILE);
     }
+    boolean requeues = Behaviour.CRON_JOBS_MAY_BE_REQUEUED.in(EmulatedRelease.of(state.config()));
     List<JobDescription> lines = new ArrayList<>();
     // Without a text the table goes, whatever jobs came along.
     for (JobDescription line : asked.crontab() == null ? List.<JobDescription>of() : asked.jobs()) {
@@ -124,6 +127,7 @@ public final class CrontabHandlers {
               .userId(asked.userId())
               .groupId(asked.groupId())
               .beginTime(begin.get().getEpochSecond())
+              .requeue(requeues ? 1 : line.requeue())
               .bitFlags(line.bitFlags() | RequestFlag.CRON_JOB.bit())
               .build());
     }

@@ -327,6 +327,8 @@ public enum Behaviour {
   NAMED_NODES_ARE_A_CHOICE(V23_02),
   /** RequeueExit and RequeueExitHold pass over a job that may not be requeued (job_mgr.c). */
   NO_REQUEUE_OUTRANKS_EXIT_CODES(V23_11),
+  /** A crontab's job may always be requeued (crontab.c of 24.11; the first release is a guess). */
+  CRON_JOBS_MAY_BE_REQUEUED(V23_02),
   /** A flag keeps whether the number of tasks was asked for. */
   GIVEN_TASKS_ARE_FLAGGED(V23_02),
 
