@@ -137,7 +137,7 @@ public final class StateExporter {
     for (Job job : state.jobs().values()) {
       Optional<Instant> begin =
           job.cronDue() && !job.request().cron().isEmpty()
-              ? CronJobs.nextStart(state, job, job.submitTime(), ZoneId.systemDefault())
+              ? CronJobs.nextStart(state, job, knownUntil(state, job), ZoneId.systemDefault())
               : Optional.empty();
       if (begin.isPresent()) {
         JobRequest request = job.request().toBuilder().beginTime(begin.get()).build();
@@ -145,6 +145,12 @@ public final class StateExporter {
       }
     }
     return next;
+  }
+
+  /** After a restore or a takeover, a job may have run for times long after its submission. */
+  private static Instant knownUntil(ClusterState state, Job job) {
+    Instant now = state.facts().now();
+    return now != null && now.isAfter(job.submitTime()) ? now : job.submitTime();
   }
 
   private List<Fault> faults() {

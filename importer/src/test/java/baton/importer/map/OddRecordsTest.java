@@ -140,6 +140,19 @@ class OddRecordsTest {
     assertEquals(LocalDateTime.of(year, 1, 1, 0, 0), begin.toLocalDateTime());
   }
 
+  /** A restore or a takeover has found that the time after its submission was served. */
+  @Test
+  void aJobOfACrontabDoesNotGoBackWithATimeThatHasPassed() throws IOException {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job job = fixture.job("held");
+    CronSchedule eachMinute = CronSchedule.builder().stars(0b111110).build();
+    JobRequest asked = job.request().toBuilder().cron(List.of(eachMinute)).build();
+    Instant now = job.submitTime().plusSeconds(86_400);
+    ClusterState state = fixture.state().with(job.toBuilder().request(asked).cronDue(true).build());
+    export("24.11", state.with(state.facts().toBuilder().now(now).build()));
+    assertEquals(now.getEpochSecond() / 60 * 60 + 60, jobs().get(job.id()).details().beginTime());
+  }
+
   /** Words that nobody can read: whoever tries throws. */
   private static Job odd(Job job, int priority) {
     JobRequest odd = job.request().toBuilder().dependency("afterok:what").build();

@@ -115,16 +115,18 @@ public final class LoggedRuns {
   }
 
   /**
-   * Holds the jobs that wait for a run which the log has already.
+   * Holds the jobs that wait for a run which the log has already. Nobody could release a crontab's
+   * job, so that waits for its next time.
    *
    * @param told hears of each
    */
   public ClusterState hold(ClusterState saved, Instant savedAt, Consumer<Fault> told) {
     ClusterState next = saved;
     for (Job job : saved.jobs().values()) {
-      Optional<String> ran =
-          JobLifecycle.isPending(job) && !Cron.isOf(job) ? whatRan(job, savedAt) : Optional.empty();
-      if (ran.isPresent()) {
+      Optional<String> ran = JobLifecycle.isPending(job) ? whatRan(job, savedAt) : Optional.empty();
+      if (ran.isPresent() && Cron.isOf(job)) {
+        next = next.with(job.toBuilder().cronDue(true).build());
+      } else if (ran.isPresent()) {
         next =
             next.with(
                 job.toBuilder()

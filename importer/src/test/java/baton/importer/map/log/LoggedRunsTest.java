@@ -8,6 +8,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.RequestFlag;
 import baton.importer.state.Fault;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -92,5 +93,21 @@ final class LoggedRunsTest {
     assertFalse(isHeld(array, "_job_complete: JobId=12_2(14) done"));
     assertTrue(isHeld(array, "_job_complete: JobId=12_3(15) done"));
     assertTrue(told.get(0).reason().startsWith("job 12_[3] is held"), told::toString);
+  }
+
+  /** Nobody could release it. */
+  @ParameterizedTest
+  @CsvSource({"10:00:01, false", "10:01:00, true"})
+  void aCrontabsJobThatRanWaitsForItsNextTime(String startedAt, boolean waits) {
+    JobRequest request = JobRequest.builder().bitFlags(RequestFlag.CRON_JOB.bit()).build();
+    ClusterState saved =
+        ClusterState.builder().build().with(waiting().request(request).restartCount(3).build());
+    Job job =
+        LoggedRuns.of(List.of("[2026-01-01T" + startedAt + ".100] " + STARTED), ZoneOffset.UTC)
+            .hold(saved, SAVED_AT, told::add)
+            .jobs()
+            .require(ID);
+    assertEquals(waits, job.cronDue());
+    assertEquals(7, job.priority());
   }
 }
