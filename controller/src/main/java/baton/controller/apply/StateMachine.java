@@ -15,6 +15,7 @@ import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.gang.GangScheduling;
 import baton.controller.apply.job.Completion;
+import baton.controller.apply.job.CronJobs;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobStarts;
 import baton.controller.apply.job.LaunchResults;
@@ -246,6 +247,7 @@ public final class StateMachine {
         && change.follows(HetJobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
       Dependents.update(change); // others may wait for the components that have just ended
     }
+    CronJobs.update(change);
     AgeAccrual.update(change);
     Mail.update(change);
     ClientNotices.update(change);

@@ -285,9 +285,6 @@ public final class TimerWorker implements Worker {
   }
 
   private void startCron(ClusterState state, Instant now) {
-    if (state.crontabs().isEmpty()) {
-      return;
-    }
     List<CronStart> starts = new ArrayList<>();
     quarantine.each(
         CRON,

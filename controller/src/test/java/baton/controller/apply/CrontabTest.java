@@ -16,6 +16,7 @@ import baton.controller.command.RequeueJob;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateCrontab;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.CronSchedule;
@@ -37,6 +38,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A user's crontab, and what becomes of its jobs. */
@@ -236,5 +238,73 @@ class CrontabTest {
   void aPlainSubmissionCannotCallItselfOne() {
     JobId id = fixture.accepted(Fixture.batch().bitFlags(RequestFlag.CRON_JOB.bit()).memoryMiB(1));
     assertEquals(0, fixture.job(id).request().bitFlags() & RequestFlag.CRON_JOB.bit());
+  }
+
+  /** The request waited for a plugin or a lookup, while the old table's job had its turn. */
+  @Test
+  void aTableThatIsStoredLateDoesNotRepeatATime() {
+    JobId old = accepted("one", line(0, Fixture.batch())).id();
+    UpdateCrontab late =
+        UpdateCrontab.builder()
+            .time(fixture.now())
+            .caller(ALICE)
+            .userId(ALICE.uid())
+            .text("two")
+            .entries(List.of(line(0, Fixture.batch())))
+            .build();
+    fixture.pass(60);
+    fixture.schedule();
+    fixture.end(old, 0);
+    Reply reply = fixture.apply(late).reply();
+    JobId id = assertInstanceOf(Reply.CrontabAccepted.class, reply).jobs().get(0);
+    assertTrue(fixture.schedule().starts().isEmpty());
+    assertTrue(fixture.job(id).cronDue());
+  }
+
+  @Test
+  void aRestoreForbidsRequeuesForOneRunOnly() {
+    JobId id = running();
+    fixture.register(
+        NodeName.of("n1"), RunningStep.builder().jobId(id).stepId(StepId.BATCH.value()).build());
+    fixture.apply(RestoreCluster.builder().time(fixture.now()).build());
+    assertFalse(fixture.job(id).request().requeue());
+    fixture.end(id, 0);
+    assertTrue(fixture.job(id).request().requeue());
+  }
+
+  private List<LineRange> disabledLines() {
+    return fixture.state().crontabs().require(ALICE.uid()).disabledLines();
+  }
+
+  @Test
+  void aJobThatMissesItsDeadlineDisablesItsLine() {
+    JobId id =
+        accepted("one", line(3, Fixture.batch().deadline(fixture.now().plusSeconds(86_400)))).id();
+    fixture.pass(86_401);
+    fixture.apply(TimePassed.builder().time(fixture.now()).build());
+    assertEquals(JobState.DEADLINE, fixture.job(id).state());
+    assertEquals(List.of(LineRange.builder().first(3).last(4).build()), disabledLines());
+  }
+
+  @Test
+  void aJobThatItsDependencyEndsDisablesItsLine() {
+    JobId other = fixture.accepted(Fixture.batch());
+    SubmitJob line = line(3, Fixture.batch().dependency("afterok:" + other));
+    long flags = line.request().bitFlags() | RequestFlag.KILL_INVALID_DEPENDENCY.bit();
+    JobRequest request = line.request().toBuilder().bitFlags(flags).build();
+    JobId id = accepted("one", line.toBuilder().request(request).build()).id();
+    cancel(other);
+    assertEquals(JobState.CANCELLED, fixture.job(id).state());
+    assertEquals(List.of(LineRange.builder().first(3).last(4).build()), disabledLines());
+  }
+
+  /** slurmd reports a script without a status if it could not wait for it. */
+  @ParameterizedTest
+  @CsvSource({"0, 0", "256, 0", "9, 0", "4294967294, 1"})
+  void onlyARunThatCountsAsCancelledDisablesItsLine(long waitStatus, int disabled) {
+    JobId id = running();
+    fixture.end(id, waitStatus);
+    assertEquals(disabled == 0 ? JobState.PENDING : JobState.CANCELLED, fixture.job(id).state());
+    assertEquals(disabled, disabledLines().size());
   }
 }

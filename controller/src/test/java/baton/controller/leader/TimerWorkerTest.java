@@ -341,6 +341,13 @@ final class TimerWorkerTest {
     assertTrue(faults.reportedFaults().get(0).contains("job 5"), faults.reportedFaults()::toString);
   }
 
+  /** An import takes the jobs of a table whose file is lost or too large. */
+  @Test
+  void aJobWithoutItsTableGetsItsNextRun() {
+    log.show(state -> state.with(waiting(6, List.of(EVERY_MINUTE))));
+    assertTrue(after(3).stream().anyMatch(CronStarts.class::isInstance));
+  }
+
   private static ClusterState with(ClusterState state, Job... jobs) {
     ClusterState next = state;
     for (Job job : jobs) {

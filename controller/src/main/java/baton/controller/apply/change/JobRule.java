@@ -139,6 +139,15 @@ public enum JobRule implements FormatRule {
   /** A crontab's job waits out a requeue like any other, and gains age from its next time on. */
   CRON_JOBS_WAIT_AFTER_REQUEUES(Format.V5),
 
+  /** A table that is stored after its first time waits for the next; the old one had that time. */
+  LATE_CRONTABS_REPEAT_NO_TIME(Format.V5),
+
+  /** A crontab's job that ends for good disables its line; only scancel did. */
+  ENDED_CRON_JOBS_DISABLE_THEIR_LINES(Format.V5),
+
+  /** A crontab's job may be requeued again after the run that a restore found; it never could. */
+  RESTORES_BIND_ONE_CRON_RUN(Format.V5),
+
   /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
   STARTS_ARE_ADMITTED_AGAIN(Format.V5);
 

@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.JobTransition;
 import baton.controller.apply.change.Transitions;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CronSchedule;
@@ -24,15 +25,36 @@ import java.util.Optional;
  * Jobs of scrontab, each of which is requeued for its next time whenever it ends. {@link JobEnd}
  * asks for that when nodes have cleaned up, which is the only way out of a run: {@code
  * JobLifecycle} has all that held nodes clean up, and nothing else takes their COMPLETING away. One
- * that ends without a run is over.
+ * that is cancelled, or ends without a run, is over, and its line is disabled.
  */
 public final class CronJobs {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private CronJobs() {}
 
-  /** The job as one that runs once, and its line as disabled: its user has signalled it. */
-  static Job signalled(Change change, Job job) {
+  /** Disables the lines of jobs that a command has ended for good. Their records will soon go. */
+  public static void update(Change change) {
+    if (!change.follows(JobRule.ENDED_CRON_JOBS_DISABLE_THEIR_LINES)) {
+      return;
+    }
+    change.each(
+        "disabling the crontab line of job",
+        change.transitions().stream()
+            .filter(JobTransition::ends)
+            .map(JobTransition::to)
+            .filter(Cron::isOf)
+            .toList(),
+        Job::id,
+        ended -> {
+          Job job = change.job(ended.id());
+          if (job != null && (job.state() == JobState.CANCELLED || JobLifecycle.isCompleted(job))) {
+            disable(change, job);
+          }
+        });
+  }
+
+  /** The job as one that runs once, and its line as disabled. */
+  static Job disable(Change change, Job job) {
     if (!Cron.isOf(job)) {
       return job;
     }

@@ -59,7 +59,7 @@ public final class Signalling {
       if (Cron.wantsExplicitCancel(change.config()) && !said) {
         return Reply.rejected(SlurmError.ESLURM_CANNOT_CANCEL_CRON_JOB);
       }
-      job = CronJobs.signalled(change, job);
+      job = CronJobs.disable(change, job);
     }
     if (HetGroups.isFollower(job) && JobLifecycle.isPending(job) && !isLeftOver(change, job)) {
       return Reply.rejected(SlurmError.ESLURM_NOT_WHOLE_HET_JOB);

@@ -19,6 +19,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class Crontabs {
       Reply reply = submitter.submit(change, entry);
       if (reply instanceof Reply.JobAccepted accepted) {
         made.add(accepted.jobId());
+        skipPassedTime(change, change.job(accepted.jobId()));
       } else if (reply instanceof Reply.JobFailed failed) {
         refusal = failed.error();
         text = failed.text();
@@ -64,6 +66,21 @@ public final class Crontabs {
       change.put(Crontab.builder().userId(command.userId()).text(command.text()).build());
     }
     return new Reply.CrontabAccepted(made);
+  }
+
+  /**
+   * A line's first time is chosen when its request arrives. If the cluster has reached that time
+   * since, the old table's job may have run for it.
+   */
+  private static void skipPassedTime(Change change, Job job) {
+    Instant reached = change.before().facts().now();
+    Instant begin = job.request().beginTime();
+    if (change.follows(JobRule.LATE_CRONTABS_REPEAT_NO_TIME)
+        && reached != null
+        && begin != null
+        && !begin.isAfter(reached)) {
+      change.put(job.toBuilder().cronDue(true));
+    }
   }
 
   /** Jobs of the old table run on if they run, and never again. */
