@@ -18,6 +18,7 @@ import baton.importer.state.StateFormats;
 import baton.protocol.state.AccountingSection;
 import baton.protocol.state.DecayState;
 import baton.protocol.state.ReservationStateHeader;
+import baton.protocol.state.SavedTrigger;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,11 @@ record AuxiliaryState(
             .usageCountedAt(decay.map(DecayState::lastRan).map(AuxiliaryState::time).orElse(null))
             .usageResetAt(decay.map(DecayState::lastReset).map(AuxiliaryState::time).orElse(null))
             .triggers(TriggerMap.taken(files.triggers().records()))
+            .lastTriggerId(
+                files.triggers().records().stream()
+                    .mapToLong(SavedTrigger::triggerId)
+                    .max()
+                    .orElse(0))
             .suspendExclusions(PowerExceptions.imported(files.nodes(), configured.config()))
             .last(true)
             .build();

@@ -2,6 +2,8 @@ package baton.importer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.apply.notice.Triggers;
+import baton.controller.command.ImportState;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Parameter;
@@ -12,6 +14,7 @@ import baton.protocol.message.AccountingClusterResource;
 import baton.protocol.message.AccountingResource;
 import baton.protocol.state.AccountingSection;
 import baton.protocol.state.AccountingStateHeader;
+import baton.protocol.state.SavedTrigger;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +51,28 @@ class AuxiliaryStateTest {
             .flatMap(lists -> lists.licenses().stream())
             .map(one -> one.name() + ":" + one.total())
             .toList());
+  }
+
+  /** After a handback, strigger --clear --id would remove both. */
+  @Test
+  void aNewTriggerDoesNotGetTheIdOfOneThatIsOnlyKept() {
+    StateDirectory directory = StateDirectory.open(Fixture.of("24.11")).orElseThrow();
+    StateFiles saved = StateFiles.read(directory);
+    SavedTrigger ofSlurmctld = SavedTrigger.builder().triggerId(9).resourceType(3).build();
+    var was = saved.triggers();
+    StateFiles files =
+        new StateFiles(
+            saved.clusterName(),
+            saved.nodes(),
+            saved.partitions(),
+            saved.reservations(),
+            new StateFile<>(was.path(), was.release(), was.header(), List.of(ofSlurmctld), 1),
+            saved.tres(),
+            saved.associations(),
+            saved.associationUsage(),
+            saved.qosUsage());
+    ImportState last = AuxiliaryState.of(directory, files, ClusterState.empty()).counters();
+    assertEquals(9, Triggers.lastId(last).value());
   }
 
   private static StateFiles with(StateFiles saved, AccountingSection section) {

@@ -201,7 +201,7 @@ final class Importing {
             .prioritiesAt(last.usageCountedAt())
             .usageResetAt(last.usageResetAt())
             .suspendExclusions(last.suspendExclusions())
-            .lastTriggerId(Triggers.lastId(last.triggers())));
+            .lastTriggerId(Triggers.lastId(last)));
     change.putTriggers(last.triggers());
     change.put(change.facts().toBuilder().unsavedAt(null));
     if (last.unsaved()) {

@@ -83,6 +83,12 @@ public enum NodeRule implements FormatRule {
   /** A trigger can be set again while it waits for its offset; that was a duplicate. */
   FIRED_TRIGGERS_ARE_NO_DUPLICATES(Format.V5),
 
+  /** A trigger that a job's node has pulled runs even if the job is forgotten before the look. */
+  PULLED_TRIGGERS_OUTLIVE_THEIR_JOBS(Format.V5),
+
+  /** A node that a shrinking job gives back is idle from then on, not since before that job. */
+  RETURNED_NODES_BECOME_IDLE(Format.V5),
+
   /** ResumeAfter ends with the state that it was given for; before, it resumed a later one. */
   RESUME_AFTER_IS_FOR_ONE_STATE(Format.V5),
 

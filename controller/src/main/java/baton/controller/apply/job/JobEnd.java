@@ -167,7 +167,8 @@ public final class JobEnd {
     change.put(done);
   }
 
-  private static void touchIdle(Change change, NodeName name) {
+  /** A job has left the node. Triggers and power saving go by this. */
+  static void touchIdle(Change change, NodeName name) {
     Node node = change.node(name);
     if (node != null) {
       change.put(node.toBuilder().lastBusy(change.now()).build());

@@ -5,6 +5,7 @@ import baton.controller.apply.accounting.StoredCounts;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobUpdateRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.StepRule;
 import baton.controller.apply.step.Steps;
 import baton.controller.model.Allocation;
@@ -147,6 +148,9 @@ public final class Resizing {
       }
     } else {
       gone.forEach(node -> Steps.nodesLost(change, job, Set.of(node), failed));
+    }
+    if (!failed && change.follows(NodeRule.RETURNED_NODES_BECOME_IDLE)) {
+      gone.forEach(node -> JobEnd.touchIdle(change, node));
     }
     JobEnd.fence(change, job, gone);
   }

@@ -2,6 +2,7 @@ package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
+import baton.controller.command.ImportState;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
@@ -24,7 +25,6 @@ import baton.protocol.type.HostListException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,11 +55,12 @@ public final class Triggers {
             || !facts.triggersSeen().plusSeconds(LOOK_SECONDS).isAfter(now));
   }
 
-  public static TriggerId lastId(List<EventTrigger> triggers) {
-    return triggers.stream()
-        .map(EventTrigger::id)
-        .max(Comparator.naturalOrder())
-        .orElse(TriggerId.of(0));
+  /** Triggers that are only kept for a handback have ids too. */
+  public static TriggerId lastId(ImportState last) {
+    return TriggerId.of(
+        last.triggers().stream()
+            .mapToLong(trigger -> trigger.id().value())
+            .reduce(last.lastTriggerId(), Math::max));
   }
 
   /** As it was before anything happened. */
@@ -295,7 +296,10 @@ public final class Triggers {
       return dueAfter(change, trigger, trigger.offsetSeconds());
     }
     if (job == null) {
-      return null;
+      boolean isPulled =
+          !trigger.happened().isEmpty()
+              && change.follows(NodeRule.PULLED_TRIGGERS_OUTLIVE_THEIR_JOBS);
+      return isPulled ? dueAfter(change, trigger, trigger.offsetSeconds()) : null;
     }
     boolean isNearlyOver =
         (trigger.events() & TriggerEvent.TIME) != 0

@@ -1,6 +1,7 @@
 package baton.controller.apply.notice;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
@@ -9,6 +10,7 @@ import baton.controller.command.Caller;
 import baton.controller.command.ClearTriggers;
 import baton.controller.command.CreateNodes;
 import baton.controller.command.DeleteNodes;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SetTriggers;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
@@ -245,5 +247,39 @@ final class TriggersTest {
     update(NodeState.DOWN.value(), "n1");
     assertEquals(List.of(), look());
     assertEquals(Reply.ACCEPTED, set(trigger(TriggerEvent.DOWN).offsetSeconds(600)));
+  }
+
+  @Test
+  void aNodeThatAJobGivesBackIsDrained() {
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2));
+    cluster.schedule();
+    set(trigger(TriggerEvent.DRAINED));
+    update(NodeFlag.DRAIN.bit(), "n2");
+    assertEquals(List.of(), look());
+    cluster.update(id, JobChanges.builder().requiredNodes("n1"));
+    assertEquals(List.of(List.of("now", "n2")), look());
+  }
+
+  @Test
+  void aNodeThatAJobGivesBackIsIdleFromThenOn() {
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2));
+    cluster.schedule();
+    set(trigger(TriggerEvent.IDLE).resource("n2").offsetSeconds(20));
+    assertEquals(List.of(), look());
+    cluster.update(id, JobChanges.builder().requiredNodes("n1"));
+    assertEquals(List.of(), look());
+    assertEquals(List.of(List.of("now", "n2")), look());
+  }
+
+  /** MinJobAge passes before the next look while no controller leads. */
+  @Test
+  void aNodesFailureIsToldThoughItsJobIsForgotten() {
+    JobId id = cluster.accepted(Fixture.batch().requeue(false));
+    set(trigger(TriggerEvent.DOWN).resourceType(TriggerEvent.OF_JOB).resource(id.toString()));
+    cluster.schedule();
+    update(NodeState.DOWN.value(), "n1");
+    cluster.pass(3600);
+    assertEquals(List.of(List.of("now", id.toString())), look());
+    assertFalse(cluster.state().jobs().contains(id));
   }
 }
