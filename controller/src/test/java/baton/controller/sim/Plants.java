@@ -70,7 +70,7 @@ enum Plants {
   /** Exclusive steps get CPUs that others have. */
   STEP_CPUS_NOT_COUNTED(1, ApplyPlants.StepCpusNotCounted::new),
   /** A step ends when the first of its nodes reports. */
-  STEP_ENDS_WITH_ONE_NODE(6, ApplyPlants.StepEndsWithOneNode::new),
+  STEP_ENDS_WITH_ONE_NODE(11, ApplyPlants.StepEndsWithOneNode::new),
   /** scancel for one step kills the others too. */
   ALL_STEPS_SIGNALLED(1, ApplyPlants.AllStepsSignalled::new),
   /** Entries for another term are applied too. */
