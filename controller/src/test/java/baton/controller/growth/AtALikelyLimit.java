@@ -27,7 +27,32 @@ final class AtALikelyLimit {
   private AtALikelyLimit() {}
 
   static List<Event> events() {
-    return List.of(planned("sched/backfill"), planned("sched/builtin"));
+    return List.of(planned("sched/backfill"), planned("sched/builtin"), beforeMaintenance());
+  }
+
+  /** Release 22.05 checks the limits of jobs that a reservation postpones. */
+  private static Event beforeMaintenance() {
+    return Event.ofAll(
+        "a plan before maintenance for jobs whose whole nodes exceed a limit",
+        size -> {
+          Fixture cluster = Events.cluster(size).accounted();
+          cluster.createReservation(WithReservations.maintenance(cluster));
+          cluster.configure(
+              config ->
+                  config
+                      .release("22.05")
+                      .schedulerType("sched/backfill")
+                      .schedulerParameters("bf_max_job_test=10")
+                      .accountingStorageEnforce(LIMITS));
+          limitJobs(cluster, 1);
+          JobId last = null;
+          for (int i = 0; i < size; i++) {
+            last = cluster.accepted(exclusive().timeLimitMinutes(10 + i));
+          }
+          cluster.schedule();
+          assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(last).reason());
+          return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+        });
   }
 
   private static Event planned(String scheduler) {

@@ -65,21 +65,24 @@ final class WithReservations {
   /** The reservation lists its nodes, and each job has another time limit. */
   private static Runnable beforeMaintenance(int size) {
     Fixture cluster = withFewSlots(size);
-    ReservationChanges maintenance =
-        ReservationChanges.builder()
-            .name(NAME)
-            .users("root")
-            .nodes("n[1-" + size + "]")
-            .start(cluster.now().plusSeconds(300))
-            .durationMinutes(60)
-            .flags(ReservationFlag.MAINTENANCE.bit())
-            .build();
-    cluster.createReservation(maintenance);
+    cluster.createReservation(maintenance(cluster));
     for (int i = 0; i < size; i++) {
       cluster.accepted(Fixture.batch().timeLimitMinutes(10 + i));
     }
     assertEquals(List.of(), cluster.schedule().starts());
     return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+  }
+
+  /** All nodes, in five minutes. */
+  static ReservationChanges maintenance(Fixture cluster) {
+    return ReservationChanges.builder()
+        .name(NAME)
+        .users("root")
+        .nodes("n[1-" + cluster.state().nodes().size() + "]")
+        .start(cluster.now().plusSeconds(300))
+        .durationMinutes(60)
+        .flags(ReservationFlag.MAINTENANCE.bit())
+        .build();
   }
 
   /** Half of the nodes are idle, and of no use to these jobs. */
