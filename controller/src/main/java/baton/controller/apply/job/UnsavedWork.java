@@ -7,6 +7,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
@@ -131,8 +132,11 @@ public final class UnsavedWork {
         .anyMatch(host -> host.registration().isEmpty());
   }
 
-  /** Its node shows such a script, so no component waits any longer. Their time counts from now. */
-  public static void launched(Change change, Job leader) {
+  /**
+   * A node shows such a script, so no component waits any longer. Their time counts from now. With
+   * {@code --batch}, slurmctld chooses that node only at the launch, and the import has guessed.
+   */
+  public static void launched(Change change, Job leader, NodeName host) {
     for (Job job : HetGroups.withOthers(change.state(), leader)) {
       if (JobLifecycle.isActive(job)) {
         Job.Builder next = JobLaunch.withTimeFromNow(change, job);
@@ -141,6 +145,7 @@ public final class UnsavedWork {
     }
     change.put(
         change.job(leader.id()).toBuilder()
+            .batchHost(host)
             .launchState(LaunchState.ACCEPTED)
             .launchTime(change.now())
             .launchAnswerTime(change.now()));

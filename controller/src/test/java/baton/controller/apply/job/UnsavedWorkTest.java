@@ -194,6 +194,16 @@ final class UnsavedWorkTest {
   }
 
   @Test
+  void theNodeThatShowsAHeldBackScriptBecomesItsHost() {
+    takeBooting(JobState.RUNNING);
+    cluster.show(now -> now.with(cluster.job(ID).toBuilder().batchHost(NodeName.of("n2")).build()));
+    register(7);
+    assertEquals(N1, cluster.job(ID).batchHost());
+    cluster.end(ID, 0);
+    assertEquals(JobState.COMPLETE, cluster.job(ID).state());
+  }
+
+  @Test
   void whatHadBegunIsHeldAndRunsOn() {
     take(waiting(), true);
     cluster.schedule();
