@@ -261,15 +261,35 @@ class CrontabTest {
     assertTrue(fixture.job(id).cronDue());
   }
 
-  @Test
-  void aRestoreForbidsRequeuesForOneRunOnly() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestoreForbidsRequeuesForOneRunOnly(boolean isShownAfterwards) {
+    fixture.configure(config -> config.release("24.11"));
     JobId id = running();
-    fixture.register(
-        NodeName.of("n1"), RunningStep.builder().jobId(id).stepId(StepId.BATCH.value()).build());
+    showScript(id);
     fixture.apply(RestoreCluster.builder().time(fixture.now()).build());
+    if (isShownAfterwards) {
+      showScript(id);
+    }
     assertFalse(fixture.job(id).request().requeue());
     fixture.end(id, 0);
     assertTrue(fixture.job(id).request().requeue());
+  }
+
+  /** There the line may have said --no-requeue, which the state no longer tells. */
+  @Test
+  void aRestoreAllowsNoRequeuesUnder2205() {
+    fixture.configure(config -> config.release("22.05"));
+    JobId id = running();
+    showScript(id);
+    fixture.apply(RestoreCluster.builder().time(fixture.now()).build());
+    fixture.end(id, 0);
+    assertFalse(fixture.job(id).request().requeue());
+  }
+
+  private void showScript(JobId id) {
+    fixture.register(
+        NodeName.of("n1"), RunningStep.builder().jobId(id).stepId(StepId.BATCH.value()).build());
   }
 
   private List<LineRange> disabledLines() {

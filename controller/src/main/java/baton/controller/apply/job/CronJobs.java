@@ -12,8 +12,10 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LineRange;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.JobLifecycle;
+import baton.protocol.type.Behaviour;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -80,6 +82,21 @@ public final class CronJobs {
         .warnSent(false);
     NextRun.makeNew(change, next);
     return true;
+  }
+
+  /**
+   * A restore forbids a requeue of the run that it finds. That is lifted for the next run, unless
+   * the line itself may have forbidden it. {@code Job.restored} ends when a node shows the job, so
+   * the run's start tells.
+   */
+  static boolean regainsRequeues(Change change, Job ended) {
+    Instant restored = change.facts().restoredAt();
+    return restored != null
+        && Cron.isOf(ended)
+        && ended.startTime() != null
+        && !ended.startTime().isAfter(restored)
+        && change.follows(JobRule.RESTORES_BIND_ONE_CRON_RUN)
+        && Behaviour.CRON_JOBS_MAY_BE_REQUEUED.in(EmulatedRelease.of(change.config()));
   }
 
   /** After a run that has ended, the very next time counts. Only a requeue makes the job wait. */

@@ -148,9 +148,7 @@ public final class NextRun {
     if (change.follows(ReservationRule.RESERVATIONS_ADAPT)) {
       request = MagneticReservations.left(request);
     }
-    if (draft.restored()
-        && Cron.isOf(draft)
-        && change.follows(JobRule.RESTORES_BIND_ONE_CRON_RUN)) {
+    if (CronJobs.regainsRequeues(change, draft)) {
       request = request.toBuilder().requeue(true).build();
     }
     if (change.follows(JobRule.REQUEUES_REWRITE_LICENSES)
