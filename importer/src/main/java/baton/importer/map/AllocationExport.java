@@ -251,8 +251,10 @@ final class AllocationExport {
       saved.expectedEndTime(expectedEnd(now, saved.endTime()));
     }
     if (now.startTime() == null || awaitsBoot(now)) {
-      // slurmctld would subtract it from the next start on, and take a negative time for a huge one
-      saved.totalSuspendTime(0);
+      if (saved.startTime() != was.startTime() || now.restartCount() != was.restartCount()) {
+        // slurmctld would subtract it after the next start, and take a negative time for a huge one
+        saved.totalSuspendTime(0);
+      }
       return;
     }
     boolean isPaused = saved.suspendTime() != was.suspendTime();
