@@ -10,6 +10,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.LineRange;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.Instants;
 import baton.importer.map.StateExport;
 import baton.importer.map.trigger.TriggerMap;
 import baton.importer.read.StateDirectory;
@@ -149,8 +150,7 @@ public final class StateExporter {
 
   /** After a restore or a takeover, a job may have run for times long after its submission. */
   private static Instant knownUntil(ClusterState state, Job job) {
-    Instant now = state.facts().now();
-    return now != null && now.isAfter(job.submitTime()) ? now : job.submitTime();
+    return Instants.later(job.submitTime(), state.facts().now());
   }
 
   private List<Fault> faults() {

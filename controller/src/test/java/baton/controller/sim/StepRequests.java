@@ -1,8 +1,8 @@
 package baton.controller.sim;
 
 import baton.controller.apply.change.Reply;
-import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
+import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.credential.PromptIdentities;
 import baton.controller.dispatch.credential.StepCredentials;
 import baton.controller.dispatch.names.LookupCache;
@@ -16,27 +16,12 @@ import baton.controller.rpc.job.JobHandlers;
 import baton.controller.rpc.job.StepHandlers;
 import baton.protocol.message.Identity;
 import java.net.InetAddress;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Production's handlers for srun and scancel. They get only what requests about steps need. */
 final class StepRequests {
-  /** Keeps a lookup cached for ever. A new one would be answered on another thread. */
-  private static final TimeSource STANDING =
-      new TimeSource() {
-        @Override
-        public Instant now() {
-          return Instant.EPOCH;
-        }
-
-        @Override
-        public long monotonicNanos() {
-          return 0;
-        }
-      };
-
   private StepRequests() {}
 
   static void register(ControllerLife life, ClusterClock clock, HandlerTable.Builder table) {
@@ -50,8 +35,9 @@ final class StepRequests {
             null,
             clock,
             life.quarantine());
+    // its clock stands still, because a new lookup would be answered on another thread
     PromptIdentities owners =
-        new PromptIdentities((user, group) -> Identity.DEFAULT, STANDING, Runnable::run);
+        new PromptIdentities((user, group) -> Identity.DEFAULT, new HandTime(), Runnable::run);
     Identity unused = owners.of(Users.request("owner").build());
     StepCredentials credentials =
         new StepCredentials(
