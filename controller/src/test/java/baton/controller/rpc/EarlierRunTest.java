@@ -292,6 +292,22 @@ final class EarlierRunTest {
   }
 
   @Test
+  void theOwnersSrunOnTheFormerNodeReportsAFailedLaunch() throws UnknownHostException {
+    start(batch());
+    requeue();
+    cleanUp();
+    restartWithoutN1();
+    createStep();
+    asked.ask(
+        InetAddress.getByName(OF_N1),
+        Release.V22_05,
+        MessageType.REQUEST_STEP_COMPLETE,
+        StepComplete.builder().stepId(step(0, 0)).build(),
+        Fixture.ALICE.uid().value());
+    assertEquals(0, asked.state().steps().size());
+  }
+
+  @Test
   void aFencedNodeReportsNoFailureOfTheNextLaunch() {
     restartOnN2();
     giveUp(Release.V24_11, JobFlag.LAUNCH_FAILED.bit(), 0);

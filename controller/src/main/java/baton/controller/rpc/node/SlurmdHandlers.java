@@ -332,8 +332,10 @@ public final class SlurmdHandlers {
     if (!may) {
       return refused(request, Answer.returnCode(SlurmError.ESLURM_USER_ID_MISSING));
     }
+    // A user's srun reports a failed launch, and may run on any node.
+    boolean mayBeStepd = sender.may(Permission.REPORT_STEP);
     if (isOfEarlierRun(request, said.stepId())
-        || EarlierRuns.isEndOnFormerNode(request, log.state(), said.stepId())) {
+        || (mayBeStepd && EarlierRuns.isEndOnFormerNode(request, log.state(), said.stepId()))) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     StepCompleted command =
