@@ -276,7 +276,9 @@ class CrontabTest {
     assertTrue(fixture.job(id).request().requeue());
   }
 
-  /** There the line may have said --no-requeue, which the state no longer tells. */
+  /**
+   * There JobRequeue may have forbidden them at the submission, which the state no longer tells.
+   */
   @Test
   void aRestoreAllowsNoRequeuesUnder2205() {
     fixture.configure(config -> config.release("22.05"));

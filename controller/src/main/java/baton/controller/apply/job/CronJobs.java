@@ -86,7 +86,7 @@ public final class CronJobs {
 
   /**
    * A restore forbids a requeue of the run that it finds. That is lifted for the next run, unless
-   * the line itself may have forbidden it. {@code Job.restored} ends when a node shows the job, so
+   * the release lets JobRequeue forbid it. {@code Job.restored} ends when a node shows the job, so
    * the run's start tells.
    */
   static boolean regainsRequeues(Change change, Job ended) {
