@@ -52,6 +52,7 @@ public final class Completion {
     if (job == null) {
       return new Reply.Accepted(SlurmError.ESLURM_INVALID_JOB_ID);
     }
+    job = UnsavedWork.withHost(change, job, command.node());
     if (job.batchHost() != null && !job.batchHost().equals(command.node())) {
       // A node that was given up on answers late; the job runs elsewhere now.
       return Reply.ACCEPTED;

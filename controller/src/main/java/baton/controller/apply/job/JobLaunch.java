@@ -238,7 +238,8 @@ public final class JobLaunch {
     if (change.follows(HetJobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)
         && JobLifecycle.isRunning(leader)
         && !JobLifecycle.isConfiguring(leader)
-        && othersAreReady(change, leader)) {
+        && othersAreReady(change, leader)
+        && !UnsavedWork.awaitsHost(change, leader)) {
       for (Job job : HetGroups.of(change.state(), leader)) {
         if (JobLifecycle.isRunning(job)) {
           change.put(

@@ -133,10 +133,24 @@ public final class UnsavedWork {
   }
 
   /**
-   * A node shows such a script, so no component waits any longer. Their time counts from now. With
-   * {@code --batch}, slurmctld chooses that node only at the launch, and the import has guessed.
+   * The job after a node has told of its script. With {@code --batch}, slurmctld may have chosen
+   * the host after its last save, and the import has guessed.
    */
-  public static void launched(Change change, Job leader, NodeName host) {
+  public static Job withHost(Change change, Job job, NodeName node) {
+    boolean isGuessed =
+        job.request().batchFeatures() != null
+            && change.facts().unsavedAt() != null
+            && change.follows(ClusterRule.SHOWN_SCRIPTS_ARE_LAUNCHED)
+            && (job.unseen() || mayBeLaunched(change, job));
+    if (isGuessed
+        && change.holdingsOn(node).stream().anyMatch(held -> held.jobId().equals(job.id()))) {
+      change.put(job.toBuilder().batchHost(node));
+    }
+    return change.job(job.id());
+  }
+
+  /** A node shows such a script, so no component waits any longer. Their time counts from now. */
+  public static void launched(Change change, Job leader) {
     for (Job job : HetGroups.withOthers(change.state(), leader)) {
       if (JobLifecycle.isActive(job)) {
         Job.Builder next = JobLaunch.withTimeFromNow(change, job);
@@ -145,7 +159,6 @@ public final class UnsavedWork {
     }
     change.put(
         change.job(leader.id()).toBuilder()
-            .batchHost(host)
             .launchState(LaunchState.ACCEPTED)
             .launchTime(change.now())
             .launchAnswerTime(change.now()));

@@ -341,6 +341,9 @@ public final class NodePower {
               JobLaunch.configured(change, change.job(one.id()));
             }
           }
+          if (all && HetGroups.isLeader(job)) {
+            JobLaunch.catchUp(change, change.job(job.id()));
+          }
         });
   }
 }

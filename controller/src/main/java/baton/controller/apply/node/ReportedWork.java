@@ -69,7 +69,12 @@ final class ReportedWork {
           }
           Job job = change.job(step.jobId());
           if (job != null && holds(change, node.name(), step.jobId())) {
-            runs(change, job, step, node.name(), seen);
+            boolean isScript = step.stepId() == BATCH_STEP;
+            runs(
+                change,
+                isScript ? UnsavedWork.withHost(change, job, node.name()) : job,
+                step,
+                seen);
           } else if (told.add(step.jobId())) {
             boolean leftOver = UnsavedWork.isLeftOver(change, node, said, step.jobId());
             if (!leftOver) {
@@ -164,7 +169,7 @@ final class ReportedWork {
   }
 
   /** The node has it: if it is the script, its launch is answered with that. */
-  private static void runs(Change change, Job job, RunningStep step, NodeName node, Instant seen) {
+  private static void runs(Change change, Job job, RunningStep step, Instant seen) {
     if (step.stepId() == BATCH_STEP
         && LaunchLifecycle.isUnanswered(job)
         && !LaunchLifecycle.isAnEarlierRuns(
@@ -174,7 +179,7 @@ final class ReportedWork {
       change.put(job.toBuilder().launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now()));
       settleLaunch(change, job.id());
     } else if (step.stepId() == BATCH_STEP && UnsavedWork.mayBeLaunched(change, job)) {
-      UnsavedWork.launched(change, job, node);
+      UnsavedWork.launched(change, job);
     } else if (change.facts().restoredAt() != null
         && step.stepId() >= job.nextStepId()
         && step.stepId() < change.config().maxStepCount()) {

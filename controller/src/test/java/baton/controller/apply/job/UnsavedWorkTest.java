@@ -12,6 +12,7 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.SignalJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Allocation;
 import baton.controller.model.CronSchedule;
@@ -164,8 +165,13 @@ final class UnsavedWorkTest {
 
   /** The batch host n1 was saved as up, and registers after the node that was saved booting. */
   @ParameterizedTest
-  @CsvSource({"false, true", "false, false", "true, true", "true, false"})
-  void anotherNodesBootLaunchesNothingBeforeTheHostHasSpoken(boolean together, boolean shown) {
+  @CsvSource({
+    "false, false, true", "false, false, false",
+    "true, false, true", "true, false, false",
+    "true, true, true", "true, true, false"
+  })
+  void noScriptIsLaunchedBeforeItsHostHasSpoken(
+      boolean together, boolean followerIsCancelled, boolean shown) {
     NodeName other = NodeName.of("n2");
     cluster.configure(
         config ->
@@ -186,20 +192,42 @@ final class UnsavedWorkTest {
     cluster.show(
         now -> now.with(unheard).with(now.facts().toBuilder().unsavedAt(cluster.now()).build()));
     cluster.pass(5);
-    cluster.register(other, said -> said.bootTime(cluster.now()));
+    if (followerIsCancelled) {
+      JobId follower = JobId.of(id.value() + 1);
+      cluster.apply(
+          SignalJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(follower).build());
+    } else {
+      cluster.register(other, said -> said.bootTime(cluster.now()));
+    }
     assertEquals(LaunchState.NONE, cluster.job(id).launchState());
     register(shown ? new int[] {(int) id.value()} : new int[0]);
     assertEquals(shown ? LaunchState.ACCEPTED : LaunchState.OWED, cluster.job(id).launchState());
     assertTrue(cluster.state().jobs().values().stream().noneMatch(JobLifecycle::isConfiguring));
   }
 
-  @Test
-  void theNodeThatShowsAHeldBackScriptBecomesItsHost() {
-    takeBooting(JobState.RUNNING);
-    cluster.show(now -> now.with(cluster.job(ID).toBuilder().batchHost(NodeName.of("n2")).build()));
-    register(7);
-    assertEquals(N1, cluster.job(ID).batchHost());
-    cluster.end(ID, 0);
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void theNodeThatTellsOfAScriptReplacesAGuessedHost(boolean heldBack, boolean shown) {
+    if (heldBack) {
+      takeBooting(JobState.RUNNING);
+    } else {
+      take(running(true), true);
+    }
+    Job job = cluster.job(ID);
+    JobRequest asked = job.request().toBuilder().batchFeatures("fast").build();
+    cluster.show(
+        now -> now.with(job.toBuilder().request(asked).batchHost(NodeName.of("n2")).build()));
+    if (shown) {
+      register(7);
+      assertEquals(N1, cluster.job(ID).batchHost());
+    }
+    cluster.apply(
+        BatchScriptCompleted.builder()
+            .caller(Fixture.ROOT)
+            .jobId(ID)
+            .node(N1)
+            .time(cluster.now())
+            .build());
     assertEquals(JobState.COMPLETE, cluster.job(ID).state());
   }
 
