@@ -91,6 +91,9 @@ public enum ClusterRule implements FormatRule {
   /** A script that a node shows after slurmctld's death is not held back; it was launched again. */
   SHOWN_SCRIPTS_ARE_LAUNCHED(Format.V5),
 
+  /** A node that slurmctld woke for a job after its last save is heard; it timed out. */
+  UNSAVED_BOOTS_COUNT(Format.V5),
+
   /** scontrol gives a partition only a QOS that exists; an unknown one lifted all limits. */
   PARTITIONS_NEED_A_KNOWN_QOS(Format.V5),
   /** scontrol may add PRIORITY to a partition's PreemptMode. */

@@ -1,6 +1,7 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
@@ -57,10 +58,10 @@ public final class Registration {
     if (node == null) {
       return Reply.rejected(SlurmError.ENOENT);
     }
-    boolean mayBeUp =
-        change.follows(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP)
-            && UnknownWork.mayBeUp(change.facts(), node, change.now());
-    if (!mayBeUp && NodePowerUp.isOutdated(change, node, said.bootTime())) {
+    boolean wasWoken =
+        change.follows(ClusterRule.UNSAVED_BOOTS_COUNT)
+            && UnknownWork.mayBeAwake(change.state(), node, said.bootTime());
+    if (!wasWoken && isOutdated(change, node, said)) {
       LostReboots.repeatIfInDoubt(change, node);
       return Reply.ACCEPTED;
     }
@@ -93,7 +94,7 @@ public final class Registration {
     if (change.follows(NodeRule.SOURCE_ADDRESSES_ARE_KEPT)) {
       next.sourceAddress(command.address());
     }
-    boolean wasUp = !NodeLifecycle.has(node, NodeFlag.POWERING_UP);
+    boolean wasUp = !wasWoken && !NodeLifecycle.has(node, NodeFlag.POWERING_UP);
     boolean rebooted =
         wasUp
             && rebootedUnexpectedly(change.config(), node, said.bootTime())
@@ -111,6 +112,13 @@ public final class Registration {
     spare(change, node, said);
     NodePower.cameUp(change, node.name());
     return Reply.ACCEPTED;
+  }
+
+  private static boolean isOutdated(Change change, Node node, NodeRegistration said) {
+    boolean mayBeUp =
+        change.follows(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP)
+            && UnknownWork.mayBeUp(change.facts(), node, change.now());
+    return !mayBeUp && NodePowerUp.isOutdated(change, node, said.bootTime());
   }
 
   /** Refuses, drains or accepts the node. {@code node} is as it was before the registration. */

@@ -347,6 +347,7 @@ public final class NodeWatch implements Worker {
   /** A lost controller may have heard that it is up, and it says so only once. */
   private boolean mayBeUp(ClusterState state, Node node) {
     if (UnknownWork.mayBeUp(state.facts(), node, log.now())
+        || UnknownWork.mayBeAwake(state, node, null)
         || LostReboots.isInDoubt(node)
         || (node.registrationOwed() && ChangeableFeatures.isRebooting(state, node))) {
       return true;

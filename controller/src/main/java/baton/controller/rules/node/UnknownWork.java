@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +55,28 @@ public final class UnknownWork {
   public static boolean mayBeUp(ClusterFacts facts, Node node, Instant now) {
     return isUnheardSinceRestore(facts, node)
         && now.isBefore(facts.restoredAt().plus(SEARCH_AFTER_RESTORE));
+  }
+
+  /**
+   * Whether a node counts as off only because slurmctld died before it saved the node again. It
+   * saves nothing when it wakes a node for a job, nor when that comes up, and a step saves only
+   * jobs.
+   *
+   * @param boot null if unknown; a configuring job waits for one after its start
+   */
+  public static boolean mayBeAwake(ClusterState state, Node node, Instant boot) {
+    Instant taken = state.facts().unsavedAt();
+    return taken != null
+        && NodeLifecycle.isOff(node)
+        && node.registration().isEmpty()
+        && state.holdingsOn(node.name()).stream()
+            .flatMap(holding -> state.jobs().get(holding.jobId()).stream())
+            .filter(job -> job.startTime() != null && !job.startTime().isAfter(taken))
+            .anyMatch(
+                job ->
+                    !JobLifecycle.isConfiguring(job)
+                        || boot == null
+                        || !boot.isBefore(job.startTime()));
   }
 
   /** Whether the cluster was restored, and the node has not registered since. */

@@ -40,6 +40,7 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -125,14 +126,19 @@ final class UnsavedWorkTest {
 
   /** Saved while its node boots. */
   private void takeBooting(JobState state) {
+    takeBooting(state, node -> NodePowerUp.comingUp(node, cluster.now().minusSeconds(500)));
+  }
+
+  private void savePower(UnaryOperator<Node> saved) {
     cluster.configure(
         config ->
             config.parameters(
                 Fixture.parameters("SuspendProgram=/off", "ResumeProgram=/on", "SuspendTime=60")));
-    cluster.show(
-        now ->
-            now.with(
-                NodePowerUp.comingUp(now.nodes().require(N1), cluster.now().minusSeconds(500))));
+    cluster.show(now -> now.with(saved.apply(now.nodes().require(N1))));
+  }
+
+  private void takeBooting(JobState state, UnaryOperator<Node> saved) {
+    savePower(saved);
     take(
         running(true)
             .state(state)
@@ -161,6 +167,48 @@ final class UnsavedWorkTest {
     assertEquals(JobState.RUNNING, job.state());
     assertEquals(0, job.stateFlags());
     assertEquals(cluster.now().plusSeconds(600), job.endTime(), "the boot is no run time");
+  }
+
+  private static Node poweredDown(Node node) {
+    return node.toBuilder().flags(NodeFlag.POWERED_DOWN.bit()).registration(List.of()).build();
+  }
+
+  private void letTimePass(int seconds) {
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  /** The job started 505 s ago. A boot before that is not the one that it waits for. */
+  @ParameterizedTest
+  @CsvSource({"400, ACCEPTED, RUNNING", "600, NONE, PENDING"})
+  void aNodeSavedAsPoweredDownMayHaveBootedSince(int uptime, LaunchState launch, JobState later) {
+    takeBooting(JobState.RUNNING, UnsavedWorkTest::poweredDown);
+    letTimePass(0);
+    assertEquals(JobState.RUNNING, cluster.job(ID).state(), "the timeout begins at the takeover");
+    List<RunningStep> script = List.of(RunningStep.builder().jobId(ID).stepId(BATCH_STEP).build());
+    Instant boot = cluster.now().minusSeconds(uptime);
+    cluster.register(N1, said -> said.bootTime(boot).runningSteps(script));
+    letTimePass(200);
+    assertEquals(later, cluster.job(ID).state());
+    assertEquals(launch, cluster.job(ID).launchState());
+  }
+
+  /** A step saves the jobs alone. The end of the boot has become the job's start time. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodeSavedAsPoweredDownUnderARunningJobIsUp(boolean wokenAgain) {
+    Instant boot = cluster.now().minusSeconds(550);
+    savePower(node -> poweredDown(node).toBuilder().lastResponse(boot.minusSeconds(900)).build());
+    take(running(true).batchHost(NodeName.of("n2")), true);
+    cluster.pass(5);
+    if (wokenAgain) {
+      cluster.accepted(Fixture.batch().requiredNodes("n1"));
+      cluster.schedule();
+    }
+    cluster.register(N1, said -> said.bootTime(boot));
+    letTimePass(200);
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
+    assertEquals(0, cluster.state().nodes().require(N1).flags());
   }
 
   /** The batch host n1 was saved as up, and registers after the node that was saved booting. */

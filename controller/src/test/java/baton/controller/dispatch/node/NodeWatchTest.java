@@ -21,11 +21,14 @@ import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.JobText;
 import baton.controller.leader.JobStream;
+import baton.controller.model.Allocation;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
@@ -327,6 +330,27 @@ final class NodeWatchTest {
     assertEquals(0, asked());
     ClusterFacts facts = log.state().facts().toBuilder().unsavedAt(time.now()).build();
     log.show(state -> state.with(facts));
+    pass(1);
+    assertEquals(1, asked());
+  }
+
+  @Test
+  void aNodeThatSlurmctldSavedAsPoweredDownIsAskedIfItHasAJob() {
+    Node off =
+        log.state().nodes().require(N1).toBuilder().flags(NodeFlag.POWERED_DOWN.bit()).build();
+    ClusterFacts facts = log.state().facts().toBuilder().unsavedAt(time.now()).build();
+    log.show(state -> state.with(off).with(facts));
+    NodeAllocation share = NodeAllocation.builder().node(N1).build();
+    Job job =
+        Job.builder()
+            .id(JobId.of(7))
+            .state(JobState.RUNNING)
+            .startTime(time.now().minusSeconds(60))
+            .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()))
+            .build();
+    pass(10);
+    assertEquals(0, asked());
+    log.show(state -> state.with(off).with(facts).with(job));
     pass(1);
     assertEquals(1, asked());
   }
