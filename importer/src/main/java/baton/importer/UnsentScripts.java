@@ -115,9 +115,10 @@ final class UnsentScripts {
   }
 
   /**
-   * Unlike Baton, slurmctld by default launches a script while the job's other nodes still boot.
+   * slurmctld waits only for the batch host unless a job is marked to wait for all nodes. It marks
+   * every job that starts on a node which is off or boots, so this rarely differs from Baton.
    *
-   * <p>Source: 22.05-26.05 src/slurmctld/job_mgr.c, test_job_nodes_ready.
+   * <p>Source: 22.05-26.05 src/slurmctld/job_mgr.c, test_job_nodes_ready; job_scheduler.c.
    */
   private static boolean hasEnoughNodesUp(ClusterState state, Job job) {
     boolean awaitsAll = job.request().waitAllNodes() == 1 || job.request().batchFeatures() != null;
