@@ -360,7 +360,7 @@ final class MainScheduler {
       waiting.of(job).refused(entry, job.reason(), null);
     }
     boolean awaitsRoom = answer.reason() == JobReason.RESOURCES || answer.reserved();
-    if (awaitsRoom || namesAwaitedNodes(entry)) {
+    if (awaitsRoom || reasons.namesAwaitedNodes(entry)) {
       waiting.of(job).reserved(entry);
     }
     if (awaitsRoom && !(backfill && isBesideOthers(entry))) {
@@ -465,12 +465,6 @@ final class MainScheduler {
     if (backfill) {
       blocked.blockNamedIfLeft(entry.job().request());
     }
-  }
-
-  /** True if its --nodelist is unavailable only because jobs in front await the same nodes. */
-  private boolean namesAwaitedNodes(JobQueue.Entry entry) {
-    return NodeSelector.misses(pool.without(blocked.awaited()), entry.asked(), entry.partition())
-        && !NodeSelector.misses(pool, entry.asked(), entry.partition());
   }
 
   /** Includes a job with several partitions if a reservation gets the blame in this one. */

@@ -363,6 +363,12 @@ final class PendingReasons {
                     .allMatch(partition -> partitionFilter.isQueuedIn(job, partition)));
   }
 
+  /** True if its --nodelist is unavailable only because jobs in front await the same nodes. */
+  boolean namesAwaitedNodes(JobQueue.Entry entry) {
+    return NodeSelector.misses(pool.without(blocked.awaited()), entry.asked(), entry.partition())
+        && !NodeSelector.misses(pool, entry.asked(), entry.partition());
+  }
+
   boolean namesReservedNode(JobQueue.Entry entry) {
     Job job = entry.asked();
     return hasReservations
@@ -387,11 +393,12 @@ final class PendingReasons {
     return search(entry.asked(), entry.partition(), shape, closed);
   }
 
-  /** slurmctld blames drained or reserved nodes only if the job would fit with them. */
+  /** slurmctld blames missing nodes only if the job would fit with them, or names them. */
   private boolean missesNodesInVain(JobQueue.Entry entry, Selected found) {
     return found.reason() == JobReason.NODE_NOT_AVAILABLE
         && entry.job().request().reservation() == null
-        && partitionFilter.neverFits(entry.asked(), entry.partition());
+        && partitionFilter.neverFits(entry.asked(), entry.partition())
+        && !namesAwaitedNodes(entry);
   }
 
   private Shown search(Job job, Partition partition, RequestShape shape, BitSet closed) {

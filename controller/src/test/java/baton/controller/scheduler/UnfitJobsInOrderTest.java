@@ -91,6 +91,17 @@ final class UnfitJobsInOrderTest {
   }
 
   @Test
+  void aJobWithSeveralPartitionsStillBlamesANamedNodeThatOthersAwait() {
+    scheduled(Fixture.batch().requiredNodes("n2").minCpus(4));
+    scheduled(Fixture.batch().requiredNodes("n2").minCpus(4));
+    JobId unfit = unfit(Fixture.batch().requiredNodes("n2"), MAIN, SIDE);
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(unfit).reason());
+    }
+  }
+
+  @Test
   void aJobBesideAReservationAndABlockedPartitionBlocksNobody() {
     reserve("n2");
     scheduled(Fixture.batch().partitions(List.of(SIDE)).minCpus(4));
@@ -129,11 +140,15 @@ final class UnfitJobsInOrderTest {
     return Fixture.batch().partitions(List.of(SIDE)).minNodes(2).minCpus(8);
   }
 
-  /** A submission on hold is not checked against the nodes. */
   private JobId unfit(PartitionName... partitions) {
+    return unfit(Fixture.batch(), partitions);
+  }
+
+  /** A submission on hold is not checked against the nodes. */
+  private JobId unfit(JobRequest.Builder request, PartitionName... partitions) {
     JobId id =
         cluster.accepted(
-            Fixture.batch()
+            request
                 .partitions(List.of(partitions))
                 .maxNodes(1)
                 .taskCount(6)
