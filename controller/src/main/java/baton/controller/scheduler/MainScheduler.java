@@ -342,7 +342,10 @@ final class MainScheduler {
     return tooSmall || unfit != null;
   }
 
-  /** After a failed selection. Only a job that shows {@code Resources} blocks its partition. */
+  /**
+   * After a failed selection. A job blocks its partition if it shows {@code Resources} or, with
+   * assoc_limit_stop, a limit.
+   */
   private void waitForNodes(JobQueue.Entry entry, Stage stage, NodeSelector.Selected answer) {
     Job job = entry.job();
     PendingReasons.Shown shown = reasons.of(entry, stage, answer);
@@ -355,10 +358,9 @@ final class MainScheduler {
       shown = shownIfUnplaceable(answer);
     }
     waiting.of(job).refused(entry, shown.reason(), shown.text());
-    if (shown.reason() != JobReason.RESOURCES && limits.stillHolds(entry)) {
-      // slurmctld checks limits after a failed selection too, with the CPUs of the last good one
-      waiting.of(job).refused(entry, job.reason(), null);
-    }
+    // slurmctld checks limits after a failed selection too, with the CPUs of the last good one
+    JobReason kept =
+        shown.reason() != JobReason.RESOURCES && limits.stillHolds(entry) ? job.reason() : null;
     boolean awaitsRoom = answer.reason() == JobReason.RESOURCES || answer.reserved();
     if (awaitsRoom || reasons.namesAwaitedNodes(entry)) {
       waiting.of(job).reserved(entry);
@@ -372,10 +374,11 @@ final class MainScheduler {
             && !(entry.prefers() && preferringHoldsNobodyUp);
     // slurmctld counts whole cores and nodes even while they are busy, and then blames the limit
     JobReason limit = blocks ? likelyLimit(entry) : limitOnMissingNodes(entry, shown);
-    if (limit != null) {
-      waiting.of(job).refused(entry, limit, null);
+    JobReason blamed = limit == null ? kept : limit;
+    if (blamed != null) {
+      waiting.of(job).refused(entry, blamed, null);
     }
-    if (blocks && (limit == null || SlotPolicy.allowsSlotDespite(config, limit))) {
+    if (blamed == null ? blocks : SlotPolicy.allowsSlotDespite(config, blamed)) {
       block(entry);
     } else if (backfill) {
       keepNamedNodes(entry);

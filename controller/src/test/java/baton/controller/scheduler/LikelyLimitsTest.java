@@ -219,6 +219,33 @@ final class LikelyLimitsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "sched/builtin, '', RUNNING",
+    "sched/builtin, assoc_limit_stop, PENDING",
+    "sched/backfill, assoc_limit_stop, RUNNING"
+  })
+  void aLimitOnADrainedNodeMayBlockThePartition(String scheduler, String option, JobState next) {
+    cluster.configure(config -> config.schedulerType(scheduler).schedulerParameters(option));
+    enlargeFirstNode(0);
+    selectLinear();
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=4")));
+    JobId large = cluster.accepted(job().excludedNodes("n2"));
+    assertTwoPlansLeave(large, JobReason.QOS_MAX_CPU_PER_JOB, next);
+  }
+
+  @Test
+  void aLimitThatOutlastsItsNodeKeepsThePartitionBlocked() {
+    cluster.configure(
+        config -> config.schedulerType("sched/builtin").schedulerParameters("assoc_limit_stop"));
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=2")));
+    JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE).excludedNodes("n2"));
+    cluster.schedule();
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    assertTwoPlansLeave(whole, JobReason.QOS_MAX_CPU_PER_JOB, JobState.PENDING);
+  }
+
   private void selectLinear() {
     cluster.configure(
         config ->
