@@ -54,6 +54,9 @@ final class LimitsAndLicenses {
   private final PoweredNodes powered;
   private final Map<RequestShape, Optional<Allocation>> knownOnFreeNodes = new HashMap<>();
 
+  // made when first needed, because it reads all nodes
+  private IdleClusterFit inService;
+
   LimitsAndLicenses(ClusterState snapshot, NodePool pool, IdleClusterFit idle, Instant now) {
     this.snapshot = snapshot;
     this.config = snapshot.config();
@@ -142,21 +145,27 @@ final class LimitsAndLicenses {
     return limits.holdOnAnyNodes(entry.job(), entry.partition());
   }
 
-  /** True if the limit that a job shows still holds its whole cores or nodes. */
-  boolean stillHolds(JobQueue.Entry entry) {
-    JobReason shown = entry.job().reason();
-    return StartLimits.followsSelection(shown) && estimatedLimit(entry) == shown;
+  /** The limit that would hold a job if all nodes were idle and in service; null for none. */
+  JobReason limitWithAllNodes(Job job, Partition partition) {
+    if (inService == null) {
+      inService = new IdleClusterFit(NodePool.allInService(snapshot, now));
+    }
+    return inService
+        .of(job, partition)
+        .map(nodes -> limits.of(job, partition, nodes))
+        .filter(StartLimits::followsSelection)
+        .orElse(null);
   }
 
   /**
-   * The limit that a job's whole cores or nodes exceed; null for none. They are estimated, because
-   * its nodes may be down.
+   * True if the limit that a job shows still holds its whole cores or nodes. They are estimated,
+   * because its nodes may be down.
    */
-  JobReason estimatedLimit(JobQueue.Entry entry) {
+  boolean stillHolds(JobQueue.Entry entry) {
     Job job = entry.job();
     Partition partition = entry.partition();
-    if (partition.members().isEmpty()) {
-      return null;
+    if (!StartLimits.followsSelection(job.reason()) || partition.members().isEmpty()) {
+      return false;
     }
     JobRequest asked = PartitionMemory.in(snapshot, partition, job.request());
     JobRequest tried =
@@ -165,7 +174,7 @@ final class LimitsAndLicenses {
             .addedCpus(0)
             .originalSize(null)
             .build();
-    return limits.ofRequest(job, partition, tried);
+    return limits.ofRequest(job, partition, tried) == job.reason();
   }
 
   /** The time limit with which limits judge the job on these nodes. */

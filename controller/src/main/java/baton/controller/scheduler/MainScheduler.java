@@ -410,8 +410,8 @@ final class MainScheduler {
         ReservedNodes.MAINTENANCE.equals(shown.text()) || reasons.namesReservedNode(entry);
     boolean isTriedNow =
         SelectPlugin.isLinear(config) && (!isPostponed || request.requiredNodes() == null);
-    if (isTriedNow && partitionFilter.needsUnavailableNodes(entry.asked(), entry.partition())) {
-      return limits.estimatedLimit(entry);
+    if (isTriedNow && limits.prospect(entry.asked(), entry.partition()).isEmpty()) {
+      return limits.limitWithAllNodes(entry.asked(), entry.partition());
     }
     boolean isTriedLater =
         isPostponed && !Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS.in(EmulatedRelease.of(config));

@@ -219,6 +219,22 @@ final class LikelyLimitsTest {
     }
   }
 
+  /** The mean node has six CPUs. */
+  @ParameterizedTest
+  @CsvSource({"n2, n1, 4, NODE_NOT_AVAILABLE", "n1, n2, 6, QOS_MAX_CPU_PER_JOB"})
+  void selectLinearCountsTheDrainedNodeThatTheJobNeeds(
+      String drained, String excluded, int cpus, JobReason reason) {
+    enlargeFirstNode(0);
+    selectLinear();
+    cluster.setNode(NodeName.of(drained), NodeFlag.DRAIN.bit());
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=" + cpus)));
+    JobId id = cluster.accepted(job().excludedNodes(excluded));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(reason, cluster.job(id).reason());
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "sched/builtin, '', RUNNING",

@@ -104,6 +104,13 @@ public final class NodePool {
     return pool;
   }
 
+  /** A pool in which down and drained nodes count too. No job may start by it. */
+  public static NodePool allInService(ClusterState snapshot, Instant now) {
+    NodePool pool = new NodePool(snapshot, now);
+    pool.nodes.ignoreStates();
+    return pool;
+  }
+
   /** A pool that examines every node at every time. Tests hold the shortcuts against it. */
   public static NodePool exhaustive(ClusterState snapshot, Instant now) {
     return new NodePool(

@@ -376,6 +376,13 @@ final class PlannedNodes {
         });
   }
 
+  /** Takes all nodes for available. It must precede any selection. */
+  void ignoreStates() {
+    for (int place = 0; place < nodes.length; place++) {
+      available.set(place, nodes[place] != null);
+    }
+  }
+
   boolean isAvailable(int place) {
     return available.get(place);
   }
