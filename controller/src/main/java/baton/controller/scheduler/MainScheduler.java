@@ -16,6 +16,7 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
@@ -395,8 +396,8 @@ final class MainScheduler {
 
   /**
    * Null for none. slurmctld counts the CPUs of its last trial. Under select/linear it makes one on
-   * drained and reserved nodes, unless the job names such a node. Older releases also try a job at
-   * the end of any reservation that postpones it.
+   * drained and reserved nodes, unless the job names such a node. sched/builtin and older releases
+   * also try a job at the end of any reservation that postpones it.
    */
   private JobReason limitOnMissingNodes(JobQueue.Entry entry, PendingReasons.Shown shown) {
     JobRequest request = entry.job().request();
@@ -407,14 +408,18 @@ final class MainScheduler {
       return null;
     }
     boolean isPostponed =
-        ReservedNodes.MAINTENANCE.equals(shown.text()) || reasons.namesReservedNode(entry);
+        ReservedNodes.MAINTENANCE.equals(shown.text())
+            || (NodeCapacity.areWholeNodes(config, request, entry.partition())
+                && reasons.namesReservedNode(entry));
     boolean isTriedNow =
         SelectPlugin.isLinear(config) && (!isPostponed || request.requiredNodes() == null);
     if (isTriedNow && limits.prospect(entry.asked(), entry.partition()).isEmpty()) {
       return limits.limitWithAllNodes(entry.asked(), entry.partition());
     }
     boolean isTriedLater =
-        isPostponed && !Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS.in(EmulatedRelease.of(config));
+        isPostponed
+            && (SchedulerParameters.isBuiltin(config)
+                || !Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS.in(EmulatedRelease.of(config)));
     return isTriedNow || isTriedLater ? likelyLimit(entry) : null;
   }
 

@@ -262,6 +262,29 @@ final class LikelyLimitsTest {
     assertTwoPlansLeave(whole, JobReason.QOS_MAX_CPU_PER_JOB, JobState.PENDING);
   }
 
+  @Test
+  void schedBuiltinAlwaysCountsTheWholeNodesOfAPostponedJob() {
+    cluster.configure(config -> config.release("24.11").schedulerType("sched/builtin"));
+    reserve("ALL");
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=2")));
+    JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE));
+    assertTwoPlansLeave(whole, JobReason.QOS_MAX_CPU_PER_JOB, JobState.PENDING);
+  }
+
+  @Test
+  void aReservedNodeDoesNotPostponeAJobThatWouldShareIt() {
+    cluster.configure(
+        config ->
+            config.release("22.05").selectTypeParameters(SelectTypeParameter.CR_SOCKET.bit()));
+    reserve("n2");
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=2")));
+    JobId id = cluster.accepted(job().requiredNodes("n2"));
+    for (int plan = 0; plan < 2; plan++) {
+      cluster.schedule();
+      assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+    }
+  }
+
   private void selectLinear() {
     cluster.configure(
         config ->
