@@ -7,13 +7,16 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.model.Association;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.TresKind;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -27,7 +30,31 @@ final class AtALikelyLimit {
   private AtALikelyLimit() {}
 
   static List<Event> events() {
-    return List.of(planned("sched/backfill"), planned("sched/builtin"), beforeMaintenance());
+    return List.of(
+        planned("sched/backfill"), planned("sched/builtin"), beforeMaintenance(), onDrainedNode());
+  }
+
+  /** select/linear checks the limits of jobs that need a drained node. */
+  private static Event onDrainedNode() {
+    return Event.ofAll(
+        "a plan for jobs whose drained node exceeds a limit",
+        size -> {
+          Fixture cluster = Events.cluster(size).accounted();
+          List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+          nodes.set(0, nodes.get(0).toBuilder().features("rare").build());
+          cluster.configure(
+              config ->
+                  config.nodes(nodes).selectType("select/linear").accountingStorageEnforce(LIMITS));
+          cluster.setNode(nodes.get(0).name(), NodeFlag.DRAIN.bit());
+          limitJobs(cluster, 1);
+          JobId last = null;
+          for (int i = 0; i < size; i++) {
+            last = cluster.accepted(Fixture.batch().features("rare").timeLimitMinutes(10 + i));
+          }
+          cluster.schedule();
+          assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(last).reason());
+          return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+        });
   }
 
   /** Release 22.05 checks the limits of jobs that a reservation postpones. */

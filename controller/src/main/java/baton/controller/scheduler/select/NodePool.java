@@ -438,6 +438,14 @@ public final class NodePool {
     return nodes.isAvailable(place) && !closed.get(place);
   }
 
+  /** The places among these that are not {@linkplain #isOpen open}. */
+  BitSet notOpen(BitSet places) {
+    BitSet found = nodes.unavailable(places);
+    found.or(closed);
+    found.and(places);
+    return found;
+  }
+
   /**
    * The first moment, this or one of the changes after it, at which the job may find what it needs
    * for so long; null if there is none until the last one.

@@ -417,9 +417,12 @@ public final class NodeSelector {
   private Selected notAvailable(boolean waitsForReservation) {
     ClusterConfig config = pool.nodes().snapshot().config();
     boolean onlyDown = Behaviour.REASONS_NAME_ONLY_DOWN_NODES.in(EmulatedRelease.of(config));
+    IntStream missing =
+        required.isEmpty()
+            ? pool.notOpen(pool.nodes().members(partition)).stream()
+            : candidates().filter(place -> !pool.isOpen(place));
     List<String> names =
-        candidates()
-            .filter(place -> !pool.isOpen(place))
+        missing
             .mapToObj(pool.nodes()::at)
             .filter(
                 node ->

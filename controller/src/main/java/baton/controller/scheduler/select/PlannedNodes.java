@@ -388,9 +388,13 @@ final class PlannedNodes {
   }
 
   boolean areAvailable(BitSet places) {
+    return unavailable(places).isEmpty();
+  }
+
+  BitSet unavailable(BitSet places) {
     BitSet missing = (BitSet) places.clone();
     missing.andNot(available);
-    return missing.isEmpty();
+    return missing;
   }
 
   /** True if a node may still run what it was given up with. */
