@@ -26,13 +26,12 @@ import baton.controller.model.Accounting;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterFacts;
-import baton.controller.model.Effect;
-import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
 import baton.controller.model.Ownership;
 import baton.controller.model.Partition;
 import baton.controller.model.QosUsage;
@@ -250,13 +249,9 @@ final class Importing {
         && change.follows(ClusterRule.IMPORTED_JOBS_COME_TO_THEIR_END)) {
       JobEnd.endedElsewhere(change, job);
     }
-    if (JobLifecycle.isCompleting(job) && !job.completingNodes().isEmpty()) {
-      change.owe(
-          Effect.builder()
-              .kind(EffectKind.TERMINATE_JOB)
-              .jobId(job.id())
-              .restartCount(job.restartCount())
-              .nodes(job.completingNodes()));
+    List<NodeName> told = UnsavedWork.toCleanUpAtOnce(change, job);
+    if (JobLifecycle.isCompleting(job) && !told.isEmpty()) {
+      JobEnd.oweCleanup(change, job, told);
     }
     if (JobLaunch.mayLackStepManager(change, job)) {
       Requeueing.afterFailedProlog(change, job);

@@ -94,6 +94,9 @@ public enum ClusterRule implements FormatRule {
   /** A node that slurmctld woke for a job after its last save is heard; it timed out. */
   UNSAVED_BOOTS_COUNT(Format.V5),
 
+  /** A later run of a job than slurmctld had saved when it died is left alone; it was killed. */
+  UNSAVED_RESTARTS_ARE_SPARED(Format.V5),
+
   /** scontrol gives a partition only a QOS that exists; an unknown one lifted all limits. */
   PARTITIONS_NEED_A_KNOWN_QOS(Format.V5),
   /** scontrol may add PRIORITY to a partition's PreemptMode. */

@@ -109,7 +109,8 @@ public final class CronJobs {
 
   /**
    * The next time of a job that awaits one. As in slurmctld, that is after {@code now}, and not
-   * before the minute in which the delay of a requeue ends.
+   * before the minute in which the delay of a requeue ends. After slurmctld's death, nodes first
+   * get the time to show a run that it did not save.
    */
   public static Optional<Instant> nextStart(ClusterState state, Job job, Instant now, ZoneId zone) {
     Instant begin = job.request().beginTime();
@@ -117,7 +118,9 @@ public final class CronJobs {
         begin != null
             && begin.isAfter(now.plus(MINUTE))
             && JobRule.CRON_JOBS_WAIT_AFTER_REQUEUES.holdsIn(state);
-    return Cron.next(job.request().cron().get(0), isDelayed ? begin.minus(MINUTE) : now, zone);
+    Instant from = isDelayed ? begin.minus(MINUTE) : now;
+    return Cron.next(
+        job.request().cron().get(0), UnsavedWork.afterNodesSpoke(state.facts(), job, from), zone);
   }
 
   public static JobRequest once(JobRequest request) {

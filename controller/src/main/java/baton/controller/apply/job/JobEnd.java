@@ -110,6 +110,16 @@ public final class JobEnd {
     }
   }
 
+  /** Tells nodes again to clean up after a job that slurmctld had ended. */
+  public static void oweCleanup(Change change, Job job, List<NodeName> nodes) {
+    change.owe(
+        Effect.builder()
+            .kind(EffectKind.TERMINATE_JOB)
+            .jobId(job.id())
+            .restartCount(job.restartCount())
+            .nodes(nodes));
+  }
+
   /** Its EpilogSlurmctld has ended; the nodes may have cleaned up before. */
   public static void epilogRan(Change change, Job job) {
     if (JobLifecycle.isCompleting(job) && job.completingNodes().isEmpty()) {

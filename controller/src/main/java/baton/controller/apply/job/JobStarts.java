@@ -307,6 +307,7 @@ public final class JobStarts {
             .batchHost(batchHost(change, job, nodes))
             .clientSeen(job.request().batch() ? null : now)
             .endTold(null)
+            .restartInDoubt(false)
             .hasStepManager(false);
     running.stateFlags((running.stateFlags() & ~JobFlag.RESERVATION_DELETED.bit()) | startFlags);
     StoredCounts.started(change, running);

@@ -203,11 +203,10 @@ public final class NextRun {
   static boolean byExitCode(Change change, Job job, Job.Builder next) {
     boolean ended =
         JobLifecycle.isFinished(job) && job.state() != JobState.CANCELLED && job.request().batch();
-    long exitCode = (job.exitCode() >> 8) & 0xff;
     boolean expedited =
         ExpeditedRequeue.followsExit(job) && change.follows(JobRule.REQUEUES_MAY_BE_EXPEDITED);
-    boolean again = expedited || isListed(change.config().requeueExit(), exitCode);
-    boolean held = !again && isListed(change.config().requeueExitHold(), exitCode);
+    boolean again = expedited || isListed(change.config().requeueExit(), job);
+    boolean held = !again && isListed(change.config().requeueExitHold(), job);
     boolean forbidden =
         !job.request().requeue()
             && change.follows(JobRule.EXIT_CODES_HEED_NO_REQUEUE)
@@ -232,6 +231,16 @@ public final class NextRun {
     return true;
   }
 
+  /** Whether a completing job may start again by itself when its nodes have cleaned up. */
+  static boolean mayFollow(Change change, Job job) {
+    boolean isAskedFor =
+        Cron.isOf(job)
+            || ExpeditedRequeue.followsExit(job)
+            || isListed(change.config().requeueExit(), job);
+    return JobLifecycle.isPending(job)
+        || (isAskedFor && job.request().batch() && job.state() != JobState.CANCELLED);
+  }
+
   private static boolean isOfCancelledArray(Change change, Job job) {
     Job head = JobArrays.isTask(job) ? change.job(job.arrayJobId()) : null;
     return head != null
@@ -239,7 +248,8 @@ public final class NextRun {
         && change.follows(ArrayRule.CANCELLED_ARRAYS_ARE_NOT_REQUEUED);
   }
 
-  private static boolean isListed(Longs exitCodes, long exitCode) {
+  private static boolean isListed(Longs exitCodes, Job job) {
+    long exitCode = (job.exitCode() >> 8) & 0xff;
     return exitCodes.stream().anyMatch(listed -> listed == exitCode);
   }
 

@@ -174,6 +174,7 @@ public final class RestoredJobs {
         && (job == null
             || BackedUpRuns.mayHaveMovedTo(change.facts(), job, node)
             || BackedUpRuns.isCronInDoubt(change.facts(), job, change.node(node))
+            || UnsavedWork.mayRunAgainOn(change, job, node)
             || BackedUpRuns.IN_DOUBT.equals(job.stateDescription())
             || DoubtfulHolds.BEGUN.equals(job.stateDescription()));
   }

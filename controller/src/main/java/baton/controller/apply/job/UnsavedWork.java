@@ -9,6 +9,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.NodeState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
@@ -18,6 +19,7 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
@@ -61,7 +63,72 @@ public final class UnsavedWork {
         change.put(job.toBuilder().unseen(true).mayBeUnsent(true));
       }
     }
+    for (Job job : List.copyOf(change.jobs().values())) {
+      if (mayHaveRestarted(change, job)) {
+        change.put(job.toBuilder().restartInDoubt(true));
+      }
+    }
     awaitNodes(change);
+  }
+
+  /**
+   * slurmctld saves nothing when a node answers that it has no cleanup to do. The end of a script
+   * is saved within seconds, in which only a crontab's job can start again.
+   */
+  private static boolean mayHaveRestarted(Change change, Job job) {
+    return change.follows(ClusterRule.UNSAVED_RESTARTS_ARE_SPARED)
+        && (JobLifecycle.isCompleting(job)
+            ? NextRun.mayFollow(change, job)
+            : Cron.isOf(job) && job.unseen());
+  }
+
+  /** The cleanup of such a job waits for each node to register. No FUTURE node is asked to. */
+  public static List<NodeName> toCleanUpAtOnce(Change change, Job job) {
+    return job.completingNodes().stream()
+        .filter(name -> !job.restartInDoubt() || isFuture(change.node(name)))
+        .toList();
+  }
+
+  private static boolean isFuture(Node node) {
+    return node != null && node.baseState() == NodeState.FUTURE;
+  }
+
+  /**
+   * A node that was saved as cleaning up after such a job has registered. A kill names no run, so
+   * the node gets one only if it shows nothing of the job. What it shows counts as a later run.
+   */
+  public static void resumeCleanup(Change change, Job job, NodeRegistration said) {
+    NodeName node = said.node();
+    if (!job.restartInDoubt()
+        || !JobLifecycle.isCompleting(job)
+        || change.effectsOf(job.id()).stream()
+            .anyMatch(effect -> effect.kind().isKill() && effect.nodes().contains(node))) {
+      return;
+    }
+    if (said.runningSteps().stream().anyMatch(step -> step.jobId().equals(job.id()))) {
+      JobEnd.cleanedUp(change, job, node);
+    } else {
+      JobEnd.oweCleanup(change, job, List.of(node));
+    }
+  }
+
+  /** Whether a node may have a later run of a job than the state knows. */
+  static boolean mayRunAgainOn(Change change, Job job, NodeName node) {
+    // a crontab's job is not held, so Baton may have started it elsewhere since the node showed it
+    boolean wasSpared =
+        Cron.isOf(job)
+            && change.facts().unsavedAt() != null
+            && UnknownWork.mayRunOn(change.facts(), change.node(node))
+            && change.follows(ClusterRule.UNSAVED_RESTARTS_ARE_SPARED);
+    return (job.restartInDoubt() || wasSpared)
+        && change.holdingsOn(node).stream().noneMatch(held -> held.jobId().equals(job.id()));
+  }
+
+  /** {@code time}, or the end of the wait for nodes if that is later. */
+  static Instant afterNodesSpoke(ClusterFacts facts, Job job, Instant time) {
+    Instant since = job.restartInDoubt() ? job.submitTime() : facts.unsavedAt();
+    Instant spoken = since == null ? time : since.plusSeconds(SECONDS_TO_SPEAK);
+    return spoken.isAfter(time) ? spoken : time;
   }
 
   /**
@@ -207,20 +274,20 @@ public final class UnsavedWork {
             .allMatch(step -> step.stepId() == StepId.EXTERN.value());
   }
 
-  /** Nobody has started it since the takeover: it would have been submitted anew. */
   private static void holdIfBegun(Change change, Job job) {
     Instant taken = change.facts().unsavedAt();
-    if (taken != null
-        && JobLifecycle.isPending(job)
-        && !JobLifecycle.isCompleting(job)
-        && job.submitTime() != null
-        && job.submitTime().isBefore(taken)) {
-      if (Cron.isOf(job)) {
-        // nobody could release it: it waits for its next time
-        change.put(job.toBuilder().cronDue(true).stateDescription(DoubtfulHolds.BEGUN));
-      } else {
-        RestoredJobs.hold(change, job, DoubtfulHolds.BEGUN);
-      }
+    // one that has run since the takeover was submitted anew
+    boolean mayHaveBegun =
+        job.restartInDoubt()
+            || (taken != null && job.submitTime() != null && job.submitTime().isBefore(taken));
+    boolean waits = mayHaveBegun && JobLifecycle.isPending(job) && !JobLifecycle.isCompleting(job);
+    boolean willWait =
+        job.restartInDoubt() && JobLifecycle.isCompleting(job) && NextRun.mayFollow(change, job);
+    if (Cron.isOf(job) && waits) {
+      // nobody could release it: it waits for its next time
+      change.put(job.toBuilder().cronDue(true).stateDescription(DoubtfulHolds.BEGUN));
+    } else if (!Cron.isOf(job) && (waits || willWait)) {
+      RestoredJobs.hold(change, job, DoubtfulHolds.BEGUN);
     }
   }
 

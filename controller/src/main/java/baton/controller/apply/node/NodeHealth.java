@@ -1,12 +1,14 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.job.JobEnd;
+import baton.controller.apply.job.UnsavedWork;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesResponded;
@@ -16,9 +18,12 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.Instants;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
@@ -101,7 +106,11 @@ public final class NodeHealth {
 
   private static void silent(Change change, NodeSilence silence) {
     Node node = change.node(silence.node());
-    if (node == null || heardSince(node, silence.askedTime()) || isOff(change, node)) {
+    if (node == null || heardSince(node, silence.askedTime())) {
+      return;
+    }
+    if (isOff(change, node)) {
+      releaseIfSavedAsOff(change, node);
       return;
     }
     boolean rejects =
@@ -142,6 +151,32 @@ public final class NodeHealth {
         job.completingNodes().stream().filter(name -> change.node(name).rejecting()).toList();
     JobEnd.fence(change, job, rejecting);
     JobEnd.cleanedUp(change, job, Set.copyOf(rejecting));
+  }
+
+  /**
+   * A node that a crashed slurmctld had saved as off never goes down. Jobs that were saved as
+   * completing there wait for it as long as for any other silent node. It may be up at an address
+   * that only slurmctld knew, so a job that may run there again is held.
+   */
+  private static void releaseIfSavedAsOff(Change change, Node node) {
+    int timeout = change.config().slurmdTimeoutSeconds();
+    if (timeout == 0
+        || !change.follows(ClusterRule.UNSAVED_RESTARTS_ARE_SPARED)
+        || !UnknownWork.mayBeAwake(change.state(), node, null)) {
+      return;
+    }
+    Instant since = Instants.later(change.facts().unsavedAt(), node.lastResponse());
+    if (since.plusSeconds(timeout).isBefore(change.now())) {
+      ReportedWork.checkJobsOn(
+          change,
+          node.name(),
+          job -> {
+            if (JobLifecycle.isCompleting(job)) {
+              UnsavedWork.found(change, job.id(), job);
+              NodeFailure.take(change, job.id(), node.name());
+            }
+          });
+    }
   }
 
   /** It was asked before it was powered down. */

@@ -57,6 +57,7 @@ final class ReportedWork {
     Set<JobId> scripts = new HashSet<>();
     Set<JobId> told = new HashSet<>();
     Set<JobId> missed = new HashSet<>();
+    checkJobsOn(change, node.name(), job -> UnsavedWork.resumeCleanup(change, job, said));
     change.each(
         "checking a node's report of job",
         said.runningSteps(),
@@ -123,6 +124,7 @@ final class ReportedWork {
               .launchGivenUpTime(null)
               .missedTime(null)
               .restored(false)
+              .restartInDoubt(job.restartInDoubt() && !(isToShow && JobLifecycle.isActive(job)))
               .unseen(job.unseen() && !isToShow)
               .mayBeUnsent(job.mayBeUnsent() && !isToShow));
     }

@@ -463,14 +463,19 @@ public final class NodeWatch implements Worker {
 
   /**
    * Nobody has asked the node, so this says nothing of its health or release: a name service that
-   * is down must not end jobs. Only a node that no controller has ever heard counts as silent.
+   * is down must not end jobs. Only a node that no controller has ever heard counts as silent, or
+   * one that is powered down: that never goes down for it.
    */
   private void notFound(ClusterState state, Node node, Sight sight) {
     sight.askNanos = afterBackOff(sight.failedLookUps++);
     if (sight.failedLookUps == LOOK_UPS_TO_WARNING) {
       unresolved.add(node.name());
     }
-    if (NodeLifecycle.protocolVersion(node).isEmpty() && state.holdingsOn(node.name()).isEmpty()) {
+    boolean neverHeard =
+        NodeLifecycle.protocolVersion(node).isEmpty() && state.holdingsOn(node.name()).isEmpty();
+    boolean savedAsOff =
+        NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) && UnknownWork.mayBeAwake(state, node, null);
+    if (neverHeard || savedAsOff) {
       silent.add(NodeSilence.builder().node(node.name()).askedTime(log.now()).build());
     }
   }

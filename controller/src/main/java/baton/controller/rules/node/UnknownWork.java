@@ -2,6 +2,7 @@ package baton.controller.rules.node;
 
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
@@ -71,12 +72,17 @@ public final class UnknownWork {
         && node.registration().isEmpty()
         && state.holdingsOn(node.name()).stream()
             .flatMap(holding -> state.jobs().get(holding.jobId()).stream())
-            .filter(job -> job.startTime() != null && !job.startTime().isAfter(taken))
-            .anyMatch(
-                job ->
-                    !JobLifecycle.isConfiguring(job)
-                        || boot == null
-                        || !boot.isBefore(job.startTime()));
+            .anyMatch(job -> mayHaveWoken(job, taken, boot));
+  }
+
+  private static boolean mayHaveWoken(Job job, Instant taken, Instant boot) {
+    Instant start = job.startTime();
+    if (start == null) {
+      // the backfill scheduler clears it for a requeued job that is still completing
+      return job.restartInDoubt();
+    }
+    return !start.isAfter(taken)
+        && (!JobLifecycle.isConfiguring(job) || boot == null || !boot.isBefore(start));
   }
 
   /** Whether the cluster was restored, and the node has not registered since. */

@@ -8,6 +8,8 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Configure;
+import baton.controller.command.CronStart;
+import baton.controller.command.CronStarts;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
 import baton.controller.command.PrologCompleted;
@@ -35,9 +37,12 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -49,9 +54,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** No job runs twice, and none is killed, for what slurmctld had done and not saved. */
 final class UnsavedWorkTest {
   private static final NodeName N1 = NodeName.of("n1");
+  private static final NodeName N2 = NodeName.of("n2");
   private static final JobId ID = JobId.of(7);
   private static final long BATCH_STEP = 0xfffffffbL;
   private static final long EXTERN_STEP = 0xfffffffcL;
+  private static final int ALL_STARS = 0b111110;
   private static final int ALLOC_AND_CONTAIN = 0x5;
   private static final PartitionName MAIN = PartitionName.of("main");
 
@@ -349,20 +356,229 @@ final class UnsavedWorkTest {
   /** Nobody could release it, so it waits for its next time. */
   @Test
   void aCrontabsJobThatHadBegunDoesNotStartBesideIt() {
-    JobRequest request = waiting().build().request();
-    take(
-        waiting()
-            .request(
-                request.toBuilder()
-                    .bitFlags(RequestFlag.CRON_JOB.bit())
-                    .cron(List.of(CronSchedule.builder().build()))
-                    .build()),
-        true);
+    take(eachMinute(waiting()), true);
     register(7);
     cluster.pass(60);
     cluster.schedule();
     assertEquals(JobState.PENDING, cluster.job(ID).state());
     assertTrue(cluster.job(ID).cronDue());
+  }
+
+  private static Job.Builder eachMinute(Job.Builder job) {
+    return job.request(
+        job.request().toBuilder()
+            .bitFlags(RequestFlag.CRON_JOB.bit())
+            .cron(List.of(CronSchedule.builder().stars(ALL_STARS).build()))
+            .build());
+  }
+
+  /** A job that n1 still cleaned up after when it was saved. */
+  private Job.Builder completing(JobState state) {
+    return running(true)
+        .state(state)
+        .stateFlags(JobFlag.COMPLETING.bit())
+        .endTime(cluster.now().minusSeconds(200))
+        .completingNodes(List.of(N1));
+  }
+
+  private void showScriptOn(NodeName node) {
+    cluster.register(node, RunningStep.builder().jobId(ID).stepId(BATCH_STEP).build());
+  }
+
+  private List<NodeName> toldToEndIt() {
+    return cluster.state().effects().values().stream()
+        .filter(one -> one.kind().isKill() || one.kind() == EffectKind.ABORT_JOB)
+        .flatMap(one -> one.nodes().stream())
+        .toList();
+  }
+
+  private void cleanUp() {
+    register();
+    assertEquals(List.of(N1), toldToEndIt());
+    cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(ID).node(N1).build());
+  }
+
+  /** The later run is on the old node, or on another that registers before or after that. */
+  @ParameterizedTest
+  @CsvSource({
+    "cron, n1, false", "cron, n2, false", "cron, n2, true",
+    "requeue, n1, false", "requeue, n2, false", "requeue, n2, true",
+    "exit code, n1, false", "exit code, n2, false", "exit code, n2, true"
+  })
+  void aRunAfterOneThatWasSavedAsCompletingGoesOn(String cause, String name, boolean late) {
+    NodeName node = NodeName.of(name);
+    cluster.configure(config -> config.requeueExit(Longs.of(3)));
+    take(
+        switch (cause) {
+          case "cron" -> eachMinute(completing(JobState.COMPLETE));
+          case "requeue" -> completing(JobState.PENDING).restartCount(1);
+          default -> completing(JobState.FAILED).exitCode(3 << 8);
+        },
+        true);
+    assertEquals(List.of(), toldToEndIt());
+    if (late) {
+      cleanUp();
+    }
+    showScriptOn(node);
+    if (!late && !node.equals(N1)) {
+      cleanUp();
+    }
+    cluster.pass(600);
+    showScriptOn(node);
+    cluster.schedule();
+    assertEquals(List.of(), toldToEndIt());
+    assertTrue(UnknownWork.isOn(cluster.state().nodes().require(node)));
+    Job job = cluster.job(ID);
+    assertEquals(JobState.PENDING, job.state());
+    assertFalse(JobLifecycle.isCompleting(job));
+    assertEquals(cause.equals("cron"), job.cronDue());
+    assertEquals(!cause.equals("cron"), DoubtfulHolds.isOn(job));
+  }
+
+  @Test
+  void aRequeuedJobWhoseLaterRunReportsItsEndIsHeld() {
+    take(requeued(true), true);
+    scriptEnds(7);
+    cleanUp();
+    assertTrue(DoubtfulHolds.isOn(cluster.job(ID)));
+  }
+
+  /** Its prolog hid it from the first registration. */
+  @Test
+  void aLaterRunThatTheCleanupEndsIsHeld() {
+    take(requeued(true), true);
+    register();
+    register(7);
+    scriptEnds(7);
+    cleanUp();
+    assertTrue(DoubtfulHolds.isOn(cluster.job(ID)));
+  }
+
+  @Test
+  void aRequeuedJobThatNoNodeShowsIsCleanedUpOnceAndRunsAgain() {
+    take(requeued(true), true);
+    register();
+    cleanUp();
+    cluster.pass(600);
+    cluster.schedule();
+    assertEquals(N1, cluster.job(ID).batchHost());
+    showScriptOn(N2);
+    assertEquals(List.of(N2), toldToEndIt(), "the doubt ends with that start");
+  }
+
+  /** The backfill scheduler clears the start time of a requeued job that is still completing. */
+  private Job.Builder requeued(boolean hasStart) {
+    Job.Builder job = completing(JobState.PENDING).restartCount(1);
+    return hasStart ? job : job.startTime(null);
+  }
+
+  /** Time alone sets no node down that is saved as off. It may be off, or out of reach. */
+  @ParameterizedTest
+  @CsvSource({"false, true", "true, true", "true, false"})
+  void aSilentNodeKeepsNoJobCompleting(boolean off, boolean hasStart) {
+    savePower(node -> off ? poweredDown(node) : node);
+    cluster.configure(config -> config.slurmdTimeoutSeconds(30));
+    take(requeued(hasStart), true);
+    for (int round = 0; round < 2; round++) {
+      assertTrue(JobLifecycle.isCompleting(cluster.job(ID)));
+      assertEquals(List.of(), toldToEndIt());
+      letTimePass(1 + 40 * round);
+      cluster.apply(Fixture.silent(cluster.now(), cluster.now(), N1));
+    }
+    assertFalse(JobLifecycle.isCompleting(cluster.job(ID)));
+    assertTrue(cluster.state().isFenced(N1));
+    assertEquals(off, DoubtfulHolds.isOn(cluster.job(ID)), "it may run where nobody can ask");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLaterRunOnANodeSavedAsPoweredDownGoesOn(boolean hasStart) {
+    savePower(UnsavedWorkTest::poweredDown);
+    take(requeued(hasStart), true);
+    Node off = cluster.state().nodes().require(N1);
+    assertTrue(UnknownWork.mayBeAwake(cluster.state(), off, null), "it is asked");
+    showScriptOn(N1);
+    assertEquals(List.of(), toldToEndIt());
+    assertTrue(DoubtfulHolds.isOn(cluster.job(ID)));
+  }
+
+  /** Nobody asks it to register. */
+  @Test
+  void aFutureNodeIsToldToCleanUpAtOnce() {
+    Node future =
+        cluster.state().nodes().require(N1).toBuilder().baseState(NodeState.FUTURE).build();
+    take(requeued(true), ImportState.builder().unsaved(true).nodes(List.of(future)));
+    assertEquals(List.of(N1), toldToEndIt());
+  }
+
+  /** What the node shows is the run that Baton has ended. */
+  @Test
+  void aKillThatIsOwedOutlastsARegistration() {
+    take(eachMinute(running(true)), true);
+    scriptEnds(7);
+    register(7);
+    assertTrue(JobLifecycle.isCompleting(cluster.job(ID)));
+    assertEquals(List.of(N1), toldToEndIt());
+    assertFalse(UnknownWork.isOn(cluster.state().nodes().require(N1)));
+  }
+
+  /** The old run's EpilogSlurmctld runs again, and the job completes until that has ended. */
+  @Test
+  void aLaterRunIsHeldWhileTheControllersEpilogRuns() {
+    cluster.configure(config -> config.parameters(Fixture.parameters("EpilogSlurmctld=/after")));
+    take(requeued(true), true);
+    showScriptOn(N1);
+    assertTrue(owes(EffectKind.RUN_EPILOG));
+    assertEquals(List.of(), toldToEndIt());
+    assertTrue(DoubtfulHolds.isOn(cluster.job(ID)));
+  }
+
+  /** RequeueExitHold starts nothing without a release, which slurmctld saves. */
+  @ParameterizedTest
+  @CsvSource({"PENDING, false", "CANCELLED, true", "TIMEOUT, true"})
+  void aJobThatCannotHaveRestartedIsCleanedUpAtOnce(JobState state, boolean died) {
+    cluster.configure(config -> config.requeueExitHold(Longs.of(3)));
+    take(completing(state).exitCode(3 << 8), died);
+    assertEquals(List.of(N1), toldToEndIt());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCrontabsJobSavedAsRunningMayHaveMovedUntilItsNodeShowsIt(boolean shown) {
+    take(eachMinute(running(true)), true);
+    register(shown ? new int[] {7} : new int[0]);
+    showScriptOn(N2);
+    assertEquals(shown ? List.of(N2) : List.of(), toldToEndIt());
+  }
+
+  private Instant nextTime() {
+    return CronJobs.nextStart(cluster.state(), cluster.job(ID), cluster.now(), ZoneOffset.UTC)
+        .orElseThrow();
+  }
+
+  @Test
+  void anUnsavedRunOfACrontabsJobOutlivesTheNextStart() {
+    take(eachMinute(waiting()), true);
+    register(7);
+    CronStart next = CronStart.builder().jobId(ID).begin(nextTime()).build();
+    cluster.apply(CronStarts.builder().time(cluster.now()).starts(List.of(next)).build());
+    cluster.pass(120);
+    cluster.schedule();
+    assertEquals(N2, cluster.job(ID).batchHost());
+    register(7);
+    assertEquals(List.of(), toldToEndIt());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCrontabsJobWaitsForNodesToo(boolean wasCompleting) {
+    cluster.pass(115 - cluster.now().getEpochSecond() % 60);
+    take(eachMinute(wasCompleting ? completing(JobState.COMPLETE) : waiting().cronDue(true)), true);
+    if (wasCompleting) {
+      cluster.pass(600); // after baton import, no controller ran
+      cleanUp();
+    }
+    assertEquals(cluster.now().plusSeconds(65), nextTime());
   }
 
   /** slurmctld saves a node that is set down at once, and its jobs later: they may have ended. */

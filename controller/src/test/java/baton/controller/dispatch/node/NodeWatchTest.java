@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.clock.WakeSignal;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
+import baton.controller.command.ImportState;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.RestoreCluster;
@@ -35,6 +37,7 @@ import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.node.NodeLifecycle;
@@ -353,6 +356,40 @@ final class NodeWatchTest {
     log.show(state -> state.with(off).with(facts).with(job));
     pass(1);
     assertEquals(1, asked());
+  }
+
+  /** A cloud node that is off has no address. */
+  @Test
+  void aNodeSavedAsPoweredDownThatDoesNotResolveKeepsNoJobCompleting() {
+    dnsIsDown = true;
+    List<Parameter> saving =
+        Fixture.parameters("SuspendProgram=/off", "ResumeProgram=/on", "SuspendTime=60");
+    ClusterConfig config = log.state().config().toBuilder().parameters(saving).build();
+    log.apply(Configure.builder().time(time.now()).config(config).build());
+    Node off =
+        log.state().nodes().require(N1).toBuilder().flags(NodeFlag.POWERED_DOWN.bit()).build();
+    NodeAllocation share = NodeAllocation.builder().node(N1).build();
+    Job job =
+        Job.builder()
+            .id(JobId.of(7))
+            .state(JobState.COMPLETE)
+            .stateFlags(JobFlag.COMPLETING.bit())
+            .submitTime(time.now())
+            .startTime(time.now())
+            .endTime(time.now())
+            .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()))
+            .completingNodes(List.of(N1))
+            .build();
+    log.apply(
+        ImportState.builder()
+            .time(time.now())
+            .nodes(List.of(off))
+            .jobs(List.of(job))
+            .last(true)
+            .unsaved(true)
+            .build());
+    pass(400);
+    assertEquals(0, log.state().jobs().require(job.id()).stateFlags());
   }
 
   @Test
