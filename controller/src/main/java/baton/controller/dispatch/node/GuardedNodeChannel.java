@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
  * whether the message arrived.
  */
 public final class GuardedNodeChannel implements NodeChannel {
-  static final SendFailure CREDENTIAL_REJECTED =
+  public static final SendFailure CREDENTIAL_REJECTED =
       new SendFailure(
           SendFailure.Reason.CLOSED,
           "slurmd rejected the credential: check its munged, munge key and clock");

@@ -51,13 +51,13 @@ public final class NodeTargets {
   }
 
   /** Looks a node's address up in the background; false if that must be tried again later. */
-  boolean prefetch(Node node) {
+  public boolean prefetch(Node node) {
     String address = node.definition().address();
     return address == null || addresses.prefetch(address);
   }
 
   /** Addresses are looked up anew before their next use; the known ones count if that fails. */
-  void askAgain() {
+  public void askAgain() {
     addresses.askAgain();
   }
 

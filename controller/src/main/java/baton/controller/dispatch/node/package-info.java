@@ -1,4 +1,2 @@
-/**
- * Sends launches and other requests to slurmd, monitors nodes, and recovers unanswered launches.
- */
+/** Sends launches and other requests to slurmd, and recovers unanswered launches. */
 package baton.controller.dispatch.node;

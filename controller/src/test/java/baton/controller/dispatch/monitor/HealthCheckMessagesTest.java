@@ -1,4 +1,4 @@
-package baton.controller.dispatch.node;
+package baton.controller.dispatch.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

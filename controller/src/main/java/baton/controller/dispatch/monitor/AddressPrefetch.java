@@ -1,5 +1,6 @@
-package baton.controller.dispatch.node;
+package baton.controller.dispatch.monitor;
 
+import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;

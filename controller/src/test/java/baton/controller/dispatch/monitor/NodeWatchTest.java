@@ -1,4 +1,4 @@
-package baton.controller.dispatch.node;
+package baton.controller.dispatch.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,6 +19,7 @@ import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
 import baton.controller.dispatch.RecordedChannel;
 import baton.controller.dispatch.names.LookupCache;
+import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.JobText;

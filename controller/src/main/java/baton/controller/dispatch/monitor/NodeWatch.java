@@ -1,4 +1,4 @@
-package baton.controller.dispatch.node;
+package baton.controller.dispatch.monitor;
 
 import baton.controller.apply.health.LostReboots;
 import baton.controller.clock.TimeSource;
@@ -9,6 +9,9 @@ import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesResponded;
 import baton.controller.command.NodesSilent;
 import baton.controller.conf.value.HealthCheck;
+import baton.controller.dispatch.node.GuardedNodeChannel;
+import baton.controller.dispatch.node.NodeChannel;
+import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;

@@ -1,10 +1,13 @@
-package baton.controller.dispatch.node;
+package baton.controller.dispatch.monitor;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.clock.WakeSignal;
 import baton.controller.clock.Worker;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodesResponded;
+import baton.controller.dispatch.node.GuardedNodeChannel;
+import baton.controller.dispatch.node.NodeChannel;
+import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;

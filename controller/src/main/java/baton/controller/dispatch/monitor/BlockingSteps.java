@@ -1,4 +1,4 @@
-package baton.controller.dispatch.node;
+package baton.controller.dispatch.monitor;
 
 import baton.controller.fault.Quarantine;
 import baton.controller.model.ClusterState;
