@@ -22,8 +22,8 @@ import baton.controller.rules.Instants;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
+import baton.controller.rules.job.UnsavedBoot;
 import baton.controller.rules.node.NodeLifecycle;
-import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
@@ -162,7 +162,7 @@ public final class NodeHealth {
     int timeout = change.config().slurmdTimeoutSeconds();
     if (timeout == 0
         || !change.follows(ClusterRule.UNSAVED_RESTARTS_ARE_SPARED)
-        || !UnknownWork.mayBeAwake(change.state(), node, null)) {
+        || !UnsavedBoot.mayBeAwake(change.state(), node, null)) {
       return;
     }
     Instant since = Instants.later(change.facts().unsavedAt(), node.lastResponse());

@@ -24,6 +24,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.job.UnsavedBoot;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PlannedOutage;
 import baton.controller.rules.node.UnknownWork;
@@ -60,7 +61,7 @@ public final class Registration {
     }
     boolean wasWoken =
         change.follows(ClusterRule.UNSAVED_BOOTS_COUNT)
-            && UnknownWork.mayBeAwake(change.state(), node, said.bootTime());
+            && UnsavedBoot.mayBeAwake(change.state(), node, said.bootTime());
     if (!wasWoken && isOutdated(change, node, said)) {
       LostReboots.repeatIfInDoubt(change, node);
       return Reply.ACCEPTED;

@@ -27,6 +27,7 @@ import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.Instants;
 import baton.controller.rules.job.LaunchLifecycle;
+import baton.controller.rules.job.UnsavedBoot;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
@@ -350,7 +351,7 @@ public final class NodeWatch implements Worker {
   /** A lost controller may have heard that it is up, and it says so only once. */
   private boolean mayBeUp(ClusterState state, Node node) {
     if (UnknownWork.mayBeUp(state.facts(), node, log.now())
-        || UnknownWork.mayBeAwake(state, node, null)
+        || UnsavedBoot.mayBeAwake(state, node, null)
         || LostReboots.isInDoubt(node)
         || (node.registrationOwed() && ChangeableFeatures.isRebooting(state, node))) {
       return true;
@@ -477,7 +478,7 @@ public final class NodeWatch implements Worker {
     boolean neverHeard =
         NodeLifecycle.protocolVersion(node).isEmpty() && state.holdingsOn(node.name()).isEmpty();
     boolean savedAsOff =
-        NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) && UnknownWork.mayBeAwake(state, node, null);
+        NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) && UnsavedBoot.mayBeAwake(state, node, null);
     if (neverHeard || savedAsOff) {
       silent.add(NodeSilence.builder().node(node.name()).askedTime(log.now()).build());
     }

@@ -36,6 +36,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.UnsavedBoot;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.BitString;
@@ -496,7 +497,7 @@ final class UnsavedWorkTest {
     savePower(UnsavedWorkTest::poweredDown);
     take(requeued(hasStart), true);
     Node off = cluster.state().nodes().require(N1);
-    assertTrue(UnknownWork.mayBeAwake(cluster.state(), off, null), "it is asked");
+    assertTrue(UnsavedBoot.mayBeAwake(cluster.state(), off, null), "it is asked");
     showScriptOn(N1);
     assertEquals(List.of(), toldToEndIt());
     assertTrue(DoubtfulHolds.isOn(cluster.job(ID)));
