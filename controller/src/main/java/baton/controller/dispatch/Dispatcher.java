@@ -94,7 +94,7 @@ public final class Dispatcher implements Worker, StateFollower<ClusterState, Del
     this.wakeSignal = wakeSignal;
     this.submitter = new Submitter(log, wakeSignal);
     this.guard = new EffectGuard(quarantine, log::state, this::forget);
-    Fence fence = new Fence(() -> !deposed && log.isLeader() && log.mayAct(wakeSignal::ring));
+    Fence fence = new Fence(this::stillLeads);
     NodeAccess fenced =
         nodes.withChannel(fence.before(new GuardedNodeChannel(nodes.channel(), quarantine)));
     this.launches = new Launches(context, submitter, fenced, askNode, guard);
@@ -139,9 +139,16 @@ public final class Dispatcher implements Worker, StateFollower<ClusterState, Del
     openLaunches = resting ? launches.open() : UNKNOWN;
     done += effects.work(state, now);
     done += clients.work(state, now);
-    done += scripts.work(state, now);
+    // the lead may have been lost during the sends above, and programs pass no Fence
+    if (stillLeads()) {
+      done += scripts.work(state, now);
+    }
     count();
     return done;
+  }
+
+  private boolean stillLeads() {
+    return !deposed && log.isLeader() && log.mayAct(wakeSignal::ring);
   }
 
   /** While the cluster is handed back, and while another is about to lead. */

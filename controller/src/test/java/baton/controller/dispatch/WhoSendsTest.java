@@ -3,8 +3,11 @@ package baton.controller.dispatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
+import baton.controller.command.Configure;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.SuspendJob;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobState;
 import baton.controller.model.job.LaunchState;
 import baton.controller.replication.leadership.ProvenLeadership;
@@ -15,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Only the controller that leads, and knows that it does, sends anything to a node. */
+/** Only the controller that leads, and knows that it does, sends anything or starts a program. */
 final class WhoSendsTest extends DispatcherScene {
   @Test
   void aNewLeaderSendsWhatWasOnlyOwed() {
@@ -106,6 +109,25 @@ final class WhoSendsTest extends DispatcherScene {
     channel.onSend(dispatcher::notLeading);
     work();
     assertEquals(1, launches().size());
+  }
+
+  @Test
+  void whoLosesTheLeadDuringAMessageStartsNoProgram() {
+    startJob();
+    ClusterConfig config =
+        log.state().config().toBuilder()
+            .parameters(Fixture.parameters("PrologSlurmctld=/prolog"))
+            .build();
+    dispatcher.doWork();
+    log.apply(Configure.builder().time(time.now()).config(config).build());
+    startJob();
+    channel.onSend(() -> log.prove(false));
+    work();
+    assertEquals(1, launches().size());
+    assertEquals(List.of(), scripts);
+    log.prove(true);
+    work();
+    assertEquals(List.of(List.of("/prolog")), scripts);
   }
 
   @Test

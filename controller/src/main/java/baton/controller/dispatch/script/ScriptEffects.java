@@ -17,12 +17,14 @@ import baton.controller.model.Ownership;
 import baton.controller.model.collection.LargeSets;
 import baton.controller.rules.setting.Settings;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 
 /**
@@ -42,6 +44,18 @@ public final class ScriptEffects {
     LOST
   }
 
+  /** One program of an effect. A killed one may report its end after the effect has begun anew. */
+  private static final class Run {
+    private final Effect effect;
+    private final List<String> following;
+    private ScriptRunner.Script program;
+
+    Run(Effect effect, List<String> following) {
+      this.effect = effect;
+      this.following = following;
+    }
+  }
+
   private final ClusterLog log;
   private final Submitter submitter;
   private final ScriptRunner runner;
@@ -53,7 +67,11 @@ public final class ScriptEffects {
   /** They have places of their own: users may set them, and each may take minutes. */
   private final Set<EffectId> waitingTriggers = new LinkedHashSet<>();
 
-  private final Map<EffectId, ScriptRunner.Script> running = new HashMap<>();
+  private final Map<EffectId, Run> running = new HashMap<>();
+
+  /** Their next programs start in {@link #work}, because only a proven leader calls that. */
+  private final Queue<Run> succeeded = new ArrayDeque<>();
+
   private final Map<EffectId, Outcome> ended = new HashMap<>();
   private final PowerPrograms power;
   private long tellNanos;
@@ -98,8 +116,9 @@ public final class ScriptEffects {
     } else {
       power.killAll();
     }
-    running.values().forEach(ScriptRunner.Script::kill);
+    running.values().forEach(run -> run.program.kill());
     running.clear();
+    succeeded.clear();
     waiting.clear();
     waitingTriggers.clear();
     ended.clear();
@@ -149,9 +168,9 @@ public final class ScriptEffects {
     waitingTriggers.remove(id);
     power.forget(id);
     ended.remove(id);
-    ScriptRunner.Script script = running.remove(id);
-    if (script != null) {
-      script.kill();
+    Run run = running.remove(id);
+    if (run != null) {
+      run.program.kill();
     }
   }
 
@@ -169,7 +188,7 @@ public final class ScriptEffects {
   }
 
   public int work(ClusterState state, long now) {
-    int done = power.work(state, now);
+    int done = power.work(state, now) + startFollowing(state);
     if (!waiting.isEmpty() || !waitingTriggers.isEmpty()) {
       int triggers = runningTriggers(state);
       done += start(state, waiting, MOST_AT_ONCE - (running.size() - triggers));
@@ -178,6 +197,17 @@ public final class ScriptEffects {
     if (!ended.isEmpty() && tellNanos - now <= 0) {
       tellNanos = now + AGAIN_NANOS;
       ended.forEach(this::tell);
+    }
+    return done;
+  }
+
+  private int startFollowing(ClusterState state) {
+    int done = succeeded.size();
+    while (!succeeded.isEmpty()) {
+      Run last = succeeded.remove();
+      if (running.remove(last.effect.id(), last)) {
+        guard.run(last.effect.id(), () -> run(state.config(), last.effect, last.following));
+      }
     }
     return done;
   }
@@ -223,25 +253,22 @@ public final class ScriptEffects {
         effect.kind() == EffectKind.SEND_MAIL
             ? MailArguments.safe(effect.arguments())
             : effect.arguments());
-    ScriptRunner.Script program =
+    Run run = new Run(effect, programs.subList(1, programs.size()));
+    run.program =
         runner.run(
             command,
             effect.environment(),
             ScriptLimits.of(config, effect).orElse(null),
-            well ->
-                submitter.post(
-                    () -> {
-                      if (running.remove(id) == null) {
-                        return;
-                      }
-                      if (well) {
-                        List<String> others = programs.subList(1, programs.size());
-                        guard.run(id, () -> run(config, effect, others));
-                      } else {
-                        ends(id, false);
-                      }
-                    }));
-    running.put(id, program);
+            well -> submitter.post(() -> exited(run, well)));
+    running.put(id, run);
+  }
+
+  private void exited(Run run, boolean well) {
+    if (well && !run.following.isEmpty()) {
+      succeeded.add(run);
+    } else if (running.remove(run.effect.id(), run)) {
+      ends(run.effect.id(), well);
+    }
   }
 
   private void ends(EffectId id, boolean well) {

@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,8 @@ final class ScriptEffectsTest {
   private final List<String> begun = new ArrayList<>();
   private final List<String> killed = new ArrayList<>();
   private final Map<String, Duration> limits = new HashMap<>();
+  private final List<Consumer<Boolean>> exits = new ArrayList<>();
+  private Submitter submitter;
 
   /** A job waits for its node to boot and for PrologSlurmctld. */
   private ScriptEffects running() {
@@ -70,13 +73,15 @@ final class ScriptEffectsTest {
     HandTime time = new HandTime();
     LocalLog log = new LocalLog(time);
     Quarantine quarantine = new Quarantine(new RecordingFaultHandler(), time::monotonicNanos);
+    submitter = new Submitter(log, new WakeSignal());
     ScriptEffects effects =
         new ScriptEffects(
             log,
-            new Submitter(log, new WakeSignal()),
+            submitter,
             (command, environment, limit, told) -> {
               begun.add(command.get(0));
               limits.put(command.get(0), limit);
+              exits.add(told);
               return () -> killed.add(command.get(0));
             },
             time,
@@ -91,6 +96,48 @@ final class ScriptEffectsTest {
   void anotherLeaderRunsThemAgain() {
     running().clear(cluster.state());
     assertEquals(List.of("/prolog", "/resume"), killed.stream().sorted().toList());
+  }
+
+  /** The first of two prologs runs, and nothing else. */
+  private ScriptEffects firstOfTwoPrologs() {
+    ScriptEffects effects = owed();
+    List<Parameter> two = Fixture.parameters("PrologSlurmctld=/first", "PrologSlurmctld=/second");
+    cluster.configure(config -> config.parameters(two));
+    leadAnew(effects);
+    return effects;
+  }
+
+  private void leadAnew(ScriptEffects effects) {
+    effects.clear(cluster.state());
+    cluster.state().effects().values().stream()
+        .filter(effect -> effect.kind() == EffectKind.RUN_PROLOG)
+        .forEach(effects::see);
+    work(effects);
+  }
+
+  private void work(ScriptEffects effects) {
+    submitter.takeUp();
+    effects.work(cluster.state(), new HandTime().monotonicNanos());
+  }
+
+  @Test
+  void aPrologThatWasKilledWithTheLeadDoesNotFailItsRepeat() {
+    ScriptEffects effects = firstOfTwoPrologs();
+    leadAnew(effects);
+    exits.get(0).accept(false);
+    exits.get(1).accept(true);
+    work(effects);
+    assertEquals(List.of("/first", "/first", "/second"), begun);
+  }
+
+  /** The dispatcher takes up results before it checks that it still leads. */
+  @Test
+  void aFormerLeaderStartsNoFurtherProgram() {
+    ScriptEffects effects = firstOfTwoPrologs();
+    exits.get(0).accept(true);
+    submitter.takeUp();
+    effects.clear(cluster.state());
+    assertEquals(List.of("/first"), begun);
   }
 
   /** slurmctld runs PrologSlurmctld again, and waits for nodes that are being powered up. */
