@@ -192,6 +192,23 @@ class HetJobTest {
   }
 
   @Test
+  void aSuspendedAllocationIsNotChargedItsWaitForACancelledComponent() {
+    cluster.configure(config -> config.parameters(Fixture.parameters("PrologSlurmctld=/prolog")));
+    hasScript = false;
+    JobId leader = submitted(1, 1);
+    cluster.update(leader, JobChanges.builder().timeLimitMinutes(1));
+    cluster.schedule();
+    prologEnds(leader);
+    cluster.pass(50);
+    cluster.suspend(leader);
+    cluster.pass(5);
+    cluster.apply(kill(JobId.of(leader.value() + 1)));
+    cluster.pass(5);
+    cluster.setSuspended(leader, false);
+    assertEquals(cluster.now().plusSeconds(60), cluster.job(leader).endTime());
+  }
+
+  @Test
   void componentsStartTogetherOnNodesOfTheirOwn() {
     JobId leader = submitted(1, 2);
     cluster.schedule();

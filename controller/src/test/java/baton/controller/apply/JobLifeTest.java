@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What may happen to a job between its start and its end. */
 class JobLifeTest {
@@ -64,6 +65,52 @@ class JobLifeTest {
     suspend(Fixture.ROOT, id, false);
     assertEquals(110, cluster.job(id).beforeSuspendSeconds());
     StateAudit.check(cluster.state());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aResumedJobIsNotChargedItsProlog(boolean suspendedDuringProlog) {
+    parameters("PrologSlurmctld");
+    JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(1));
+    cluster.schedule();
+    cluster.pass(90);
+    if (suspendedDuringProlog) {
+      suspendFor(id, 1000);
+    }
+    scriptEnded(only(EffectKind.RUN_PROLOG), false);
+    for (long left : List.of(40, 20)) {
+      cluster.pass(20);
+      suspendFor(id, 30);
+      assertEquals(cluster.now().plusSeconds(left), cluster.job(id).endTime());
+    }
+  }
+
+  @Test
+  void aNewLimitDuringALongSuspensionKeepsTheTimeUsed() {
+    JobId id = running(Fixture.batch().timeLimitMinutes(10));
+    cluster.pass(540);
+    suspend(Fixture.ROOT, id, false);
+    cluster.pass(3000);
+    cluster.update(Fixture.ROOT, id, JobChanges.builder().timeLimitMinutes(11));
+    suspend(Fixture.ROOT, id, true);
+    assertEquals(cluster.now().plusSeconds(120), cluster.job(id).endTime());
+  }
+
+  /** A resume does not move the end time of a job without a limit. */
+  @Test
+  void aFirstLimitDoesNotChargeEarlierSuspensions() {
+    JobId id = running(Fixture.batch().timeLimitMinutes(NoVal.INFINITE));
+    cluster.pass(60);
+    suspendFor(id, 300);
+    cluster.update(Fixture.ROOT, id, JobChanges.builder().timeLimitMinutes(10));
+    suspendFor(id, 30);
+    assertEquals(cluster.now().plusSeconds(540), cluster.job(id).endTime());
+  }
+
+  private void suspendFor(JobId id, long seconds) {
+    suspend(Fixture.ROOT, id, false);
+    cluster.pass(seconds);
+    suspend(Fixture.ROOT, id, true);
   }
 
   @Test

@@ -13,6 +13,7 @@ import baton.controller.command.ClientsTold;
 import baton.controller.command.Configure;
 import baton.controller.command.CreateStep;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.StepCompleted;
 import baton.controller.command.TimePassed;
@@ -358,6 +359,22 @@ class StepLifeTest {
     bootN2();
     assertEquals(state, cluster.job(job).state());
     assertTrue(owed(order).nodes().contains(NodeName.of("n2")));
+  }
+
+  @Test
+  void aResumeAfterARepeatedPrologGivesNoTimeBack() {
+    useAgents();
+    cluster.configure(config -> config.returnToService(2).prologFlags(PrologFlag.ALLOC.bit()));
+    cluster.update(Fixture.ROOT, job, JobChanges.builder().timeLimitMinutes(10));
+    Job before = cluster.job(job);
+    bootN2();
+    cluster.pass(500);
+    bootN2();
+    assertEquals(cluster.now(), cluster.job(job).launchTime());
+    cluster.suspend(job);
+    cluster.pass(30);
+    cluster.setSuspended(job, false);
+    assertEquals(before.endTime().plusSeconds(30), cluster.job(job).endTime());
   }
 
   @Test

@@ -231,28 +231,30 @@ public final class JobLaunch {
   }
 
   /**
-   * A component has got its nodes. If it was the last, the time of all begins, and the script is
-   * launched that has only waited for it.
+   * A component has got its nodes. If it was the last, the time of all begins, suspended or not.
+   * The script that has only waited for it is launched, or by {@link #catchUp} after a resume.
    */
   public static void componentReady(Change change, Job leader) {
     if (change.follows(HetJobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)
-        && JobLifecycle.isRunning(leader)
+        && JobLifecycle.isActive(leader)
         && !JobLifecycle.isConfiguring(leader)
         && othersAreReady(change, leader)
         && !UnsavedWork.awaitsHost(change, leader)) {
       for (Job job : HetGroups.of(change.state(), leader)) {
-        if (JobLifecycle.isRunning(job)) {
+        if (JobLifecycle.isActive(job)) {
           change.put(
               job.toBuilder().endTime(endFromNow(change, job)).clientSeen(seenAnew(change, job)));
         }
       }
-      launchHeldBack(change, leader.id());
+      if (JobLifecycle.isRunning(leader)) {
+        launchHeldBack(change, leader.id());
+      }
     }
   }
 
   /** The same after a takeover or a resume: time passes for a job whose script runs. */
   public static void catchUp(Change change, Job leader) {
-    if (isHeldBack(leader)) {
+    if (isHeldBack(leader) && JobLifecycle.isRunning(leader)) {
       componentReady(change, leader);
     }
   }

@@ -135,10 +135,8 @@ public final class Suspension {
   public static void resumeProcesses(Change change, Job job, Job.Builder next) {
     Transitions.bring(change, SuspendRepeats.begin(change, next), JobState.RUNNING);
     if (job.timeLimitMinutes() != NoVal.INFINITE && job.preemptTime() == null) {
-      long waitedSeconds = LaunchLifecycle.waitForOthers(change.state(), job).toSeconds();
-      long usedSeconds =
-          job.beforeSuspendSeconds() - Math.min(waitedSeconds, job.beforeSuspendSeconds());
-      next.endTime(change.now().plusSeconds(job.timeLimitMinutes() * 60 - usedSeconds));
+      long leftSeconds = job.timeLimitMinutes() * 60 - usedSeconds(change, job);
+      next.endTime(change.now().plusSeconds(leftSeconds));
     }
     boolean catchesUp = change.follows(JobRule.SUSPENDED_JOBS_LOSE_NOTHING);
     if (catchesUp && job.clientSeen() != null) {
@@ -159,6 +157,22 @@ public final class Suspension {
     if (catchesUp && JobLifecycle.isConfiguring(job)) {
       JobLaunch.configured(change, change.job(job.id()));
     }
+  }
+
+  /**
+   * How much of its limit a suspended job has used. Its end time shows that, because it was set
+   * when the wait for the launch ended. A new limit may distort the end time, so the result stays
+   * between the job's run time and the same without the wait.
+   */
+  private static long usedSeconds(Change change, Job job) {
+    long ran = job.beforeSuspendSeconds();
+    if (!change.follows(JobRule.TIME_WAITS_FOR_NODES)) {
+      return ran;
+    }
+    long left = Duration.between(job.suspendTime(), job.endTime()).toSeconds();
+    long waited = LaunchLifecycle.waitForLaunch(change.state(), job).toSeconds();
+    long least = Math.max(0, ran - waited);
+    return Math.max(least, Math.min(ran, job.timeLimitMinutes() * 60 - left));
   }
 
   /** Tells a job's nodes its state again. This replaces an order that some have not answered. */

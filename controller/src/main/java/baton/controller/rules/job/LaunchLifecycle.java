@@ -25,7 +25,7 @@ public final class LaunchLifecycle {
   }
 
   /** A boot resets only its own component's start time, but the script waits for the last one. */
-  public static Duration waitForOthers(ClusterState state, Job job) {
+  private static Duration waitForOthers(ClusterState state, Job job) {
     if (!HetGroups.isComponent(job) || !state.facts().format().atLeast(Format.V5)) {
       return Duration.ZERO;
     }
