@@ -57,6 +57,7 @@ public final class Auditor {
   private final Set<String> cancelAsked = new HashSet<>();
   private final Set<String> requeueAsked = new HashSet<>();
   private final HetAudit het = new HetAudit(this::found, cancelAsked::contains);
+  private final CtldScriptAudit ctldScripts = new CtldScriptAudit(this::found, this::isEndAsked);
   private final Set<Long> present = new HashSet<>();
   private Violation violation;
   private ClusterState last;
@@ -99,6 +100,10 @@ public final class Auditor {
 
   public StepAudit steps() {
     return steps;
+  }
+
+  public CtldScriptAudit ctldScripts() {
+    return ctldScripts;
   }
 
   /** Scripts that were started. */
@@ -189,6 +194,7 @@ public final class Auditor {
     if (tiers.preempts()) {
       preemption.check(before, after);
     }
+    ctldScripts.check(position.term(), after);
   }
 
   /**
@@ -204,6 +210,7 @@ public final class Auditor {
       return;
     }
     het.launchSent(book, restartCount);
+    ctldScripts.launchSent(id, restartCount);
     boolean behind = seen.term() == states.newestTerm() && seen.index() < states.newest();
     if (!runs(book, restartCount) && !behind) {
       found("I9", controller + " launches run " + restartCount + " of " + book + ", which is over");
@@ -483,14 +490,16 @@ public final class Auditor {
     boolean timeIsUp =
         now.getAsLong() - job.runningSinceNanos >= (job.limitSeconds - CLOCKS_SECONDS) * NANOS;
     boolean orphan = use != null && use.orphan;
-    if (!(cancelAsked.contains(job.token)
-        || requeueAsked.contains(job.token)
-        || preemption.isPreempted(id, restartCount)
-        || job.nodeFailed
-        || orphan
-        || timeIsUp)) {
+    if (!(isEndAsked(id, restartCount) || job.nodeFailed || orphan || timeIsUp)) {
       found("kill", job + ", run " + restartCount + ", is killed on " + node + " unasked");
     }
+  }
+
+  /** Whether a user or preemption has asked for the end of a run. */
+  private boolean isEndAsked(long id, int restartCount) {
+    JobBook job = jobs.get(id);
+    return preemption.isPreempted(id, restartCount)
+        || (job != null && (cancelAsked.contains(job.token) || requeueAsked.contains(job.token)));
   }
 
   /** Whether the cluster means this run to be running or suspended. */
@@ -545,7 +554,9 @@ public final class Auditor {
       found("live", job + " is " + job.state + " for ever");
     } else if (het.isFollower(job.token)) {
       return; // HetAudit has held its end against its leader's
-    } else if (job.state == JobState.CANCELLED && !cancelAsked.contains(job.token)) {
+    } else if (job.state == JobState.CANCELLED
+        && !cancelAsked.contains(job.token)
+        && !ctldScripts.isCancelledByProlog(job.id)) {
       found("kill", job + " was cancelled by nobody");
     } else if (job.state == JobState.COMPLETE && !isInteractive(job)) {
       Integer exit = job.exits.get(job.restartCount);

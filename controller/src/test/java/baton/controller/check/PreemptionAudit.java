@@ -209,7 +209,7 @@ final class PreemptionAudit {
   }
 
   /** Gang scheduling leaves components alone, so a manual resume runs one beside another job. */
-  private static boolean isComponent(Job job) {
+  static boolean isComponent(Job job) {
     return job.hetJobId() != null && job.hetJobId().value() != 0;
   }
 
@@ -258,7 +258,7 @@ final class PreemptionAudit {
     return job.state() == JobState.RUNNING && !JobFlag.CONFIGURING.isIn(job.stateFlags());
   }
 
-  private static boolean isActive(Job job) {
+  static boolean isActive(Job job) {
     return job != null && (job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED);
   }
 

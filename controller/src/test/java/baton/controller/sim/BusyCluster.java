@@ -131,7 +131,8 @@ final class BusyCluster {
         seed % 5 == 4 ? new Tiers(tiers, 0) : Tiers.NONE,
         null,
         false,
-        false);
+        false,
+        CtldScripts.Shape.NONE);
   }
 
   private ClusterConfig config(ClusterConfig plain, Chance settings) {

@@ -36,6 +36,7 @@ final class Cluster implements ControllerMachine.World {
   private final Trouble trouble;
   private final Moments moments;
   private final PowerSwitches switches;
+  private final CtldScripts ctldScripts;
 
   Cluster(ClusterShape shape, Plant plant, Trace trace, Chance chance) {
     this.shape = shape;
@@ -56,6 +57,7 @@ final class Cluster implements ControllerMachine.World {
       nodes.add(new Slurmd(ClusterShape.nodeName(node), this, clock(own), own, link));
     }
     switches = new PowerSwitches(this, chance.of("switches"));
+    ctldScripts = new CtldScripts(this, chance.of("ctld"));
     steps = new StepUsers(this, chance.of("steps"));
     users = new Users(this, steps, chance.of("users"), hosts() - 1);
     controllers.forEach(ControllerMachine::start);
@@ -100,7 +102,7 @@ final class Cluster implements ControllerMachine.World {
 
   @Override
   public ScriptRunner programs(ControllerLife from) {
-    return plant.programs(switches.runnerOf(from), from);
+    return plant.programs(ctldScripts.runnerOf(from, switches.runnerOf(from)), from);
   }
 
   Trouble trouble() {

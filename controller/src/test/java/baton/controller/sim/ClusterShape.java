@@ -15,6 +15,7 @@ import baton.controller.rules.preemption.PreemptMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * How big a simulated cluster is and how it is configured.
@@ -36,6 +37,7 @@ import java.util.Set;
  * @param power null where no power is saved
  * @param hasHetJobs whether users submit heterogeneous jobs
  * @param hasSteps whether scripts and allocations start steps
+ * @param ctldScripts PrologSlurmctld and EpilogSlurmctld
  */
 record ClusterShape(
     int controllers,
@@ -54,7 +56,8 @@ record ClusterShape(
     Tiers tiers,
     PowerShape power,
     boolean hasHetJobs,
-    boolean hasSteps) {
+    boolean hasSteps,
+    CtldScripts.Shape ctldScripts) {
   static final String LICENSE = "matlab";
 
   static ClusterShape of(Chance chance, Set<Feature> features) {
@@ -79,7 +82,10 @@ record ClusterShape(
         preempts ? randomTiers(chance.of("tiers")) : Tiers.NONE,
         features.contains(Feature.POWER) ? PowerShape.of(chance.of("power"), preempts) : null,
         hasHetJobs,
-        hasSteps);
+        hasSteps,
+        features.contains(Feature.CTLD_SCRIPTS)
+            ? CtldScripts.Shape.of(chance.of("ctld"))
+            : CtldScripts.Shape.NONE);
   }
 
   private static Tiers randomTiers(Chance chance) {
@@ -156,7 +162,12 @@ record ClusterShape(
                     parameter("Licenses", LICENSE + ":" + licenses)))
             .build();
     ClusterConfig tiered = tiers.preempts() ? withTiers(plain, names) : plain;
-    return savesPower() ? withPower(tiered) : tiered;
+    ClusterConfig scripted = hasCtldScripts() ? with(tiered, ctldScripts.lines()).build() : tiered;
+    return savesPower() ? withPower(scripted) : scripted;
+  }
+
+  boolean hasCtldScripts() {
+    return !ctldScripts.equals(CtldScripts.Shape.NONE);
   }
 
   boolean savesPower() {
@@ -164,13 +175,16 @@ record ClusterShape(
   }
 
   private ClusterConfig withPower(ClusterConfig plain) {
-    List<Parameter> parameters = new ArrayList<>(plain.parameters());
-    parameters.addAll(Fixture.parameters(power.lines().toArray(String[]::new)));
-    return plain.toBuilder()
+    return with(plain, power.lines().stream())
         .release(power.release())
         .returnToService(power.returnToService())
-        .parameters(parameters)
         .build();
+  }
+
+  private static ClusterConfig.Builder with(ClusterConfig plain, Stream<String> lines) {
+    List<Parameter> parameters = new ArrayList<>(plain.parameters());
+    parameters.addAll(Fixture.parameters(lines));
+    return plain.toBuilder().parameters(parameters);
   }
 
   private ClusterConfig withTiers(ClusterConfig plain, List<NodeName> names) {

@@ -356,7 +356,10 @@ final class ControllerLife
       quarantine.failed(applied.passedOver());
       machine.blobs().putAll(applied.blobs());
       world.auditor().commandApplied(position, state, applied.next());
-      if ((world.shape().savesPower() || world.shape().hasHetJobs() || world.shape().hasSteps())
+      if ((world.shape().savesPower()
+              || world.shape().hasHetJobs()
+              || world.shape().hasSteps()
+              || world.shape().hasCtldScripts())
           && position.index() > world.auditor().newestIndex()) {
         NodeTrace.sayChanges(world.trace(), state, applied.next());
       }

@@ -9,7 +9,8 @@ enum Feature {
   PREEMPT(5, 4),
   POWER(7, 3),
   HET(6, 0),
-  STEPS(11, 2);
+  STEPS(11, 2),
+  CTLD_SCRIPTS(13, 7);
 
   private final int period;
   private final int rest;
@@ -25,7 +26,7 @@ enum Feature {
 
   /** The option that gives it to every seed. */
   String option() {
-    return "--" + name().toLowerCase(Locale.ROOT);
+    return "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   static Optional<Feature> ofOption(String option) {

@@ -177,8 +177,8 @@ final class Moments {
     }
   }
 
-  /** A controller has started a power program, and may be lost before that has done anything. */
-  void switching(ControllerMachine machine) {
+  /** A controller has started a site's program, and may be lost before that has done anything. */
+  void programStarted(ControllerMachine machine) {
     if (failoversLeft == 0 || !programs.perMille(300)) {
       return;
     }

@@ -58,11 +58,11 @@ enum Plants {
   /** A victim is killed without its grace time. */
   GRACE_SKIPPED(8, TierPlant::withoutGrace),
   /** Only the first leader runs SuspendProgram. */
-  SUSPEND_PROGRAM_LOST(8, () -> new PowerPlants.ProgramLost(PowerShape.SUSPEND)),
+  SUSPEND_PROGRAM_LOST(8, () -> new ProgramPlants.ProgramLost(Feature.POWER, PowerShape.SUSPEND)),
   /** Only the first leader runs ResumeProgram. */
-  RESUME_PROGRAM_LOST(5, () -> new PowerPlants.ProgramLost(PowerShape.RESUME)),
+  RESUME_PROGRAM_LOST(5, () -> new ProgramPlants.ProgramLost(Feature.POWER, PowerShape.RESUME)),
   /** SuspendProgram gets all nodes, whichever are due. */
-  ALL_NODES_SUSPENDED(1, PowerPlants.AllNodesSuspended::new),
+  ALL_NODES_SUSPENDED(1, ProgramPlants.AllNodesSuspended::new),
   /** A heterogeneous job's script starts while other components' nodes boot. */
   COMPONENTS_NOT_AWAITED(1, ApplyPlants.ComponentsNotAwaited::new),
   /** The other components run on when the script has ended. */
@@ -73,6 +73,11 @@ enum Plants {
   STEP_ENDS_WITH_ONE_NODE(11, ApplyPlants.StepEndsWithOneNode::new),
   /** scancel for one step kills the others too. */
   ALL_STEPS_SIGNALLED(1, ApplyPlants.AllStepsSignalled::new),
+  /** An earlier run's PrologSlurmctld counts for the next. */
+  PROLOG_NOT_REPEATED(1, ProgramPlants.PrologNotRepeated::new),
+  /** Only the first leader runs EpilogSlurmctld. */
+  EPILOG_PROGRAM_LOST(
+      2, () -> new ProgramPlants.ProgramLost(Feature.CTLD_SCRIPTS, CtldScripts.EPILOGS.get(0))),
   /** Entries for another term are applied too. */
   STAMP_NOT_CHECKED(
       891,

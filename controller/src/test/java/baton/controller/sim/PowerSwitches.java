@@ -54,7 +54,7 @@ final class PowerSwitches {
       cluster.trace().say(life.machine().name(), "runs", command);
       Call call = new Call(life, command.get(0), nodes(command.get(1)), told);
       call.start();
-      cluster.moments().switching(life.machine());
+      cluster.moments().programStarted(life.machine());
       return call;
     };
   }

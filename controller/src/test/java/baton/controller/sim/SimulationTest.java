@@ -25,7 +25,7 @@ final class SimulationTest {
 
   @Test
   void theSameSeedIsTheSameRun() {
-    for (long seed : List.of(2L, 3L, 6L, 14L, 159L)) {
+    for (long seed : List.of(2L, 6L, 14L, 59L, 159L)) {
       Simulation.Result first = Simulation.run(seed, Plant.NONE, false);
       assertEquals(first.digest(), Simulation.run(seed, Plant.NONE, true).digest(), "seed " + seed);
       assertNotEquals(first.digest(), Simulation.run(seed + 1, Plant.NONE, false).digest());

@@ -283,6 +283,7 @@ final class Users {
    */
   SendOutcome receive(int port, long granted) {
     if (!waiting.contains(port)) {
+      auditor.ctldScripts().grantRefused(granted);
       return new SendFailure(SendFailure.Reason.REFUSED, "nobody listens");
     }
     if (granted != 0) {
