@@ -191,6 +191,11 @@ final class BackfillSchedule {
     return slots.getOrDefault(partition.name(), 0);
   }
 
+  /** The same in all partitions. */
+  int slotCount() {
+    return slots.values().stream().mapToInt(Integer::intValue).sum();
+  }
+
   /** A later place for a job that has room now, but is held by a limit; null for none. */
   PlannedStart postpone(Job job, Partition partition, JobReason limit) {
     qosStops.add(job, partition, limit);

@@ -91,7 +91,11 @@ final class HetBackfill {
    * @return true if the job is due a turn in backfill
    */
   boolean first(
-      Job component, BlockedPartitions blocked, PlannedPreemptions preemptions, boolean backfill) {
+      Job component,
+      BlockedPartitions blocked,
+      PlannedPreemptions preemptions,
+      PendingJobs waiting,
+      boolean backfill) {
     if (hadTurn.contains(component.hetJobId()) || run.leavesTurnToOthers(component)) {
       return false;
     }
@@ -108,12 +112,12 @@ final class HetBackfill {
       return true;
     }
     if (examined.open().isEmpty() || hasHeldComponent(examined)) {
-      tellObstacles(examined);
+      waiting.tellInTurn(component, () -> tellObstacles(examined));
       return false;
     }
     Exceeded known = heldTogether.isEmpty() ? null : heldTogether.get(demands(examined));
     if (known != null) {
-      tell(examined.components(), known);
+      waiting.tellInTurn(component, () -> tell(examined.components(), known, false));
       return false;
     }
     // slurmctld starts such a job only in backfill, and so never in the way of a slot
@@ -208,16 +212,20 @@ final class HetBackfill {
     return new Exceeded(limit, order.get(count - 1).job().hetOffset());
   }
 
-  private void tell(List<Job> components, Exceeded exceeded) {
+  /**
+   * @param hasPlaces true if they exceed the limit on places in sight, and not just on idle nodes
+   */
+  private void tell(List<Job> components, Exceeded exceeded, boolean hasPlaces) {
     for (Job job : components) {
       if (run.awaitsReservation(job)) {
-        tellObstacle(job, false);
+        tellObstacle(job, components, false);
         continue;
       }
       boolean isCause =
           job.hetOffset() == exceeded.offset() || exceeded.limit() == JobReason.LICENSES;
       JobReason limit = isCause ? exceeded.limit() : limitOfPlace(job);
-      pendingReport.put(job, Objects.requireNonNullElse(limit, JobReason.RESOURCES), null);
+      boolean shows = limit != null && (hasPlaces || !isOutOfSight(job, components, limit));
+      pendingReport.put(job, shows ? limit : JobReason.RESOURCES, null);
     }
   }
 
@@ -245,7 +253,10 @@ final class HetBackfill {
   }
 
   private void tellLimit(List<HetPlacement.ComponentStart> found, JobReason limit) {
-    tell(found.stream().map(HetPlacement.ComponentStart::job).toList(), exceeded(found, limit));
+    tell(
+        found.stream().map(HetPlacement.ComponentStart::job).toList(),
+        exceeded(found, limit),
+        true);
   }
 
   private List<HetPlacement.ComponentStart> onIdleNodes(List<Job> components) {
@@ -430,7 +441,7 @@ final class HetBackfill {
   private void tell(HetPlacement.Attempt answer) {
     Exceeded known = answer.reason().limit() == null ? null : heldTogether.get(demands(answer));
     if (known != null) {
-      tell(answer.components(), known);
+      tell(answer.components(), known, false);
     } else {
       answer.components().forEach(job -> tell(job, answer.reason(), null, null));
     }
@@ -438,7 +449,7 @@ final class HetBackfill {
 
   private void tell(Job component, JobReason ofAll, Instant start, String nodes) {
     if (run.awaitsReservation(component)) {
-      tellObstacle(component, false);
+      tellObstacle(component, List.of(component), false);
       return;
     }
     PendingReasons.Shown shown = shown(component, ofAll);
@@ -493,7 +504,7 @@ final class HetBackfill {
     boolean isSkipped = false;
     for (Job job :
         run.ranked(answer.components().stream().filter(Eligibility::isWaiting).toList())) {
-      tellObstacle(job, isSkipped);
+      tellObstacle(job, answer.components(), isSkipped);
       isSkipped = isSkipped || endsTurns(job);
     }
   }
@@ -517,15 +528,25 @@ final class HetBackfill {
   }
 
   /**
-   * slurmctld checks a component's TRES only at a place that backfill finds within bf_window. A
-   * limit that it has found there may stay if the place moves beyond the window.
+   * slurmctld checks a component's TRES only at a place that backfill finds within bf_window, and
+   * skips the components behind one that has none. A limit that it has found there may stay if the
+   * place moves beyond the window.
    */
-  private boolean isOutOfSight(Job component, JobReason limit) {
+  private boolean isOutOfSight(Job component, List<Job> all, JobReason limit) {
     return StartLimits.followsSelection(limit)
         && limit != component.reason()
         && SchedulerParameters.hasBackfill(run.config())
-        && run.partitionsOf(component).stream()
-            .allMatch(partition -> reasons.surelyLacksPlace(component, partition));
+        && (lacksPlace(component)
+            || run.ranked(all).stream()
+                .takeWhile(job -> !job.id().equals(component.id()))
+                .anyMatch(job -> Eligibility.isWaiting(job) && isQueued(job) && lacksPlace(job)));
+  }
+
+  /** False if no partition admits the component. */
+  private boolean lacksPlace(Job component) {
+    List<Partition> partitions = run.partitionsOf(component);
+    return !partitions.isEmpty()
+        && partitions.stream().allMatch(where -> reasons.surelyLacksPlace(component, where));
   }
 
   /**
@@ -533,7 +554,7 @@ final class HetBackfill {
    *
    * @param isSkipped whether it shows only a limit that its submission or an earlier turn has found
    */
-  private void tellObstacle(Job job, boolean isSkipped) {
+  private void tellObstacle(Job job, List<Job> all, boolean isSkipped) {
     JobReason notYet = run.notYet(job);
     if (notYet != null) {
       boolean isHeld = job.priority() == 0 && notYet == job.reason();
@@ -542,8 +563,9 @@ final class HetBackfill {
     }
     PendingJob denied = run.denial(job).orElse(null);
     JobReason limit = denied == null ? limitOf(job) : run.limitBeforeDenial(job);
-    if (denied == null && (limit == null || isOutOfSight(job, limit))) {
-      limit = limitOfPlace(job);
+    if (denied == null) {
+      limit = limit == null ? limitOfPlace(job) : limit;
+      limit = limit != null && isOutOfSight(job, all, limit) ? null : limit;
     }
     if (isSkipped
         && limit != null

@@ -146,7 +146,7 @@ final class MainScheduler {
     Job job = entry.job();
     if (HetGroups.isComponent(job)) {
       // slurmctld starts these only in backfill, which CompleteWait pauses everywhere
-      if (paused.isEmpty() && hetTurns.first(job, blocked, preemptions, backfill)) {
+      if (paused.isEmpty() && hetTurns.first(job, blocked, preemptions, waiting, backfill)) {
         inFront.add(job.id());
         open.add(entry);
       }

@@ -38,8 +38,8 @@ final class PendingJobs {
   /** The limit of a job's previous partition, if it needed no confirmation. */
   private final Map<JobId, JobReason> certain = new HashMap<>();
 
-  /** Excluded jobs whose reason depends on the room that the slots of others leave them. */
-  private final Queue<Excluded> excludedBehindOthers = new ArrayDeque<>();
+  /** Reasons that depend on the room that the slots in front leave a job. */
+  private final Queue<Deferred> deferred = new ArrayDeque<>();
 
   private PendingJob firstOfArray;
   private int openTurns;
@@ -49,8 +49,8 @@ final class PendingJobs {
   private record Limited(
       JobQueue.Entry entry, Stage stage, JobReason limit, PendingReasons.Shown otherwise) {}
 
-  /** The turn of an excluded job, and how many turns in front of it backfill has to settle. */
-  private record Excluded(JobQueue.Entry entry, int inFront) {}
+  /** What finds a job's reason, and how many turns in front of it backfill has to settle. */
+  private record Deferred(Job job, Runnable tell, int inFront) {}
 
   PendingJobs(CycleContext cycle) {
     this.partitionFilter = cycle.partitionFilter;
@@ -86,9 +86,16 @@ final class PendingJobs {
     }
     // with several partitions, the next turn needs this one's reason
     if (stage == Stage.BEHIND_OTHERS && !PendingJob.hasSeveralPartitions(entry.job())) {
-      excludedBehindOthers.add(new Excluded(entry, openTurns));
+      tellInTurn(entry.job(), () -> deny(known, entry, stage));
     } else {
       deny(known, entry, stage);
+    }
+  }
+
+  /** Finds the reason of a job that keeps no place, once the jobs in front have their slots. */
+  void tellInTurn(Job job, Runnable tell) {
+    if (tellsReasons) {
+      deferred.add(new Deferred(job, tell, openTurns));
     }
   }
 
@@ -97,15 +104,15 @@ final class PendingJobs {
     openTurns = turns;
   }
 
-  /** True if an excluded job is next in the queue once backfill has settled so many turns. */
-  boolean isExcludedNext(int settled) {
-    return !excludedBehindOthers.isEmpty() && excludedBehindOthers.element().inFront() <= settled;
+  /** True if a job of {@link #tellInTurn} is next once backfill has settled so many turns. */
+  boolean isDeferredNext(int settled) {
+    return !deferred.isEmpty() && deferred.element().inFront() <= settled;
   }
 
   /** Finds that job's reason, before later jobs take the room that it has. */
-  void denyNextExcluded() {
-    JobQueue.Entry entry = excludedBehindOthers.remove().entry();
-    attempt(entry.job(), () -> deny(of(entry.job()), entry, Stage.BEHIND_OTHERS));
+  void tellNextDeferred() {
+    Deferred next = deferred.remove();
+    attempt(next.job(), next.tell());
   }
 
   private void deny(PendingJob known, JobQueue.Entry entry, Stage stage) {
@@ -176,8 +183,8 @@ final class PendingJobs {
 
   /** Writes the reason and expected start of each job to the report, after all turns. */
   void report(boolean isBackfillOver) {
-    while (!excludedBehindOthers.isEmpty()) {
-      denyNextExcluded();
+    while (!deferred.isEmpty()) {
+      tellNextDeferred();
     }
     for (List<Limited> turns : unconfirmed.values()) {
       attempt(turns.get(0).entry().job(), () -> confirm(turns, isBackfillOver));

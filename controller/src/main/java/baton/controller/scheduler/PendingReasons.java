@@ -83,6 +83,9 @@ final class PendingReasons {
     }
   }
 
+  /** What a search has found while the schedule had so many slots. */
+  private record OwnPlace(Optional<Allocation> nodes, int slots) {}
+
   private final Map<Variant, Boolean> admittedEverywhere = new HashMap<>();
   private final Map<Variant, Boolean> queuedEverywhere = new HashMap<>();
 
@@ -94,7 +97,7 @@ final class PendingReasons {
 
   private final Map<RequestShape, Shown> alone = new HashMap<>();
   private final Map<RequestShape, Boolean> placeable = new HashMap<>();
-  private final Map<RequestShape, Optional<Allocation>> ownPlaces = new HashMap<>();
+  private final Map<RequestShape, OwnPlace> ownPlaces = new HashMap<>();
   private final Map<RequestShape, Optional<Allocation>> latePlaces = new HashMap<>();
   private int searches;
 
@@ -288,9 +291,18 @@ final class PendingReasons {
 
   /** The nodes that backfill would find for a job by itself. Nothing is kept for it. */
   Optional<Allocation> placeAlone(Job job, Partition partition) {
-    return ownPlaces.computeIfAbsent(
-        RequestShape.of(job, partition),
-        shape -> nodesOf(() -> schedule.place(job, partition, shape, true)));
+    RequestShape shape = RequestShape.of(job, partition);
+    OwnPlace known = ownPlaces.get(shape);
+    if (known == null || (searches < MOST_SEARCHES && mayBeTaken(known))) {
+      Optional<Allocation> nodes = nodesOf(() -> schedule.place(job, partition, shape, true));
+      known = new OwnPlace(nodes, schedule.slotCount());
+      ownPlaces.put(shape, known);
+    }
+    return known.nodes();
+  }
+
+  private boolean mayBeTaken(OwnPlace place) {
+    return place.nodes().isPresent() && place.slots() < schedule.slotCount();
   }
 
   /** True if {@link #placeAlone} is empty, and not just because searches were used up. */

@@ -141,10 +141,10 @@ final class SchedulingCycle implements Plan.Sequel {
     }
     while (inTime
         && !isBackfillOver
-        && (settled < main.open().size() || waiting.isExcludedNext(settled))) {
+        && (settled < main.open().size() || waiting.isDeferredNext(settled))) {
       inTime = budget.allowsAnother();
-      if (inTime && waiting.isExcludedNext(settled)) {
-        waiting.denyNextExcluded();
+      if (inTime && waiting.isDeferredNext(settled)) {
+        waiting.tellNextDeferred();
       } else if (inTime) {
         attempt(main.open().get(settled++), backfill::settle);
       }

@@ -37,10 +37,43 @@ final class ComponentLimitsTest {
   @ParameterizedTest
   @CsvSource({"20, ASSOC_GRP_CPU", "5000, RESOURCES"})
   void aComponentShowsALimitOnTresOnlyWithAPlaceInTheWindow(long busyMinutes, JobReason shown) {
-    cluster.accepted(job().minNodes(2).minCpus(2).shareMode(0).timeLimitMinutes(busyMinutes));
+    cluster.accepted(allNodes(busyMinutes));
     cluster.schedule();
     limited.alice(alice -> alice.groupTres(TresAmounts.of("1=2")));
     assertEquals(List.of(shown, shown), reasons(2, job(), job()));
+  }
+
+  /** Two CPUs exceed the limit as requested, and one CPU only as a whole node. */
+  @ParameterizedTest
+  @CsvSource({
+    "2, 20, ASSOC_MAX_CPU_PER_JOB",
+    "2, 5000, RESOURCES",
+    "1, 20, ASSOC_MAX_CPU_PER_JOB",
+    "1, 5000, RESOURCES"
+  })
+  void slotsInFrontCanFillTheWindow(long cpus, long slotMinutes, JobReason shown) {
+    cluster.accepted(allNodes(20));
+    cluster.schedule();
+    for (String node : List.of("n1", "n2")) {
+      cluster.accepted(job().requiredNodes(node).timeLimitMinutes(slotMinutes));
+    }
+    limited.alice(alice -> alice.maxTresPerJob(TresAmounts.of("1=1")));
+    for (int leader : List.of(4, 6)) {
+      assertEquals(
+          List.of(shown, shown),
+          reasons(leader, job().minCpus(cpus).shareMode(0), job().minCpus(cpus).shareMode(0)));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, ASSOC_MAX_CPU_PER_JOB", "5000, RESOURCES"})
+  void aComponentWithoutAPlaceHidesTheLimitsOfLaterOnes(long busyMinutes, JobReason shown) {
+    cluster.accepted(job().requiredNodes("n1").shareMode(0).timeLimitMinutes(busyMinutes));
+    cluster.schedule();
+    limited.alice(alice -> alice.maxTresPerJob(TresAmounts.of("1=1")));
+    assertEquals(
+        List.of(JobReason.RESOURCES, shown),
+        reasons(2, job().requiredNodes("n1"), job().minCpus(2)));
   }
 
   @Test
@@ -148,6 +181,10 @@ final class ComponentLimitsTest {
 
   private static JobRequest.Builder job() {
     return Fixture.batch().timeLimitMinutes(10);
+  }
+
+  private static JobRequest.Builder allNodes(long minutes) {
+    return job().minNodes(2).minCpus(2).shareMode(0).timeLimitMinutes(minutes);
   }
 
   private List<JobReason> reasons(int leader, JobRequest.Builder first, JobRequest.Builder second) {
