@@ -12,6 +12,7 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.attempt.NodeTrial;
+import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.limit.NodeLimit;
@@ -506,12 +507,24 @@ final class MainScheduler {
     Held alike = Held.of(entry);
     boolean awaits =
         awaitingCounted.contains(alike)
-            || NodeSelector.awaitsCountedNodes(
-                reasons.fromNow(entry), entry.asked(), entry.partition(), reached);
+            || (NodeSelector.awaitsCountedNodes(
+                    reasons.fromNow(entry), entry.asked(), entry.partition(), reached)
+                && hasKnownNodes(entry));
     if (awaits) {
       awaitingCounted.add(alike);
     }
     return awaits;
+  }
+
+  /**
+   * Whether slurmctld's main scheduler knows the busy nodes that a job will get. If not, it counts
+   * them as new. select/linear records none, and backfill leaves only those beyond bf_window.
+   */
+  private boolean hasKnownNodes(JobQueue.Entry entry) {
+    return RequiredNodes.namesAll(snapshot, entry.job().request())
+        || preemptions.considers(entry)
+        || (!SelectPlugin.isLinear(config)
+            && (!backfill || reasons.surelyLacksPlace(entry.asked(), entry.partition())));
   }
 
   /**

@@ -306,10 +306,17 @@ class StartLimitsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"22.05, ASSOC_GRP_NODE", "24.11, RESOURCES"})
-  void aJobAtALimitOnNodesAwaitsThoseThatCount(String release, JobReason reason) {
-    cluster.configure(config -> config.release(release));
-    cluster.accepted(Fixture.batch().minNodes(2).minCpus(8).taskCount(8));
+  @CsvSource({
+    "22.05, select/cons_tres, 5000, ASSOC_GRP_NODE",
+    "24.11, select/cons_tres, 5000, RESOURCES",
+    "24.11, select/cons_tres, 20, ASSOC_GRP_NODE",
+    "24.11, select/linear, 5000, ASSOC_GRP_NODE"
+  })
+  void aJobAtALimitOnNodesAwaitsThoseThatCountBeyondTheWindow(
+      String release, String select, long busyMinutes, JobReason reason) {
+    cluster.configure(config -> config.release(release).selectType(select));
+    cluster.accepted(
+        Fixture.batch().minNodes(2).minCpus(8).taskCount(8).timeLimitMinutes(busyMinutes));
     cluster.schedule();
     limited.account(one -> one.groupTres(TresAmounts.of("4=2")));
     JobId id = cluster.accepted(Fixture.batch());
