@@ -33,6 +33,27 @@ final class ListedCausesTest {
   }
 
   @Test
+  void countedNodesExcuseAnErasedReasonOnlyBesideTheirLimit() throws IOException {
+    String steps = "root sacctmgr -i modify user alice set %s;a = alice sbatch x;root squeue";
+    String running = STATES + "RUNNING|n1|None";
+    Results limit = reasons("None", "AssocGrpNodeLimit");
+    assertTrue(limit.passAfter(steps.formatted("GrpTRES=node=2"), running));
+    assertFalse(limit.passAfter(steps.formatted("GrpTRES=node=2")));
+    assertFalse(limit.passAfter(steps.formatted("GrpTRES=cpu=2"), running));
+    assertFalse(reasons("None", "Priority").passAfter(steps.formatted("GrpTRES=node=2"), running));
+  }
+
+  @Test
+  void aSmallFirstPartitionAlsoExcusesTheErasedReasonOfAnAllocation() throws IOException {
+    String steps =
+        "conf PartitionName=long Nodes=n[2-3];"
+            + "a = alice programs/in-background srun --partition=%s --nodes=3 x;root squeue";
+    Results erased = reasons("None", "ReqNodeNotAvail, Reserved for maintenance");
+    assertTrue(erased.passAfter(steps.formatted("long,main")));
+    assertFalse(erased.passAfter(steps.formatted("main")));
+  }
+
+  @Test
   void aMissingOwnerExcusesAStartOnlyIfNothingElseDelaysTheJob() throws IOException {
     Results start = earlyStart("22.05", "BeginTime");
     String steps = "a = alice sbatch --hold %s;%s;root scontrol release {a}";
@@ -2433,6 +2454,10 @@ final class ListedCausesTest {
             .toList();
     return Session.parse(lines.stream().filter(line -> !line.startsWith("note ")).toList())
         .withSteps(steps);
+  }
+
+  private static Results reasons(String theirs, String ours) {
+    return new Results("24.11", STATES + "PENDING||" + theirs, STATES + "PENDING||" + ours);
   }
 
   private record Results(String release, String theirs, String ours) {
