@@ -85,7 +85,9 @@ public final class NodeUpdateHandlers {
     if (!context.access(request).may(Permission.ADMINISTER_CLUSTER)) {
       return Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
     }
-    List<NodeName> nodes = nodes(asked.nodeNames(), state);
+    boolean pairsUp = asked.nodeAddress() != null || asked.nodeHostname() != null;
+    List<NodeName> nodes =
+        pairsUp ? nodes(asked.nodeNames(), state) : sortedNodes(asked.nodeNames(), state);
     if (nodes.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_NODE_NAME);
     }
@@ -117,8 +119,23 @@ public final class NodeUpdateHandlers {
 
   /** The nodes of a list, or all; none if it cannot be read. */
   private static List<NodeName> nodes(String list, ClusterState state) {
-    boolean all = list != null && list.equalsIgnoreCase("ALL");
-    return all ? state.order().names() : NodeSets.expanded(state, named(list).orElse(List.of()));
+    return "ALL".equalsIgnoreCase(list)
+        ? state.order().names()
+        : NodeSets.expanded(state, named(list).orElse(List.of()));
+  }
+
+  /**
+   * The same in slurmctld's order, which decides how the nodes' requeued jobs queue. A list with an
+   * unknown name is refused in any order, and may be too long to sort.
+   */
+  private static List<NodeName> sortedNodes(String list, ClusterState state) {
+    List<NodeName> nodes = nodes(list, state);
+    boolean areKnown = nodes.stream().allMatch(name -> state.nodes().get(name).isPresent());
+    if (!areKnown || "ALL".equalsIgnoreCase(list)) {
+      return nodes;
+    }
+    HostList hosts = HostList.of(nodes.stream().map(NodeName::value).toList());
+    return hosts.sorted().hosts().stream().map(NodeName::of).toList();
   }
 
   /** The nodes of a list; empty if there is none that can be read. */
