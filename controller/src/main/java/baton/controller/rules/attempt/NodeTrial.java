@@ -36,21 +36,25 @@ public final class NodeTrial {
   private static final String TOO_FEW_NODES = "Nodes required for job are DOWN, DRAINED";
 
   private final ClusterState state;
+  private final Job job;
+  private final Instant now;
   private final JobRequest request;
   private final Partition partition;
   private final ReservedNodes reserved;
   private final List<NodeName> named;
   private final NodeExclusivity exclusivity;
-  private final boolean mayPreempt;
+  private final PreemptionPolicy preemption;
 
   public NodeTrial(ClusterState state, Job job, Partition partition, Instant now) {
     this.state = state;
+    this.job = job;
+    this.now = now;
     this.request = job.request();
     this.partition = partition;
     this.reserved = ReservedNodes.forTimeLimit(state, job, partition, now, now);
     this.named = RequiredNodes.needed(state, request);
     this.exclusivity = new NodeExclusivity(state);
-    this.mayPreempt = PreemptionPolicy.of(state).isEnabled();
+    this.preemption = PreemptionPolicy.of(state);
   }
 
   /** False if a command about one job must not search this many nodes for open ones. */
@@ -126,21 +130,26 @@ public final class NodeTrial {
 
   /** SLURM_SUCCESS if enough nodes are open to the job, however few of their cores are free. */
   public SlurmError result() {
-    return hasOpenNodes() ? SlurmError.SLURM_SUCCESS : failure();
+    return fits(this::isOpen) ? SlurmError.SLURM_SUCCESS : failure();
   }
 
   /**
    * The nodes that a trial selects from; empty if too few are open to the job now. In a large
    * partition, all count as open.
    *
-   * @param hasFailedToStart true after a failed start, whose trial also takes busy nodes
+   * @param hasFailedToStart true after a failed start. Its trial also takes busy nodes, as does one
+   *     that finds too few open nodes under preemption.
    */
   public Optional<Predicate<NodeName>> selectableNodes(boolean hasFailedToStart) {
     if (!isAffordable(partition)) {
       return Optional.of(node -> true);
     }
-    Predicate<NodeName> selectable = hasFailedToStart ? this::isAvailable : this::isOpen;
-    return hasOpenNodes() ? Optional.of(selectable) : Optional.empty();
+    if (!hasFailedToStart && fits(this::isOpen)) {
+      return Optional.of(this::isOpen);
+    }
+    return fits(name -> isAvailable(name) && !isBusy(name))
+        ? Optional.of(this::isAvailable)
+        : Optional.empty();
   }
 
   /** True if enough nodes would be open without reservations. In a large partition, all are. */
@@ -152,12 +161,26 @@ public final class NodeTrial {
             && partition.members().stream().filter(isFree).limit(wanted).count() == wanted);
   }
 
-  private boolean hasOpenNodes() {
-    return fits(this::isOpen);
+  private boolean isOpen(NodeName name) {
+    return isAvailable(name)
+        && (state.holdingsOn(name).stream().noneMatch(this::closesNodeToTrial)
+            || state.holdingsOn(name).stream().anyMatch(this::reopensNode));
   }
 
-  private boolean isOpen(NodeName name) {
-    return isAvailable(name) && !isBusy(name);
+  /** A trial ignores MCS labels. With preemption, it needs no idle nodes either. */
+  private boolean closesNodeToTrial(Holding other) {
+    return exclusivity.separatesUsers(other, request, partition)
+        || (!other.suspended()
+            && (isExclusive(other) || (!preemption.isEnabled() && !sharesNodes())));
+  }
+
+  /** Only an unshared victim does. A node that a victim keeps for its user stays closed. */
+  private boolean reopensNode(Holding other) {
+    if (!preemption.isEnabled() || other.suspended()) {
+      return false;
+    }
+    Job victim = state.jobs().require(other.jobId());
+    return NodeExclusivity.isUnshared(victim) && preemption.mayPreempt(job, partition, victim, now);
   }
 
   /** The error for a job that has found no nodes. */
@@ -202,7 +225,7 @@ public final class NodeTrial {
   }
 
   private boolean isBusy(NodeName name) {
-    return !mayPreempt && state.holdingsOn(name).stream().anyMatch(this::closesNode);
+    return !preemption.isEnabled() && state.holdingsOn(name).stream().anyMatch(this::closesNode);
   }
 
   private boolean closesNode(Holding other) {

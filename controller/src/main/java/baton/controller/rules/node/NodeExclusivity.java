@@ -100,9 +100,12 @@ public final class NodeExclusivity {
   public boolean separates(Holding other, JobRequest request, Partition partition) {
     String there = nodeLabel(other);
     String own = nodeLabel(request.mcsLabel(), request.shareMode());
-    if (there == null ? own != null && !other.suspended() : !there.equals(own)) {
-      return true;
-    }
+    return (there == null ? own != null && !other.suspended() : !there.equals(own))
+        || separatesUsers(other, request, partition);
+  }
+
+  /** The same without regard to MCS labels. */
+  public boolean separatesUsers(Holding other, JobRequest request, Partition partition) {
     return (ownsNode(other) || ownsNode(request, partition))
         && !other.userId().equals(request.userId());
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SubmitJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
@@ -17,8 +18,11 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.partition.ShownSharing;
+import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -150,6 +154,57 @@ final class TrialSizeTest {
     cluster.schedule();
     assertEquals(JobReason.ARRAY_TASK_LIMIT, cluster.job(id).reason());
     assertEquals(shown, cluster.job(id).trialNodes());
+  }
+
+  /** Adds the partition high, whose jobs may preempt those of main. */
+  private void enablePreemption() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition high =
+        main.toBuilder().name(PartitionName.of("high")).flags(0).priorityTier(5).build();
+    cluster.configure(
+        config ->
+            config
+                .partitions(List.of(main, high))
+                .preemptMode(PreemptMode.REQUEUE.bit())
+                .parameters(Fixture.parameters("PreemptType=preempt/partition_prio")));
+  }
+
+  private void startAsRoot(JobRequest.Builder request) {
+    JobRequest job = request.userId(Uid.of(0)).groupId(Gid.of(0)).build();
+    cluster.apply(
+        SubmitJob.builder().time(cluster.now()).caller(Fixture.ROOT).request(job).build());
+    cluster.schedule();
+  }
+
+  private long sizeOfRange(String partition, int least) {
+    JobRequest.Builder range = Fixture.batch().minNodes(least).maxNodes(3).minCpus(least);
+    JobId id = cluster.accepted(range.partitions(List.of(PartitionName.of(partition))));
+    return cluster.job(id).trialNodes();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"main, 1, 1", "high, 1, 3", "main, 2, 3"})
+  void nodesOfExclusiveJobsCountIfTheyMayBePreemptedOrAreNeeded(
+      String partition, int least, int shown) {
+    enablePreemption();
+    startAsRoot(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2).shareMode(0));
+    assertEquals(shown, sizeOfRange(partition, least));
+  }
+
+  @Test
+  void aNodeThatAVictimKeepsForItsUserDoesNotCount() {
+    enablePreemption();
+    startAsRoot(Fixture.batch().shareMode(ShareMode.FOR_USER));
+    assertEquals(2, sizeOfRange("high", 1));
+  }
+
+  @Test
+  void aTrialSkipsTheNodesOfAnotherUserButNotThoseOfAnotherLabel() {
+    cluster.configure(config -> Fixture.withMcs(config, "mcs/user", "ondemand,ondemandselect"));
+    startAsRoot(Fixture.batch().requiredNodes("n1").shareMode(ShareMode.FOR_USER));
+    startAsRoot(
+        Fixture.batch().requiredNodes("n2").shareMode(ShareMode.FOR_LABEL).mcsLabel("root"));
+    assertEquals(2, sizeOfRange("main", 1));
   }
 
   @Test
