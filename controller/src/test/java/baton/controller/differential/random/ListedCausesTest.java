@@ -377,6 +377,21 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAComponentThatNeedsAllNodesExcusesAnotherNode() throws IOException {
+    String node = "conf NodeName=n%d Sockets=1 CoresPerSocket=2 ThreadsPerCore=1 Weight=1;";
+    String steps =
+        node.formatted(1)
+            + node.formatted(2)
+            + node.formatted(3)
+            + "a = bob sbatch --ntasks=1 : --ntasks=5 x;b = bob sbatch x";
+    String job = BEHIND_COMPONENTS + "RUNNING|%s|None";
+    Results other = new Results("24.11", job.formatted("n2"), job.formatted("n1"));
+    assertTrue(other.passAfter(steps));
+    assertFalse(other.passAfter(steps.replace("--ntasks=5", "--ntasks=4")));
+    assertFalse(other.passAfter(node.formatted(4) + steps));
+  }
+
+  @Test
   void onlyARestartOfSlurmctldExcusesTheExitCodeOfAVictim() throws IOException {
     String steps = "a = alice sbatch x;event reconfigure;event expire 200";
     String victim = "JobID|State|ExitCode;{a}|PREEMPTED|";
