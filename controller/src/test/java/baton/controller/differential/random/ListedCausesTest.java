@@ -392,6 +392,20 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aFloatingReservationExcusesOnlyAMarkOfSlurmctld() throws IOException {
+    String steps =
+        "root scontrol create ReservationName=two Nodes=n3 Flags=%s;root scontrol show node";
+    String queue = STATES + "PENDING||Priority";
+    String node = "NodeName=n3;   State=IDLE+RESERVED";
+    Results mark = new Results("24.11", node + "+PLANNED", node);
+    assertTrue(mark.passAfter(steps.formatted("TIME_FLOAT"), queue));
+    assertFalse(mark.passAfter(steps.formatted("DAILY"), queue));
+    assertFalse(
+        new Results("24.11", node, node + "+PLANNED")
+            .passAfter(steps.formatted("TIME_FLOAT"), queue));
+  }
+
+  @Test
   void onlyARestartOfSlurmctldExcusesTheExitCodeOfAVictim() throws IOException {
     String steps = "a = alice sbatch x;event reconfigure;event expire 200";
     String victim = "JobID|State|ExitCode;{a}|PREEMPTED|";
