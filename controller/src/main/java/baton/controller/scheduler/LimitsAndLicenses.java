@@ -159,7 +159,7 @@ final class LimitsAndLicenses {
 
   /**
    * True if the limit that a job shows still holds its whole cores or nodes. They are estimated,
-   * because its nodes may be down.
+   * because its nodes may be down. A selection confirms it: they may be smaller than the mean.
    */
   boolean stillHolds(JobQueue.Entry entry) {
     Job job = entry.job();
@@ -174,7 +174,8 @@ final class LimitsAndLicenses {
             .addedCpus(0)
             .originalSize(null)
             .build();
-    return limits.ofRequest(job, partition, tried) == job.reason();
+    return limits.ofRequest(job, partition, tried) == job.reason()
+        && limitWithAllNodes(entry.asked(), partition) != null;
   }
 
   /** The time limit with which limits judge the job on these nodes. */

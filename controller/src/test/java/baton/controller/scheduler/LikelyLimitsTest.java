@@ -262,6 +262,25 @@ final class LikelyLimitsTest {
     assertTwoPlansLeave(whole, JobReason.QOS_MAX_CPU_PER_JOB, JobState.PENDING);
   }
 
+  /** The job needs n2 with four CPUs, and the mean node has six. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLimitThatOnlyOtherNodesExceedBlocksNoLonger(boolean linear) {
+    cluster.configure(
+        config -> config.schedulerType("sched/builtin").schedulerParameters("assoc_limit_stop"));
+    enlargeFirstNode(0);
+    if (linear) {
+      selectLinear();
+    }
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=2")));
+    JobId whole = cluster.accepted(job().shareMode(ShareMode.ALONE).excludedNodes("n1"));
+    cluster.schedule();
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=4")));
+    cluster.schedule();
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(whole).reason());
+  }
+
   @Test
   void schedBuiltinAlwaysCountsTheWholeNodesOfAPostponedJob() {
     cluster.configure(config -> config.release("24.11").schedulerType("sched/builtin"));
