@@ -631,6 +631,16 @@ final class JudgeTest {
   }
 
   @Test
+  void theRepeatedQueryItselfIsJudgedWithThatReason() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "Behind=yes");
+    ScriptedSide ours = new ScriptedSide(side -> "Behind=no");
+    String states = "JOBID|STATE|NODELIST|REASON\n{b}|PENDING||";
+    theirs.answer("squeue", side -> states + (side.queries < 2 ? "None" : "BadConstraints"));
+    ours.answer("squeue", side -> states + "BadConstraints");
+    assertEquals(List.of(), player(theirs, ours).play(SESSION, Player.Pace.FAST).findings());
+  }
+
+  @Test
   void aValueThatAnotherRowAcceptsStillEndsTheSession() throws IOException {
     Player player = player(side -> "Stuck=often", side -> "Stuck=never");
     assertEquals(List.of(), player.play(SESSION, Player.Pace.FAST).findings());

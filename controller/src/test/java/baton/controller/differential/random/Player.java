@@ -301,7 +301,8 @@ final class Player {
     }
 
     private void query(Step step) {
-      Optional<Finding> finding = compare(played, run(step));
+      Outputs outputs = run(step);
+      Optional<Finding> finding = compare(played, outputs);
       boolean hasWaited = finding.isPresent();
       boolean isSlow =
           step.program().matches("sacct.*|sreport|programs/show-(processes|runs|sizes)")
@@ -309,14 +310,18 @@ final class Player {
       for (int millis : isSlow ? SLOW_POLL_MILLIS : QUERY_POLL_MILLIS) {
         if (finding.isPresent()) {
           sleepMillis.accept(millis);
-          finding = compare(played, run(step));
+          outputs = run(step);
+          finding = compare(played, outputs);
+        }
+      }
+      if (hasWaited && !lastQueue.isEmpty()) {
+        // slurmctld may have set reasons meanwhile, which rows need for this and the next command.
+        lastQueue = onBoth(side -> side.run(JobStates.QUERY)).expected();
+        if (finding.isPresent()) {
+          finding = compare(played, outputs);
         }
       }
       finding.ifPresent(this::found);
-      if (hasWaited && !lastQueue.isEmpty()) {
-        // slurmctld may have set reasons meanwhile, which rows need for the next command.
-        lastQueue = onBoth(side -> side.run(JobStates.QUERY)).expected();
-      }
     }
 
     private boolean awaitAgreement(List<Step> steps, Pace wait) {
