@@ -14,6 +14,7 @@ import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.SubmitLimits;
+import baton.controller.rules.partition.JobsPartition;
 import baton.controller.scheduler.queue.JobQueue;
 import baton.controller.scheduler.queue.RequestShape;
 import baton.controller.scheduler.select.NodePool;
@@ -427,7 +428,9 @@ final class PendingReasons {
     Job job = entry.job();
     boolean several = PendingJob.hasSeveralPartitions(job);
     boolean lasts =
-        several ? job.reason() == JobReason.NODE_NOT_AVAILABLE : LASTING.contains(job.reason());
+        several
+            ? job.reason() == JobReason.NODE_NOT_AVAILABLE
+            : LASTING.contains(job.reason()) && !isCutToMaxTime(entry);
     if (!(lasts || isNew(job)) || restated.contains(job.id())) {
       return PRIORITY;
     }
@@ -439,6 +442,12 @@ final class PendingReasons {
     }
     // a partition that denies the job replaces its reason in each pass
     return kept == null || (several && !isAdmittedEverywhere(job)) ? PRIORITY : kept;
+  }
+
+  /** Each pass of slurmctld's main scheduler replaces the reason of such a job. */
+  private static boolean isCutToMaxTime(JobQueue.Entry entry) {
+    Job job = entry.job();
+    return JobsPartition.timeLimitMinutes(job, entry.partition()) < job.timeLimitMinutes();
   }
 
   /** A submission stops at the first partition that the job fits, unless it needs them all. */

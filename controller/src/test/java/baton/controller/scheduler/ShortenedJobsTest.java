@@ -6,7 +6,9 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.Partition;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -75,6 +77,20 @@ final class ShortenedJobsTest {
       cluster.accepted(Fixture.batch().timeMinMinutes(10).timeLimitMinutes(90));
     }
     assertEquals(2, cluster.schedule().starts().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05", "24.11", "26.05"})
+  void behindOthersAJobThatMaxTimeShortensDoesNotBlameItsPartition(String release) {
+    Partition brief =
+        cluster.state().config().partitions().get(0).toBuilder().maxTimeMinutes(30).build();
+    cluster.configure(config -> config.release(release).partitions(List.of(brief)));
+    cluster.accepted(Fixture.batch().shareMode(0).minNodes(2));
+    cluster.schedule();
+    cluster.accepted(Fixture.batch());
+    JobId id = cluster.accepted(Fixture.batch().timeMinMinutes(10).timeLimitMinutes(31));
+    cluster.schedule();
+    assertEquals(JobReason.PRIORITY, cluster.job(id).reason());
   }
 
   private void reserveAllIn(long seconds) {
