@@ -9,6 +9,7 @@ import baton.controller.model.flag.PartitionFlag;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.TresText;
 import baton.protocol.error.SlurmError;
 import java.util.List;
@@ -26,9 +27,11 @@ final class PartitionConditions {
   }
 
   List<Condition> all() {
+    PartitionAdmission.Candidate whole = PartitionAdmission.Candidate.of(inquiry.state, job);
     PartitionAdmission.Candidate candidate =
-        PartitionAdmission.Candidate.of(inquiry.state, job)
-            .withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
+        SchedulerParameters.hasBackfill(inquiry.state.config())
+            ? whole.withTimeLimit(JobsPartition.timeLimitMinutes(job, partition))
+            : whole;
     return new PartitionAdmission(inquiry.state)
         .denials(candidate, partition).stream()
             .map(

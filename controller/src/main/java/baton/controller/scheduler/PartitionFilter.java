@@ -157,7 +157,7 @@ final class PartitionFilter {
             && (late.text() != null || job.reason() != JobReason.LICENSES));
   }
 
-  /** With --time-min, a job is shortened to MaxTime unless another partition can run it whole. */
+  /** Backfill cuts a job with --time-min to MaxTime, unless another partition can run it whole. */
   private PartitionAdmission.Candidate candidate(Job job, Partition partition) {
     PartitionAdmission.Candidate whole = PartitionAdmission.Candidate.of(snapshot, job);
     if (job.timeLimitMinutes() == NoVal.NO_VAL) {
@@ -167,6 +167,7 @@ final class PartitionFilter {
     long minutes = JobsPartition.timeLimitMinutes(job, partition);
     boolean staysWhole =
         minutes == job.timeLimitMinutes()
+            || !SchedulerParameters.hasBackfill(snapshot.config())
             || JobQueue.byTier(snapshot, job).stream().anyMatch(other -> canRun(job, whole, other));
     return staysWhole ? whole : whole.withTimeLimit(minutes);
   }

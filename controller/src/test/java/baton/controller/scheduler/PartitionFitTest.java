@@ -299,6 +299,14 @@ final class PartitionFitTest {
     assertEquals(60, cut.timeLimitMinutes());
   }
 
+  @ParameterizedTest
+  @CsvSource({"sched/builtin, ''", "sched/backfill, bf_interval=-1"})
+  void withoutBackfillNoJobIsCutToMaxTime(String type, String parameters) {
+    cluster.configure(config -> config.schedulerType(type).schedulerParameters(parameters));
+    Job job = scheduled(Fixture.batch().timeLimitMinutes(100).timeMinMinutes(10), "short");
+    assertEquals(JobReason.PARTITION_TIME_LIMIT, job.reason());
+  }
+
   @Test
   void withoutBackfillAJobStartsBesideABlockedPartition() {
     cluster.configure(
