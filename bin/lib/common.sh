@@ -16,6 +16,27 @@ export BATON_CACHE BATON_CLUSTERS
 # shellcheck disable=SC2034  # for those who start them
 brief_java='-XX:TieredStopAtLevel=1 -XX:ThreadPriorityPolicy=0 -XX:+UseSerialGC -Xmn16m -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0'
 
+# is_jdk HOME: whether that is JDK 25 or later.
+is_jdk() {
+  local release
+  [ -x "$1/bin/javac" ] && [ -r "$1/release" ] || return 1
+  read -rd '' release <"$1/release" || true
+  [[ $release =~ JAVA_VERSION=\"([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -ge 25 ]
+}
+
+# Maven, the JDK's tools and test clusters, which have a PATH of their own, all get the same JDK. Only the outermost script forks for it.
+use_jdk() {
+  local javac
+  if ! is_jdk "${JAVA_HOME:-}"; then
+    unset JAVA_HOME
+    for javac in "$(readlink -f "$(command -v javac)")" /usr/lib/jvm/*/bin/javac; do
+      if is_jdk "${javac%/bin/javac}"; then export JAVA_HOME=${javac%/bin/javac}; break; fi
+    done
+  fi
+  [[ -z ${JAVA_HOME:-} || $PATH = "$JAVA_HOME/bin":* ]] || PATH=$JAVA_HOME/bin:$PATH
+}
+use_jdk
+
 say() {
   printf '%s %s\n' "$(date +%H:%M:%S)" "$*" >&2
 }
@@ -73,7 +94,7 @@ run_test_class() {
     (cd "$top" && mvn -B -q -ntp -P fast -DskipTests package >&2)
   fi
   # shellcheck disable=SC2086  # several options
-  exec java ${BATON_JAVA_OPTS:-} -XX:-UsePerfData -Dfile.encoding=UTF-8 "${java_options[@]}" -cp "$classes:$top/protocol/codec/target/test-classes:$lib/*" "$class" "$@"
+  exec java --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${BATON_JAVA_OPTS:-} -XX:-UsePerfData -Dfile.encoding=UTF-8 "${java_options[@]}" -cp "$classes:$top/protocol/codec/target/test-classes:$lib/*" "$class" "$@"
 }
 
 # within SECONDS CONDITION...: waits until it holds, and fails if it has not come to hold by then.
