@@ -31,6 +31,10 @@ make_apt() {
   build_deb
   mkdir -p "$repository"
   cp "$deb" "$repository"
+  if [[ " ${what[*]} " = *' java '* ]]; then
+    build_java
+    cp "$java_deb" "$repository"
+  fi
   (
     cd "$repository" || exit 1
     rm -f Release InRelease
