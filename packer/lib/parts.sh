@@ -39,13 +39,30 @@ emulate_arm64() {
   arch-test arm64 >/dev/null || die "this kernel cannot run arm64 programs: it needs binfmt_misc"
 }
 
+# gather_java: Debian 12 has no Java 25, so it gets the baton-java in --debs, or else one from this host's JDK.
+gather_java() {
+  local deb libc advice='Use --distribution debian-13, or put a baton-java that fits into --debs (docs/admin/images.md).'
+  if [ "$distribution" != debian-12 ]; then
+    cat "$here/packages/openjdk" >>"$work/machine/packages"
+    return
+  fi
+  cat "$here/packages/baton-java" >>"$work/machine/packages"
+  if ! deb=$(compgen -G "$work/machine/debs/baton-java_*_$architecture.deb"); then
+    [ "$architecture" = "$(dpkg --print-architecture)" ] || die -2 "Debian 12 has no Java 25, and this host's JDK is not for $architecture. $advice"
+    deb=$("$top/bin/package" --output "$work/machine/debs" java)
+  fi
+  libc=$(dpkg-deb -f "$deb" Depends | sed -n 's/.*libc6 (>= \([^)]*\)).*/\1/p')
+  dpkg --compare-versions "$libc" le 2.36 || die -2 "this baton-java needs libc6 $libc, and Debian 12 has 2.36. $advice"
+}
+
 # gather_parts: what `provision` wants beside itself, in $work/machine.
 gather_parts() {
   local list
   mkdir -p "$work/machine/debs" "$work/machine/files/usr/local/bin"
   cp -r "$here/machine/." "$work/machine"
-  "$top/bin/package" --output "$work/machine/debs" deb >/dev/null
   [ -z "$debs" ] || cp "$debs"/*.deb "$work/machine/debs"
+  gather_java
+  "$top/bin/package" --output "$work/machine/debs" deb >/dev/null
   # A distribution's own image has its kernel and boot loader.
   for list in ${suite:+"$architecture"} ${firmware//,/ }; do cat "$here/packages/$list"; done >>"$work/machine/packages"
   tr , '\n' <<<"$more" | sed '/^$/d' >>"$work/machine/packages"
@@ -56,7 +73,7 @@ gather_parts() {
 wanted_packages() {
   if [ -n "$versions" ]; then
     # Baton and the site's own packages come from elsewhere.
-    tr -d '\r' <"$versions" | sed '/^baton\t/d; s/\t/=/' | paste -sd,
+    tr -d '\r' <"$versions" | sed '/^baton\(-java\)\?\t/d; s/\t/=/' | paste -sd,
   else
     sed '/^#/d' "$work/machine/packages" | paste -sd,
   fi

@@ -44,13 +44,47 @@ final class ImageBuildTest {
     assertEquals("", run("grep -rl classes.jsa ../packer/machine ../packer/lib"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "debian-13, arm64,     , openjdk-25-jre-headless",
+    "debian-12, arm64, 2.34, p11-kit",
+    "debian-12, amd64, 2.38, 'this baton-java needs libc6 2.38, and Debian 12 has 2.36.'",
+    "debian-12, s390x,     , 'Debian 12 has no Java 25, and this host''s JDK is not for s390x.'"
+  })
+  void anImageGetsAJavaThatRunsThere(
+      String distribution, String architecture, String libcOfOwnJava, String expected)
+      throws Exception {
+    Path debs = Files.createDirectories(work.resolve("machine/debs"));
+    if (libcOfOwnJava != null) {
+      Files.writeString(
+          debs.resolve("baton-java_25_" + architecture + ".deb"),
+          "libc6 (>= " + libcOfOwnJava + "), libstdc++6 (>= 5), p11-kit\n");
+    }
+
+    String said =
+        run(
+            "dpkg-deb() { cat $2; }; here=../packer distribution=%s architecture=%s; "
+                    .formatted(distribution, architecture)
+                + "gather_java; wanted_packages");
+
+    assertEquals(expected, said.replaceFirst(" Use --distribution .*", ""));
+  }
+
+  @Test
+  void anEarlierImagesBatonPackagesAreNotAskedOfTheArchive() throws Exception {
+    Files.writeString(work.resolve("list"), "baton\t0.3.0\nbaton-java\t25-0.3.0\nmunge\t0.5\n");
+
+    assertEquals("munge=0.5", run("versions=$work/list; wanted_packages"));
+  }
+
   private static String withPacker(String version, String plugins) {
     return "packer() { if [ $1 = --version ]; then echo %s; else echo %s; fi; }; "
         .formatted(version, plugins);
   }
 
   private String run(String commands) throws IOException, InterruptedException {
-    String script = "work=$0; die() { echo $1; exit 1; }; . ../packer/lib/parts.sh; " + commands;
+    String script =
+        "work=$0; die() { echo \"${@: -1}\"; exit 1; }; . ../packer/lib/parts.sh; " + commands;
     Process shell =
         new ProcessBuilder("bash", "-c", script, work.toString()).redirectErrorStream(true).start();
     String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
