@@ -20,7 +20,7 @@
     <dependency>
       <groupId>com.palantir.javapoet</groupId>
       <artifactId>javapoet</artifactId>
-      <version>0.22.0</version>
+      <version>0.23.0</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -75,10 +75,8 @@ public final class ClusterBootstrap {
         options
             .endpoint()
             .or(ClusterBootstrap::ownAddress)
-            .orElseThrow(
-                () ->
-                    new AgentRefused(
-                        "cannot find this machine's network address: specify --endpoint"));
+            .orElseThrow(() ->
+                new AgentRefused("cannot find this machine's network address: specify --endpoint"));
     requireNoCluster(host);
     MungeReconciler.begin(options.paths());
     say.accept("munge is running");
@@ -115,10 +113,9 @@ public final class ClusterBootstrap {
         isGenerated
             && HostFile.read(HostPaths.SLURM_CONF)
                 .lines()
-                .anyMatch(
-                    line ->
-                        line.matches("NodeName=\\S+ NodeAddr=.*")
-                            && !line.startsWith("NodeName=" + host + " "));
+                .anyMatch(line ->
+                    line.matches("NodeName=\\S+ NodeAddr=.*")
+                        && !line.startsWith("NodeName=" + host + " "));
     if (hasOthers) {
       throw new AgentRefused(
           HostPaths.SLURM_CONF

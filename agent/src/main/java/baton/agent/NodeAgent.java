@@ -99,11 +99,10 @@ public final class NodeAgent implements AutoCloseable {
     this.state = options.paths().state();
     this.identity =
         AgentIdentity.load(state)
-            .orElseThrow(
-                () ->
-                    new AgentRefused(
-                        "this machine has not joined a cluster: run baton agent join with a"
-                            + " token"));
+            .orElseThrow(() ->
+                new AgentRefused(
+                    "this machine has not joined a cluster: run baton agent join with a"
+                        + " token"));
     this.roster = RosterFile.load(state, identity.name());
     this.savedIdentity = identity;
     this.savedSettings = roster.isWhole() ? roster.settings() : null;

@@ -73,11 +73,10 @@ final class AgentHost {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     try {
-      return step.take(
-          line -> {
-            out.println(line);
-            out.flush();
-          });
+      return step.take(line -> {
+        out.println(line);
+        out.flush();
+      });
     } catch (AgentRefused refused) {
       err.println(refused.getMessage());
       return ExitCode.UNSAFE;

@@ -64,18 +64,16 @@ final class AgentJoinCommand implements Callable<Integer> {
     AgentOptions options = host.options();
     MachineToken token =
         MachineToken.parse(text())
-            .orElseThrow(
-                () ->
-                    new ParameterException(
-                        spec.commandLine(),
-                        "the token is invalid: copy the whole token from 'baton agent add'"));
-    return host.run(
-        say -> {
-          AgentIdentity identity = new ClusterJoin(options, say).join(token, anew);
-          host.rememberEndpoint();
-          say.accept(identity.name() + " belongs to the cluster");
-          return host.startAgent(options, say);
-        });
+            .orElseThrow(() ->
+                new ParameterException(
+                    spec.commandLine(),
+                    "the token is invalid: copy the whole token from 'baton agent add'"));
+    return host.run(say -> {
+      AgentIdentity identity = new ClusterJoin(options, say).join(token, anew);
+      host.rememberEndpoint();
+      say.accept(identity.name() + " belongs to the cluster");
+      return host.startAgent(options, say);
+    });
   }
 
   private String text() {

@@ -54,7 +54,7 @@ final class AgentStatusCommand implements Callable<Integer> {
       // controllers of every version know it, and it has all that is shown
       question.put(MachineWire.FORMAT, Long.toString(MachineWire.FIRST.value()));
       if (!machines.isEmpty()) {
-        Machine last = machines.get(machines.size() - 1).machine();
+        Machine last = machines.getLast().machine();
         question.put(MachineWire.AFTER, last.name().value());
       }
       int code = access.ask(question, (out, answer) -> take(answer));

@@ -22,15 +22,6 @@ import picocli.CommandLine.Spec;
       "Run it as root or SlurmUser. It contacts any controller; the leader makes the change."
     })
 final class ClusterCommand implements Runnable {
-  private static final String HOW_TO_JOIN =
-      """
-      Controller %s can join within one hour. On its machine, with an empty data directory:
-      - run munged with the cluster's key
-      - then add %s=%s to the list of peers, and start the controller
-      - or put the token above into a file that others cannot read, within 15 minutes,
-        and start baton controller --data DIR --join-file FILE\
-      """;
-
   @Spec private CommandSpec spec;
 
   @Override
@@ -78,8 +69,15 @@ final class ClusterCommand implements Runnable {
       PrintWriter out, PrintWriter err, String token, String id, String address) {
     out.println(token);
     out.flush();
-    out.flush();
-    err.println(HOW_TO_JOIN.formatted(id, id, address));
+    err.println(
+        """
+        Controller %s can join within one hour. On its machine, with an empty data directory:
+        - run munged with the cluster's key
+        - then add %s=%s to the list of peers, and start the controller
+        - or put the token above into a file that others cannot read, within 15 minutes,
+          and start baton controller --data DIR --join-file FILE\
+        """
+            .formatted(id, id, address));
     err.flush();
   }
 

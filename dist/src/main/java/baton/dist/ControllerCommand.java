@@ -228,7 +228,7 @@ final class ControllerCommand implements Callable<Integer> {
   /** What is wrong is said by file and line, or by option. */
   private int check(PrintWriter out) {
     Map<String, String> group = peers();
-    int unused = (int) snapshots() + elections();
+    var _ = (int) snapshots() + elections();
     HostPort.parse(spec, "--http", http);
     web.check();
     HostPort.parse(spec, "--listen", listen);
@@ -256,19 +256,18 @@ final class ControllerCommand implements Callable<Integer> {
   }
 
   private static void reconfigure(CompletionStage<Controller> controller) {
-    CompletionStage<Void> unused =
+    var _ =
         controller
             .thenCompose(Controller::reload)
-            .thenAccept(
-                outcome -> {
-                  if (outcome == SlurmError.SLURM_SUCCESS) {
-                    LOG.info("slurm.conf was reloaded and applied");
-                  } else {
-                    LOG.error(
-                        "slurm.conf could not be reloaded. Fix the error logged above, then run"
-                            + " scontrol reconfigure, which reports the result");
-                  }
-                });
+            .thenAccept(outcome -> {
+              if (outcome == SlurmError.SLURM_SUCCESS) {
+                LOG.info("slurm.conf was reloaded and applied");
+              } else {
+                LOG.error(
+                    "slurm.conf could not be reloaded. Fix the error logged above, then run"
+                        + " scontrol reconfigure, which reports the result");
+              }
+            });
   }
 
   private ControllerOptions options() {
@@ -382,10 +381,9 @@ final class ControllerCommand implements Callable<Integer> {
     }
     Map<String, String> all =
         PeerAddress.parseList(peers)
-            .orElseThrow(
-                () ->
-                    new ParameterException(
-                        spec.commandLine(), "--peers must be ID=HOST:PORT,..., not " + peers));
+            .orElseThrow(() ->
+                new ParameterException(
+                    spec.commandLine(), "--peers must be ID=HOST:PORT,..., not " + peers));
     if (id == null || !all.containsKey(id)) {
       throw new ParameterException(spec.commandLine(), "--peers needs an --id that is in the list");
     }

@@ -99,11 +99,10 @@ final class ExportCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     Release release =
         Release.ofLabel(slurmRelease)
-            .orElseThrow(
-                () ->
-                    new ParameterException(
-                        spec.commandLine(),
-                        "--slurm-release: unsupported Slurm release " + slurmRelease));
+            .orElseThrow(() ->
+                new ParameterException(
+                    spec.commandLine(),
+                    "--slurm-release: unsupported Slurm release " + slurmRelease));
     if (isFilled(directory)) {
       return fail(err, ExitCode.UNSAFE, directory + " is not empty: it may be slurmctld's own");
     }

@@ -87,10 +87,9 @@ final class GroupReport {
   static List<String> outdatedCopies(Map<String, String> status) {
     return members(status).stream()
         .filter(member -> !member.getOrDefault(CONF, "").isEmpty())
-        .map(
-            member ->
-                "The configuration at %s is not the active one. Correct it there. It differs in: %s"
-                    .formatted(member.get("address"), member.get(CONF)))
+        .map(member ->
+            "The configuration at %s is not the active one. Correct it there. It differs in: %s"
+                .formatted(member.get("address"), member.get(CONF)))
         .toList();
   }
 

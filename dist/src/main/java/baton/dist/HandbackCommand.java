@@ -44,10 +44,9 @@ final class HandbackCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    return cluster.handBack(
-        (move, dryRun) -> {
-          Handback handback = new Handback(move, withoutSlurmdbd).forced(force);
-          (inRehearsal ? handback.withoutNodes() : handback).run(dryRun);
-        });
+    return cluster.handBack((move, dryRun) -> {
+      Handback handback = new Handback(move, withoutSlurmdbd).forced(force);
+      (inRehearsal ? handback.withoutNodes() : handback).run(dryRun);
+    });
   }
 }

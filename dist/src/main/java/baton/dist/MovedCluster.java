@@ -286,10 +286,9 @@ final class MovedCluster {
 
   private Release release(String label) {
     return Release.ofLabel(label)
-        .orElseThrow(
-            () ->
-                new ParameterException(
-                    spec.commandLine(), "--slurm-release: unsupported Slurm release " + label));
+        .orElseThrow(() ->
+            new ParameterException(
+                spec.commandLine(), "--slurm-release: unsupported Slurm release " + label));
   }
 
   private void tell(String step) {

@@ -150,16 +150,15 @@ final class PreflightCommand implements Callable<Integer> {
               Map.of(ControlField.OPERATION, ControlField.STATUS),
               trust);
       return GroupReport.outdatedCopies(status).stream()
-          .map(
-              copy ->
-                  new Finding(
-                      "controllers",
-                      Verdict.WARN,
-                      copy,
-                      copy,
-                      "If that controller starts first after a power failure, it may use that"
-                          + " file.",
-                      "Copy slurm.conf to that host."))
+          .map(copy ->
+              new Finding(
+                  "controllers",
+                  Verdict.WARN,
+                  copy,
+                  copy,
+                  "If that controller starts first after a power failure, it may use that"
+                      + " file.",
+                  "Copy slurm.conf to that host."))
           .toList();
     } catch (IOException | StartRefused noController) {
       return List.of(); // other checks say so

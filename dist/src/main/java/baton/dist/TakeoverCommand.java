@@ -73,14 +73,13 @@ final class TakeoverCommand implements Callable<Integer> {
     if (waitAt == null) {
       return cluster.takeOver((move, dryRun) -> new Takeover(move, withoutLost).run(dryRun));
     }
-    return cluster.takeOverFromAfar(
-        (move, dryRun) -> {
-          if (dryRun) {
-            new Takeover(move, withoutLost).run(true);
-          } else {
-            new StandbyTakeover(move, index(move), whenSilent, withoutLost).run();
-          }
-        });
+    return cluster.takeOverFromAfar((move, dryRun) -> {
+      if (dryRun) {
+        new Takeover(move, withoutLost).run(true);
+      } else {
+        new StandbyTakeover(move, index(move), whenSilent, withoutLost).run();
+      }
+    });
   }
 
   private int index(Migration move) {

@@ -20,7 +20,7 @@ final class SlurmdbdTableTest {
     for (Release release : Release.values()) {
       List<Release> slurmdbd =
           Arrays.stream(Release.values()).filter(one -> one.knows(release)).toList();
-      Release last = slurmdbd.get(slurmdbd.size() - 1);
+      Release last = slurmdbd.getLast();
       if (last != Release.NEWEST || release == Release.V24_11) {
         String row = "| %s | %s to %s |".formatted(release, release, last);
         assertTrue(page.contains(row), row);

@@ -48,17 +48,16 @@ final class GroupUsers {
     Map<PartitionName, Partition> configured = new HashMap<>();
     state.config().partitions().forEach(one -> configured.put(one.name(), one));
     return state.partitions().values().stream()
-        .map(
-            one -> {
-              Partition known = configured.get(one.name());
-              String groups = known == null ? null : known.allowGroups();
-              return Objects.equals(one.allowGroups(), groups)
-                  ? one
-                  : one.toBuilder()
-                      .allowUids(allowed(one.allowGroups(), state.config()))
-                      .allowGids(Longs.EMPTY)
-                      .build();
-            })
+        .map(one -> {
+          Partition known = configured.get(one.name());
+          String groups = known == null ? null : known.allowGroups();
+          return Objects.equals(one.allowGroups(), groups)
+              ? one
+              : one.toBuilder()
+                  .allowUids(allowed(one.allowGroups(), state.config()))
+                  .allowGids(Longs.EMPTY)
+                  .build();
+        })
         .toList();
   }
 

@@ -55,12 +55,11 @@ final class PowerExceptions {
   /** Names them, since the administrator may expect slurm.conf to apply. */
   static List<Fault> notices(StateFile<NodeStateHeader, SavedNode> saved, ClusterConfig config) {
     return imported(saved, config).stream()
-        .map(
-            one ->
-                Fault.of(
-                    StateFormats.NODES.fileName(),
-                    "slurmctld has %s=%s, which overrides slurm.conf until the next scontrol reconfigure"
-                        .formatted(one.name(), one.value())))
+        .map(one ->
+            Fault.of(
+                StateFormats.NODES.fileName(),
+                "slurmctld has %s=%s, which overrides slurm.conf until the next scontrol reconfigure"
+                    .formatted(one.name(), one.value())))
         .toList();
   }
 }

@@ -94,26 +94,24 @@ public final class QueriedAccounting {
             saved.associationUsage(),
             told.associations().stream()
                 .filter(one -> isSet(one.record().user()))
-                .map(
-                    one ->
-                        usage(
-                            tres,
-                            one.record().id(),
-                            one.usageRaw(),
-                            one.usageTresRaw(),
-                            one.groupUsedWall()))
+                .map(one ->
+                    usage(
+                        tres,
+                        one.record().id(),
+                        one.usageRaw(),
+                        one.usageTresRaw(),
+                        one.groupUsedWall()))
                 .toList()),
         with(
             saved.qosUsage(),
             told.qos().stream()
-                .map(
-                    one ->
-                        usage(
-                            tres,
-                            one.record().id(),
-                            one.usageRaw(),
-                            one.usageTresRaw(),
-                            one.groupUsedWall()))
+                .map(one ->
+                    usage(
+                        tres,
+                        one.record().id(),
+                        one.usageRaw(),
+                        one.usageTresRaw(),
+                        one.groupUsedWall()))
                 .toList()));
   }
 

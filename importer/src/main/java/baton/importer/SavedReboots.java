@@ -24,13 +24,12 @@ final class SavedReboots {
     }
     return state.jobs().values().stream()
         .filter(job -> awaitsReboot(state, job))
-        .map(
-            job ->
-                Fault.of(
-                    StateFormats.JOBS.fileName(),
-                    "job "
-                        + job.id()
-                        + " waits for a reboot, and could start without it until all Baton controllers are upgraded"))
+        .map(job ->
+            Fault.of(
+                StateFormats.JOBS.fileName(),
+                "job "
+                    + job.id()
+                    + " waits for a reboot, and could start without it until all Baton controllers are upgraded"))
         .toList();
   }
 

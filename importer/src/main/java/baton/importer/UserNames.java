@@ -91,12 +91,11 @@ final class UserNames {
       JobRequest request, Map<String, Optional<Identity>> saved) {
     return saved
         .computeIfAbsent(request.identity(), text -> IdentityText.recorded(request))
-        .map(
-            owner ->
-                named(
-                    request,
-                    owner.userName(),
-                    IdentityText.groupName(owner, request.groupId()).orElse(null)))
+        .map(owner ->
+            named(
+                request,
+                owner.userName(),
+                IdentityText.groupName(owner, request.groupId()).orElse(null)))
         .orElse(request);
   }
 

@@ -20,11 +20,10 @@ final class UnsentScriptsTest {
 
   @BeforeEach
   void powerIsSaved() {
-    cluster.configure(
-        config ->
-            config.parameters(
-                Fixture.parameters(
-                    "SuspendProgram=/suspend", "ResumeProgram=/resume", "SuspendTime=60")));
+    cluster.configure(config ->
+        config.parameters(
+            Fixture.parameters(
+                "SuspendProgram=/suspend", "ResumeProgram=/resume", "SuspendTime=60")));
   }
 
   @ParameterizedTest

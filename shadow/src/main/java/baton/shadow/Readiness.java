@@ -8,6 +8,7 @@ import baton.shadow.compare.UserImpact;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -81,9 +82,8 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
   private static List<Obstacle> obstacles(Report report, Map<UserImpact, Set<String>> unexplained) {
     List<Obstacle> all = new ArrayList<>();
     all.add(new Obstacle("Baton could not read all that slurmctld saved", report.problemCount()));
-    unexplained.forEach(
-        (meaning, fields) ->
-            all.add(new Obstacle(meaning.text(), meaning.matters() ? fields.size() : 0)));
+    unexplained.forEach((meaning, fields) ->
+        all.add(new Obstacle(meaning.text(), meaning.matters() ? fields.size() : 0)));
     longerWaits(report.decisions(), report.decisions()::marginSeconds)
         .forEach(text -> all.add(new Obstacle(text, 1)));
     all.add(
@@ -147,7 +147,7 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
     }
     longerWaits(report.decisions(), any -> 0)
         .forEach(text -> lacks.add(text + ", which may be chance: let the shadow run longer"));
-    return lacks;
+    return Collections.unmodifiableList(lacks);
   }
 
   static String counted(long count, String noun) {

@@ -121,12 +121,11 @@ public record Report(
     Map<List<String>, DifferenceGroup> kinds = new LinkedHashMap<>();
     Stream.concat(state.findings().stream(), answers.findings().stream())
         .filter(one -> one.verdict() == verdict)
-        .forEach(
-            one ->
-                kinds.merge(
-                    List.of(one.field(), one.release(), one.reason()),
-                    one,
-                    BinaryOperator.maxBy(Comparator.comparing(DifferenceGroup::last))));
+        .forEach(one ->
+            kinds.merge(
+                List.of(one.field(), one.release(), one.reason()),
+                one,
+                BinaryOperator.maxBy(Comparator.comparing(DifferenceGroup::last))));
     return kinds.values().stream().sorted(Comparator.comparing(DifferenceGroup::meaning)).toList();
   }
 

@@ -168,12 +168,11 @@ final class ReportLayout {
           .filter(group -> group.kind() == kind)
           .sorted(Comparator.comparingLong((Group group) -> -group.totals().jobs()))
           .limit(MOST_SHOWN)
-          .map(
-              group ->
-                  row(
-                      kind.name().toLowerCase(Locale.ROOT) + " " + group.name(),
-                      group.totals(),
-                      decisions))
+          .map(group ->
+              row(
+                  kind.name().toLowerCase(Locale.ROOT) + " " + group.name(),
+                  group.totals(),
+                  decisions))
           .forEach(rows::add);
     }
     blocks.add(new Table(rows));

@@ -53,7 +53,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,12 +133,11 @@ public final class Shadow implements AutoCloseable {
     release =
         saved
             .release()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        saveLocation
-                            + " (StateSaveLocation) has no readable state file: run this"
-                            + " as SlurmUser on slurmctld's host"));
+            .orElseThrow(() ->
+                new IOException(
+                    saveLocation
+                        + " (StateSaveLocation) has no readable state file: run this"
+                        + " as SlurmUser on slurmctld's host"));
     configuration = LoadedConfiguration.read(options.slurmConf(), release.label() + ".0");
     PrivateFiles.keep(options.data());
     before = file.read().filter(this::isOfThisCluster).orElseGet(this::nothing);
@@ -261,8 +259,7 @@ public final class Shadow implements AutoCloseable {
     follow(); // so that the first client's answer has a state to be compared with
     ScheduledExecutorService following =
         Executors.newSingleThreadScheduledExecutor(work -> daemon(work, "follow"));
-    ScheduledFuture<?> unused =
-        following.scheduleWithFixedDelay(this::follow, 1, 1, TimeUnit.SECONDS);
+    var _ = following.scheduleWithFixedDelay(this::follow, 1, 1, TimeUnit.SECONDS);
     toClose.push(() -> finish(following));
   }
 

@@ -20,7 +20,7 @@ final class PlaybackTest {
     long jobs = RecordedDays.write(data, Duration.ofHours(6), 100);
     List<Duration> left = new ArrayList<>();
     Decisions decisions = Playback.of(data, left::add).decisions();
-    assertEquals(Duration.ZERO, left.get(left.size() - 1));
+    assertEquals(Duration.ZERO, left.getLast());
     assertTrue(decisions.all().started() > jobs * 9 / 10, decisions::toString);
     assertTrue(decisions.all().waitedSeconds() > decisions.all().started(), "some wait");
     assertEquals(0, decisions.earlier(), decisions::toString);

@@ -218,7 +218,7 @@ public record PidFileDaemon(
 
   private String lastLine() throws IOException {
     List<String> lines = HostFile.readLines(log);
-    return lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1);
+    return lines.isEmpty() ? "its log is empty" : lines.getLast();
   }
 
   @Override

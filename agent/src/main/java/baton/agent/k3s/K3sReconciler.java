@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -186,7 +187,7 @@ public final class K3sReconciler implements Reconciler {
     if (managesNodes(roster)) {
       checks.add(keepNodes(roster, kubectl));
     }
-    return checks;
+    return Collections.unmodifiableList(checks);
   }
 
   /** A roster from the disk does not tell where jobs run. */

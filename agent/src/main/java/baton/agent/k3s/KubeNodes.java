@@ -7,6 +7,7 @@ import baton.controller.model.machine.MachineRole;
 import baton.controller.snapshot.Digests;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +35,8 @@ final class KubeNodes {
         Optional.of(node.name())
             .filter(MachineName::isLegal)
             .flatMap(name -> roster.machines().get(MachineName.of(name)))
-            .filter(
-                one ->
-                    one.roles().has(MachineRole.K3S_SERVER)
-                        || one.roles().has(MachineRole.K3S_AGENT));
+            .filter(one ->
+                one.roles().has(MachineRole.K3S_SERVER) || one.roles().has(MachineRole.K3S_AGENT));
     String install = machine.map(KubeNodes::install).orElse(KubeNode.NONE);
     boolean isOther = !node.install().equals(KubeNode.NONE) && !node.install().equals(install);
     if (isOther && !node.isReady()) {
@@ -57,7 +56,7 @@ final class KubeNodes {
         commands.add(label(node, KubeNode.INSTALL + "=" + install));
       }
     }
-    return commands;
+    return Collections.unmodifiableList(commands);
   }
 
   /** A machine makes this key when it joins, and never changes it. */
@@ -93,7 +92,7 @@ final class KubeNodes {
           "taint node " + node.name() + " " + K3sConf.TAINT_KEY + (runsPods ? "-" : ":NoSchedule"));
     }
     commands.add(label(node, KubeNode.PODS + "=" + runsPods));
-    return commands;
+    return Collections.unmodifiableList(commands);
   }
 
   private static String label(KubeNode node, String label) {

@@ -50,9 +50,8 @@ record Kubectl(String program) {
     return run("get pods -A --no-headers -o custom-columns=" + columns)
         .lines()
         .map(line -> line.strip().split("\\s+", -1))
-        .filter(
-            pod ->
-                pod.length == 4 && !pod[0].equals(KubeNode.NONE) && !pod[3].equals("kube-system"))
+        .filter(pod ->
+            pod.length == 4 && !pod[0].equals(KubeNode.NONE) && !pod[3].equals("kube-system"))
         .filter(pod -> !pod[1].equals("DaemonSet") && !pod[1].equals("Node"))
         .filter(pod -> pod[2].equals("Running") || pod[2].equals("Pending"))
         .map(pod -> pod[0])

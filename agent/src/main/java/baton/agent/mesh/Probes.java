@@ -66,12 +66,11 @@ final class Probes implements AutoCloseable {
   /** Those that did not answer the last few times. */
   List<String> lost() {
     List<String> lost = new ArrayList<>();
-    answers.forEach(
-        (name, last) -> {
-          if (last.size() >= LOST && last.stream().limit(LOST).noneMatch(one -> one)) {
-            lost.add(name.value());
-          }
-        });
+    answers.forEach((name, last) -> {
+      if (last.size() >= LOST && last.stream().limit(LOST).noneMatch(one -> one)) {
+        lost.add(name.value());
+      }
+    });
     Collections.sort(lost);
     return lost;
   }

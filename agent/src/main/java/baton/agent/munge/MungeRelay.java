@@ -61,17 +61,16 @@ public final class MungeRelay {
     while (true) {
       room.acquireUninterruptibly();
       int client = LocalSockets.next(listening);
-      threads.execute(
-          () -> {
-            try {
-              answer(client);
-            } catch (IOException | LastErrorException e) {
-              LOG.warn("cannot relay a munge request: {}", e.getMessage());
-            } finally {
-              LocalSockets.close(client);
-              room.release();
-            }
-          });
+      threads.execute(() -> {
+        try {
+          answer(client);
+        } catch (IOException | LastErrorException e) {
+          LOG.warn("cannot relay a munge request: {}", e.getMessage());
+        } finally {
+          LocalSockets.close(client);
+          room.release();
+        }
+      });
     }
   }
 

@@ -28,7 +28,7 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
-import java.net.URL;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -207,12 +207,12 @@ public final class ControllerReconciler implements Reconciler {
    */
   private String conditions(Path memberFile, Path mayJoin) {
     return """
-        # Written by Baton's agent: without data, a controller starts only to join the others.
-        [Unit]
-        ConditionPathExists=|%s
-        ConditionPathExists=|%s
-        ConditionPathExists=|!%s
-        """
+    # Written by Baton's agent: without data, a controller starts only to join the others.
+    [Unit]
+    ConditionPathExists=|%s
+    ConditionPathExists=|%s
+    ConditionPathExists=|!%s
+    """
         .formatted(memberFile, mayJoin, paths.state().resolve("identity"));
   }
 
@@ -224,7 +224,7 @@ public final class ControllerReconciler implements Reconciler {
       return true;
     }
     HttpURLConnection page =
-        (HttpURLConnection) new URL("http://" + HTTP + "/readyz").openConnection();
+        (HttpURLConnection) URI.create("http://" + HTTP + "/readyz").toURL().openConnection();
     page.setConnectTimeout(READY_MILLIS);
     page.setReadTimeout(READY_MILLIS);
     try {
@@ -261,7 +261,7 @@ public final class ControllerReconciler implements Reconciler {
     }
     try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
       // It is refused once the group has this member.
-      Map<String, String> unused = invite(roster, trust);
+      var _ = invite(roster, trust);
     } catch (StartRefused refused) {
       throw new IOException(String.join("; ", refused.lines()), refused);
     }

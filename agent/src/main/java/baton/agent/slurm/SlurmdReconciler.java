@@ -198,10 +198,9 @@ public final class SlurmdReconciler implements Reconciler {
     return slurmd.process().stream()
         .flatMap(ProcessHandle::children)
         .map(ProcessHandle::info)
-        .anyMatch(
-            child ->
-                child.commandLine().isPresent()
-                    && child.startInstant().filter(hungSince::isAfter).isEmpty());
+        .anyMatch(child ->
+            child.commandLine().isPresent()
+                && child.startInstant().filter(hungSince::isAfter).isEmpty());
   }
 
   /**

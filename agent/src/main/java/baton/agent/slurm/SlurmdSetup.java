@@ -44,11 +44,10 @@ final class SlurmdSetup {
     return slurmConf
         .lines()
         .map(String::strip)
-        .filter(
-            line ->
-                STARTUP_KEY.matcher(line).find()
-                    || line.startsWith(SlurmFiles.HELPERS_DIGEST)
-                    || line.startsWith("NodeName=" + node + " "))
+        .filter(line ->
+            STARTUP_KEY.matcher(line).find()
+                || line.startsWith(SlurmFiles.HELPERS_DIGEST)
+                || line.startsWith("NodeName=" + node + " "))
         .collect(Collectors.joining(" "));
   }
 }

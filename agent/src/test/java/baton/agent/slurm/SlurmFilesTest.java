@@ -132,14 +132,13 @@ final class SlurmFilesTest {
             "node_reg_mem_percent=98,enable_configless",
             "node_reg_mem_percent=90",
             "node_reg_mem_percent=90")
-        .forEach(
-            (own, written) -> {
-              MachineSettings.Builder settings =
-                  Machinery.settings().slurmConf("SlurmctldParameters=" + own);
-              assertTrue(
-                  lines(Machinery.roster(settings, Machinery.machine(1, BOTH)), "slurm.conf")
-                      .contains("SlurmctldParameters=" + written));
-            });
+        .forEach((own, written) -> {
+          MachineSettings.Builder settings =
+              Machinery.settings().slurmConf("SlurmctldParameters=" + own);
+          assertTrue(
+              lines(Machinery.roster(settings, Machinery.machine(1, BOTH)), "slurm.conf")
+                  .contains("SlurmctldParameters=" + written));
+        });
   }
 
   @Test
@@ -219,12 +218,11 @@ final class SlurmFilesTest {
   private static Map<String, String> withTopology(String... texts) {
     List<SiteFile> files =
         Stream.of(texts)
-            .map(
-                text ->
-                    SiteFile.builder()
-                        .name("topology.conf")
-                        .packed(SiteFiles.pack(text).orElseThrow())
-                        .build())
+            .map(text ->
+                SiteFile.builder()
+                    .name("topology.conf")
+                    .packed(SiteFiles.pack(text).orElseThrow())
+                    .build())
             .toList();
     return SlurmFiles.of(
         Machinery.roster(

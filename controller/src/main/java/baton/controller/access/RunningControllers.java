@@ -80,7 +80,7 @@ public final class RunningControllers implements ClusterAccess {
         new RunningControllers(addresses, trust, closeTrust, ANSWERED_WITHIN);
     boolean opened = false;
     try {
-      Map<String, String> unused = controllers.awaitLeader();
+      var _ = controllers.awaitLeader();
       controllers.session = GroupSession.open(controllers.addresses, trust);
       opened = true;
       return controllers;

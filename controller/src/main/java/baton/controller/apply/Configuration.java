@@ -132,13 +132,12 @@ final class Configuration {
   /** No file defines these nodes, so a reconfigure finds their NodeSets by current features. */
   private static List<NodeDefinition> dynamicNodes(Change change, Configure command) {
     return DynamicNodes.of(change.config()).stream()
-        .map(
-            definition -> {
-              Node node = change.node(definition.name());
-              return node == null || keepsManualChanges(command)
-                  ? definition
-                  : definition.toBuilder().features(node.featuresAvailable()).build();
-            })
+        .map(definition -> {
+          Node node = change.node(definition.name());
+          return node == null || keepsManualChanges(command)
+              ? definition
+              : definition.toBuilder().features(node.featuresAvailable()).build();
+        })
         .toList();
   }
 

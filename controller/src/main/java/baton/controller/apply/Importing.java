@@ -173,7 +173,7 @@ final class Importing {
   private static List<SavedFile> with(List<SavedFile> taken, List<SavedFile> more) {
     List<SavedFile> files = new ArrayList<>(taken);
     for (SavedFile file : more) {
-      SavedFile last = files.isEmpty() ? null : files.get(files.size() - 1);
+      SavedFile last = files.isEmpty() ? null : files.getLast();
       if (last != null && last.path().equals(file.path())) {
         List<BlobId> chunks = joined(last.chunks(), file.chunks());
         files.set(files.size() - 1, last.toBuilder().chunks(chunks).build());

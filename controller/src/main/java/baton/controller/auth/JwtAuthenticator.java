@@ -89,25 +89,24 @@ public final class JwtAuthenticator implements Authenticator {
   public void reloadKeys() {
     outdated.set(true);
     if (settings().isEnabled()) {
-      CompletableFuture<JwtCheck> unused = onOwnThread(this::current);
+      var _ = onOwnThread(this::current);
     }
   }
 
   /** Signs a token; empty without an HS256 key. */
   public CompletionStage<Optional<String>> issue(String user, Duration lifespan) {
-    return onOwnThread(
-        () -> {
-          Instant now = time.now();
-          return current()
-              .keys()
-              .secret()
-              .map(
-                  JWT.create()
-                          .withExpiresAt(now.plus(lifespan))
-                          .withIssuedAt(now)
-                          .withClaim("sun", user)
-                      ::sign);
-        });
+    return onOwnThread(() -> {
+      Instant now = time.now();
+      return current()
+          .keys()
+          .secret()
+          .map(
+              JWT.create()
+                      .withExpiresAt(now.plus(lifespan))
+                      .withIssuedAt(now)
+                      .withClaim("sun", user)
+                  ::sign);
+    });
   }
 
   /** Clients cannot check a token, so a reply carries an empty one. */

@@ -66,11 +66,10 @@ record JwtCheck(
     }
     return users
         .apply(owner.get())
-        .thenCompose(
-            found ->
-                found.map(Caller::uid).filter(settings::mayActForOthers).isPresent()
-                    ? as(wanted.get())
-                    : refused(Reason.INVALID, "only root and SlurmUser may act for another user"));
+        .thenCompose(found ->
+            found.map(Caller::uid).filter(settings::mayActForOthers).isPresent()
+                ? as(wanted.get())
+                : refused(Reason.INVALID, "only root and SlurmUser may act for another user"));
   }
 
   private CompletableFuture<VerifyOutcome> as(String name) {

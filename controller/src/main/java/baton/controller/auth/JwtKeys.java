@@ -13,6 +13,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.security.spec.RSAPublicKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,7 @@ public final class JwtKeys {
           keys.putIfAbsent(field(file, key, "kid"), rs256(file, key));
         }
       }
-      return keys;
+      return Collections.unmodifiableMap(keys);
     } catch (UnusableKey unusable) {
       problems.add(unusable.getMessage());
       return Map.of();

@@ -20,14 +20,13 @@ public final class Waits {
 
   /** Ends one future as another ends. */
   public static <T> void relay(CompletableFuture<T> from, CompletableFuture<T> to) {
-    CompletableFuture<T> unused =
-        from.whenComplete(
-            (result, fault) -> {
-              if (fault == null) {
-                to.complete(result);
-              } else {
-                to.completeExceptionally(fault);
-              }
-            });
+    var _ =
+        from.whenComplete((result, fault) -> {
+          if (fault == null) {
+            to.complete(result);
+          } else {
+            to.completeExceptionally(fault);
+          }
+        });
   }
 }

@@ -202,14 +202,13 @@ public final class ClusterConfigs {
     List<Parameter> parameters = new ArrayList<>();
     conf.values()
         .all()
-        .forEach(
-            (name, value) -> {
-              boolean each =
-                  name.equals("PowerAction")
-                      || (SCRIPTS.contains(name) && Behaviour.SCRIPT_KEYS_ADD_UP.in(release));
-              List<String> all = each ? conf.values().list(name) : List.of(inDecimal(name, value));
-              all.forEach(one -> parameters.add(Parameter.builder().name(name).value(one).build()));
-            });
+        .forEach((name, value) -> {
+          boolean each =
+              name.equals("PowerAction")
+                  || (SCRIPTS.contains(name) && Behaviour.SCRIPT_KEYS_ADD_UP.in(release));
+          List<String> all = each ? conf.values().list(name) : List.of(inDecimal(name, value));
+          all.forEach(one -> parameters.add(Parameter.builder().name(name).value(one).build()));
+        });
     // secrets stay out of the Raft log
     parameters.removeIf(parameter -> parameter.name().equals(MysqlSettings.PASSWORD_KEY));
     parameters.replaceAll(ClusterConfigs::withoutCredentials);

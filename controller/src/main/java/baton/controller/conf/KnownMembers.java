@@ -46,9 +46,8 @@ public final class KnownMembers {
     return state.partitions().values().stream()
         .filter(one -> Objects.equals(one.allowGroups(), partition.allowGroups()))
         .findFirst()
-        .map(
-            one ->
-                partition.toBuilder().allowUids(one.allowUids()).allowGids(one.allowGids()).build())
+        .map(one ->
+            partition.toBuilder().allowUids(one.allowUids()).allowGids(one.allowGids()).build())
         .orElse(partition);
   }
 

@@ -139,11 +139,10 @@ public final class Explainer {
     // its turn would not start a job that lacks a license or is at a limit, whatever squeue shows
     boolean needsMoreThanNodes =
         conditions.stream()
-            .anyMatch(
-                one ->
-                    one.partition() == null
-                        && !one.is(JobReason.PRIORITY)
-                        && !one.is(JobReason.RESOURCES));
+            .anyMatch(one ->
+                one.partition() == null
+                    && !one.is(JobReason.PRIORITY)
+                    && !one.is(JobReason.RESOURCES));
     conditions.sort(
         Comparator.comparing(Condition::waitingHelps)
             .reversed()

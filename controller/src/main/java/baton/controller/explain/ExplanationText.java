@@ -82,15 +82,14 @@ public final class ExplanationText {
             place.priority()));
     Stream<String> rivals =
         place.ahead().stream()
-            .map(
-                one ->
-                    "job %s of %s: priority %d, %s, %s"
-                        .formatted(
-                            one.job(),
-                            one.user(),
-                            one.priority(),
-                            Words.count(one.nodes(), "node"),
-                            Words.count(one.cpus(), "CPU")));
+            .map(one ->
+                "job %s of %s: priority %d, %s, %s"
+                    .formatted(
+                        one.job(),
+                        one.user(),
+                        one.priority(),
+                        Words.count(one.nodes(), "node"),
+                        Words.count(one.cpus(), "CPU")));
     Words.some(rivals, place.position() - 1).forEach(rival -> line(out, 6, PLAIN, "- " + rival));
   }
 

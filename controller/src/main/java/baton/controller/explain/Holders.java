@@ -29,14 +29,13 @@ record Holders(List<Condition.Share> largest, List<String> lines) {
             .filter(job -> (!onlyOwn || inquiry.isOwn(job)) && amount.applyAsLong(job) > 0)
             .collect(Collectors.groupingBy(JobWords::user, TreeMap::new, Collectors.toList()));
     List<Condition.Share> shares = new ArrayList<>();
-    byUser.forEach(
-        (user, jobs) ->
-            shares.add(
-                new Condition.Share(
-                    user,
-                    jobs.stream().mapToLong(amount).sum(),
-                    jobs.size(),
-                    jobs.stream().limit(Words.MOST_LISTED).map(Words::id).toList())));
+    byUser.forEach((user, jobs) ->
+        shares.add(
+            new Condition.Share(
+                user,
+                jobs.stream().mapToLong(amount).sum(),
+                jobs.size(),
+                jobs.stream().limit(Words.MOST_LISTED).map(Words::id).toList())));
     shares.sort(Comparator.comparingLong(Condition.Share::amount).reversed());
     return new Holders(
         shares.stream().limit(Words.MOST_LISTED).toList(),

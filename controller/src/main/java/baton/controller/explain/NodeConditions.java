@@ -35,6 +35,7 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -114,7 +115,7 @@ final class NodeConditions {
               .with(outOfService()));
     }
     if (awaitsOwn) {
-      return found;
+      return Collections.unmodifiableList(found);
     }
     Instant end = inquiry.now.plus(RequestShape.time(job, partition));
     ReservedNodes reserved = ReservedNodes.of(state, job, partition, inquiry.now, inquiry.now, end);
@@ -141,7 +142,7 @@ final class NodeConditions {
     if (!fitsUnreserved && (found.isEmpty() || waitsForJobs)) {
       found.add(busy(reserved, !lacksNodes));
     }
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   private boolean fitsOn(Predicate<Node> usable) {
@@ -331,10 +332,9 @@ final class NodeConditions {
         .filter(other -> JobLifecycle.isRunning(other) && Outcome.hasEnd(inquiry, other))
         .filter(inquiry.visibility::shows)
         .min(Comparator.comparing(Job::endTime))
-        .map(
-            other ->
-                "job %s of %s %s"
-                    .formatted(
-                        Words.id(other), JobWords.user(other), Outcome.comingEnd(inquiry, other)));
+        .map(other ->
+            "job %s of %s %s"
+                .formatted(
+                    Words.id(other), JobWords.user(other), Outcome.comingEnd(inquiry, other)));
   }
 }

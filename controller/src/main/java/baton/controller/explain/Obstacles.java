@@ -65,14 +65,12 @@ record Obstacles(
       byPartition.computeIfAbsent(turn.name(), name -> new LinkedHashSet<>()).addAll(found);
     }
     Set<Condition> all = new LinkedHashSet<>(own);
-    byPartition.forEach(
-        (name, found) ->
-            found.forEach(
-                one ->
-                    all.add(
-                        byPartition.values().stream().allMatch(other -> other.contains(one))
-                            ? one
-                            : one.in(name.value()))));
+    byPartition.forEach((name, found) ->
+        found.forEach(one ->
+            all.add(
+                byPartition.values().stream().allMatch(other -> other.contains(one))
+                    ? one
+                    : one.in(name.value()))));
     return new Obstacles(List.copyOf(all), worst(own).and(best), List.copyOf(places), ready);
   }
 
@@ -93,10 +91,9 @@ record Obstacles(
       return JobQueue.of(inquiry.state, List.of(job), inquiry.now, new Failures());
     }
     return JobQueue.byTier(inquiry.state, job).stream()
-        .map(
-            one ->
-                new JobQueue.Entry(
-                    job, job, false, one.name(), one, job.priority(), one.priorityTier()))
+        .map(one ->
+            new JobQueue.Entry(
+                job, job, false, one.name(), one, job.priority(), one.priorityTier()))
         .toList();
   }
 

@@ -34,11 +34,8 @@ final class PartitionConditions {
             : whole;
     return new PartitionAdmission(inquiry.state)
         .denials(candidate, partition).stream()
-            .map(
-                denial ->
-                    inquiry.showsSettings(partition)
-                        ? detailed(denial)
-                        : condition(denial.reason()))
+            .map(denial ->
+                inquiry.showsSettings(partition) ? detailed(denial) : condition(denial.reason()))
             .toList();
   }
 

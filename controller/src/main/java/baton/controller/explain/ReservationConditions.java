@@ -89,12 +89,10 @@ final class ReservationConditions {
     }
     Set<NodeName> fixed =
         ReservedNodes.chosen(state, job, partition, now)
-            .filter(
-                one ->
-                    Reservations.hasAny(one, ReservationFlag.NAMED_NODES, ReservationFlag.STATIC))
-            .filter(
-                one ->
-                    !Reservations.hasAny(one, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES))
+            .filter(one ->
+                Reservations.hasAny(one, ReservationFlag.NAMED_NODES, ReservationFlag.STATIC))
+            .filter(one ->
+                !Reservations.hasAny(one, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES))
             .map(one -> Set.copyOf(one.nodes()))
             .orElse(null);
     return node -> fixed == null || fixed.contains(node.name());

@@ -48,9 +48,8 @@ final class SuitableNodes implements Predicate<Node> {
         && features.accepts(node)
         && Feasibility.isLargeEnough(request, node.definition())
         && needs.stream()
-            .allMatch(
-                need ->
-                    Misfits.count(NodeResources.offeredBy(node).gres(), need.kind())
-                        >= Math.max(1, need.perNode()));
+            .allMatch(need ->
+                Misfits.count(NodeResources.offeredBy(node).gres(), need.kind())
+                    >= Math.max(1, need.perNode()));
   }
 }

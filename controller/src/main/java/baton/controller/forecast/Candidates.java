@@ -113,12 +113,11 @@ final class Candidates {
         .get(job.associationId())
         .ifPresent(association -> limits.add(association.maxWallMinutesPerJob()));
     return below(minutes, limits)
-        .map(
-            limit ->
-                new Candidate(
-                    Kind.SHORTER_TIME_LIMIT,
-                    LimitText.of(limit),
-                    JobChanges.builder().timeLimitMinutes(limit).build()))
+        .map(limit ->
+            new Candidate(
+                Kind.SHORTER_TIME_LIMIT,
+                LimitText.of(limit),
+                JobChanges.builder().timeLimitMinutes(limit).build()))
         .toList();
   }
 
@@ -129,12 +128,11 @@ final class Candidates {
         .filter(visible)
         .forEach(partition -> counts.add(partition.maxNodes()));
     return below(nodes, counts)
-        .map(
-            count ->
-                new Candidate(
-                    Kind.FEWER_NODES,
-                    String.valueOf(count),
-                    JobChanges.builder().minNodes(count).maxNodes(count).build()))
+        .map(count ->
+            new Candidate(
+                Kind.FEWER_NODES,
+                String.valueOf(count),
+                JobChanges.builder().minNodes(count).maxNodes(count).build()))
         .toList();
   }
 
@@ -144,10 +142,9 @@ final class Candidates {
         .filter(partition -> !job.request().partitions().contains(partition.name()))
         .map(partition -> partition.name().value())
         .sorted()
-        .map(
-            name ->
-                new Candidate(
-                    Kind.OTHER_PARTITION, name, JobChanges.builder().partitions(name).build()))
+        .map(name ->
+            new Candidate(
+                Kind.OTHER_PARTITION, name, JobChanges.builder().partitions(name).build()))
         .toList();
   }
 

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -156,7 +157,7 @@ public final class Forecaster {
     suggestions.sort(
         Comparator.comparing(
             one -> one.forecast().start(), Comparator.nullsLast(Comparator.naturalOrder())));
-    return suggestions;
+    return Collections.unmodifiableList(suggestions);
   }
 
   /** For a job that seems to be merely waiting, and yet does not start if jobs use their limits. */

@@ -36,11 +36,10 @@ final class GradualLimits {
     Accounting accounting = state.accounting();
     return AccountingSettings.enforcesLimits(state.config())
         && (accounting.qos().values().stream()
-                .anyMatch(
-                    one ->
-                        isSet(one.groupTresRunMinutes())
-                            || isSet(one.maxTresRunMinutesPerAccount())
-                            || isSet(one.maxTresRunMinutesPerUser()))
+                .anyMatch(one ->
+                    isSet(one.groupTresRunMinutes())
+                        || isSet(one.maxTresRunMinutesPerAccount())
+                        || isSet(one.maxTresRunMinutesPerUser()))
             || accounting.associations().values().stream()
                 .anyMatch(one -> isSet(one.groupTresRunMinutes())));
   }

@@ -276,8 +276,7 @@ final class IdealCluster {
         return;
       }
       case FIRST_AHEAD -> endEpilogs(effect.jobId(), List.of(nodes.remove(0)));
-      case LAST_AHEAD ->
-          epilogs.add(new Epilog(effect.jobId(), List.of(nodes.remove(nodes.size() - 1))));
+      case LAST_AHEAD -> epilogs.add(new Epilog(effect.jobId(), List.of(nodes.removeLast())));
     }
     if (!nodes.isEmpty()) {
       epilogs.add(new Epilog(effect.jobId(), nodes));

@@ -63,11 +63,10 @@ public final class IdentityCache implements Identities {
 
   @Override
   public CompletionStage<List<String>> strangers(List<String> users) {
-    return lookUps.ask(
-        () -> {
-          Set<String> known = new SystemUsers().uids(users).keySet();
-          return users.stream().filter(name -> !known.contains(name)).toList();
-        });
+    return lookUps.ask(() -> {
+      Set<String> known = new SystemUsers().uids(users).keySet();
+      return users.stream().filter(name -> !known.contains(name)).toList();
+    });
   }
 
   private static Set<String> findGroups(NameService names, Key key) {

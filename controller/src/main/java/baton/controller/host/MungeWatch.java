@@ -6,7 +6,6 @@ import baton.controller.replication.identity.Trust;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -51,7 +50,7 @@ public final class MungeWatch implements AutoCloseable {
   }
 
   public void start() {
-    ScheduledFuture<?> unused =
+    var _ =
         executor.scheduleWithFixedDelay(
             this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -67,7 +66,7 @@ public final class MungeWatch implements AutoCloseable {
 
   private void ask() {
     try {
-      String unused = munge.seal(new byte[0], munge.slurmUser());
+      var _ = munge.seal(new byte[0], munge.slurmUser());
     } catch (IOException failure) {
       failed(failure.getMessage());
       return;

@@ -165,15 +165,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             CHUNK_BYTES);
     context
         .writeAndFlush(new HttpChunkedInput(body))
-        .addListener(
-            written -> {
-              service.unsent().release(length);
-              if (written.isSuccess() && keepAlive) {
-                awaitRequest(context);
-              } else {
-                context.close();
-              }
-            });
+        .addListener(written -> {
+          service.unsent().release(length);
+          if (written.isSuccess() && keepAlive) {
+            awaitRequest(context);
+          } else {
+            context.close();
+          }
+        });
   }
 
   private void stream(

@@ -63,11 +63,8 @@ public final class HttpRoutes implements HttpHandler {
   /** Routes for pages by path. Pages ask for no credential, so the Slurm port lacks them. */
   public static HttpRoutes of(Map<String, Page> pages) {
     HttpRoutes routes = new HttpRoutes();
-    pages.forEach(
-        (path, page) ->
-            routes
-                .only(Port.HTTP)
-                .get(path, request -> CompletableFuture.completedStage(page.get())));
+    pages.forEach((path, page) ->
+        routes.only(Port.HTTP).get(path, request -> CompletableFuture.completedStage(page.get())));
     return routes;
   }
 

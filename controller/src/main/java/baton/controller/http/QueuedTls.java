@@ -52,17 +52,15 @@ final class QueuedTls extends ChannelInboundHandlerAdapter {
   private void enqueue(Runnable step) {
     waiting = true;
     earlyBytes = 0;
-    handshakes.execute(
-        () -> {
-          // Closing a connection waits for its running step. Asking the event loop lets it close
-          // a whole crowd first, where it would otherwise wait for the step of each.
-          boolean isOpen =
-              CompletableFuture.supplyAsync(channel::isOpen, channel.eventLoop()).join();
-          waiting = false;
-          if (isOpen) {
-            step.run();
-          }
-        });
+    handshakes.execute(() -> {
+      // Closing a connection waits for its running step. Asking the event loop lets it close
+      // a whole crowd first, where it would otherwise wait for the step of each.
+      boolean isOpen = CompletableFuture.supplyAsync(channel::isOpen, channel.eventLoop()).join();
+      waiting = false;
+      if (isOpen) {
+        step.run();
+      }
+    });
   }
 
   @Override

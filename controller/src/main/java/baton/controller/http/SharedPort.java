@@ -49,12 +49,11 @@ public final class SharedPort implements OtherProtocol, AutoCloseable {
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
     channel
         .deregister()
-        .addListener(
-            left ->
-                loops
-                    .group()
-                    .register(channel)
-                    .addListener(moved -> serve(channel, received, moved.isSuccess())));
+        .addListener(left ->
+            loops
+                .group()
+                .register(channel)
+                .addListener(moved -> serve(channel, received, moved.isSuccess())));
   }
 
   private void serve(Channel channel, ByteBuf received, boolean moved) {

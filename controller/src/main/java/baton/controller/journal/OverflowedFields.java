@@ -79,11 +79,10 @@ final class OverflowedFields {
 
   void write(WireWriter out) {
     out.count32("misfits", byOffset.size(), MOST);
-    byOffset.forEach(
-        (offset, value) -> {
-          out.u32("offset", offset);
-          out.i64("value", value);
-        });
+    byOffset.forEach((offset, value) -> {
+      out.u32("offset", offset);
+      out.i64("value", value);
+    });
   }
 
   /** Returns what reads the record that follows. */

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,7 @@ public final class ReplicatedCluster implements ReplicatedState<ClusterState, Re
     } else if (command instanceof UpdateCrontab update) {
       update.entries().forEach(entry -> add(entry, blobs));
     }
-    return blobs;
+    return Collections.unmodifiableMap(blobs);
   }
 
   private static Map<BlobId, byte[]> named(List<Bytes> contents) {

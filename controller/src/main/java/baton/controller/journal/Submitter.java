@@ -71,19 +71,18 @@ public final class Submitter {
       post(() -> failed.accept(unsayable));
       return;
     }
-    CompletionStage<Void> unused =
-        submission.thenAccept(
-            outcome -> {
-              if (outcome instanceof CommitOutcome.Committed<Reply> committed
-                  && committed.reply() instanceof Reply.Rejected refusal
-                  && refusal.error() == SlurmError.ESLURM_INTERNAL) {
-                String why = " is refused: " + refusal.text();
-                post(() -> failed.accept(new CommandFailed(command, why)));
-              } else {
-                boolean committed = outcome instanceof CommitOutcome.Committed<Reply>;
-                post(() -> then.accept(committed, without(outcome)));
-              }
-            });
+    var _ =
+        submission.thenAccept(outcome -> {
+          if (outcome instanceof CommitOutcome.Committed<Reply> committed
+              && committed.reply() instanceof Reply.Rejected refusal
+              && refusal.error() == SlurmError.ESLURM_INTERNAL) {
+            String why = " is refused: " + refusal.text();
+            post(() -> failed.accept(new CommandFailed(command, why)));
+          } else {
+            boolean committed = outcome instanceof CommitOutcome.Committed<Reply>;
+            post(() -> then.accept(committed, without(outcome)));
+          }
+        });
   }
 
   private static List<?> without(CommitOutcome<Reply> outcome) {

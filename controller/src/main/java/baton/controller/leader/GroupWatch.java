@@ -236,20 +236,19 @@ public final class GroupWatch implements Worker {
         .get(seen.name())
         .filter(now -> seen.allowGroups().equals(now.allowGroups()))
         .filter(now -> !users.equals(now.allowUids()) || !groups.equals(now.allowGids()))
-        .map(
-            now ->
-                UpdatePartition.builder()
-                    .time(log.now())
-                    .caller(ROOT)
-                    .changes(
-                        PartitionChanges.builder()
-                            .name(now.name())
-                            .allowGroups(now.allowGroups())
-                            .allowUids(users)
-                            .allowGids(groups)
-                            .groupsBefore(before(state, now.allowGroups()))
-                            .build())
-                    .build());
+        .map(now ->
+            UpdatePartition.builder()
+                .time(log.now())
+                .caller(ROOT)
+                .changes(
+                    PartitionChanges.builder()
+                        .name(now.name())
+                        .allowGroups(now.allowGroups())
+                        .allowUids(users)
+                        .allowGids(groups)
+                        .groupsBefore(before(state, now.allowGroups()))
+                        .build())
+                .build());
   }
 
   private Optional<UpdateReservation> changed(Reservation seen, List<Long> found) {
@@ -262,18 +261,17 @@ public final class GroupWatch implements Worker {
         .get(seen.name())
         .filter(now -> seen.groups().equals(now.groups()))
         .filter(now -> !users.equals(now.memberIds()))
-        .map(
-            now ->
-                UpdateReservation.builder()
-                    .time(log.now())
-                    .caller(ROOT)
-                    .changes(
-                        ReservationChanges.builder()
-                            .name(now.name().value())
-                            .groups(now.groups())
-                            .memberIds(users)
-                            .groupsBefore(before(state, now.groups()))
-                            .build())
-                    .build());
+        .map(now ->
+            UpdateReservation.builder()
+                .time(log.now())
+                .caller(ROOT)
+                .changes(
+                    ReservationChanges.builder()
+                        .name(now.name().value())
+                        .groups(now.groups())
+                        .memberIds(users)
+                        .groupsBefore(before(state, now.groups()))
+                        .build())
+                .build());
   }
 }

@@ -460,15 +460,14 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
 
   private void count(PlanInProgress whole) {
     long waiting = whole.state.pendingJobs().size();
-    figures.updateAndGet(
-        sofar ->
-            sofar.and(
-                whole.now,
-                whole.nanos / NANOS_PER_MICRO,
-                waiting,
-                whole.examined,
-                whole.tried,
-                whole.backfilled));
+    figures.updateAndGet(sofar ->
+        sofar.and(
+            whole.now,
+            whole.nanos / NANOS_PER_MICRO,
+            waiting,
+            whole.examined,
+            whole.tried,
+            whole.backfilled));
   }
 
   private void planned(boolean committed) {

@@ -293,14 +293,13 @@ public final class TimerWorker implements Worker {
         job -> {
           if (job.cronDue() && starts.size() < MAX_STARTS) {
             CronJobs.nextStart(state, job, now, zone)
-                .ifPresent(
-                    at ->
-                        starts.add(
-                            CronStart.builder()
-                                .jobId(job.id())
-                                .restartCount(job.restartCount())
-                                .begin(at)
-                                .build()));
+                .ifPresent(at ->
+                    starts.add(
+                        CronStart.builder()
+                            .jobId(job.id())
+                            .restartCount(job.restartCount())
+                            .begin(at)
+                            .build()));
           }
         });
     submitAll(

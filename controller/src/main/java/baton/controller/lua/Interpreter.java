@@ -42,10 +42,10 @@ public final class Interpreter {
     load(lua, "posix.lua");
     push(lua, Interpreter::openPipe);
     push(lua, Interpreter::closePipe);
-    push(lua, unused -> closeOnExec());
+    push(lua, _ -> closeOnExec());
     lua.pCall(3, 0);
     load(lua, "interpreter.lua");
-    push(lua, unused -> detach(arguments));
+    push(lua, _ -> detach(arguments));
     lua.pCall(1, 0);
     C.kill(0, LibC.SIGKILL);
   }

@@ -61,34 +61,35 @@ final class LuaChannel {
   }
 
   private void write(Object value) throws IOException {
-    if (value == null) {
-      writeLine("n");
-    } else if (value instanceof Boolean truth) {
-      writeLine(truth ? "t" : "f");
-    } else if (value instanceof Double number) {
-      writeLine("d" + number.toString().replace("Infinity", "1e999"));
-    } else if (value instanceof Number integer) {
-      writeLine("i" + integer);
-    } else if (value instanceof String text) {
-      byte[] bytes = WireText.encode(text);
-      writeLine("s" + bytes.length);
-      out.write(bytes);
-    } else if (value instanceof LuaRecord record) {
-      writeLine("r");
-      write(record.kind());
-      write(record.key());
-    } else if (value instanceof List<?> list) {
-      writeLine("m" + list.size());
-      for (int i = 0; i < list.size(); i++) {
-        write(i + 1);
-        write(list.get(i));
+    switch (value) {
+      case Boolean truth -> writeLine(truth ? "t" : "f");
+      case Double number -> writeLine("d" + number.toString().replace("Infinity", "1e999"));
+      case Number integer -> writeLine("i" + integer);
+      case String text -> {
+        byte[] bytes = WireText.encode(text);
+        writeLine("s" + bytes.length);
+        out.write(bytes);
       }
-    } else {
-      Map<?, ?> table = (Map<?, ?>) value;
-      writeLine("m" + table.size());
-      for (Map.Entry<?, ?> entry : table.entrySet()) {
-        write(entry.getKey());
-        write(entry.getValue());
+      case LuaRecord record -> {
+        writeLine("r");
+        write(record.kind());
+        write(record.key());
+      }
+      case List<?> list -> {
+        writeLine("m" + list.size());
+        for (int i = 0; i < list.size(); i++) {
+          write(i + 1);
+          write(list.get(i));
+        }
+      }
+      case null -> writeLine("n");
+      default -> {
+        Map<?, ?> table = (Map<?, ?>) value;
+        writeLine("m" + table.size());
+        for (Map.Entry<?, ?> entry : table.entrySet()) {
+          write(entry.getKey());
+          write(entry.getValue());
+        }
       }
     }
   }

@@ -70,7 +70,7 @@ final class LuaProcess implements AutoCloseable {
     Thread output = new Thread(started::logOutput, "lua-output");
     output.setDaemon(true);
     output.start();
-    var unused = started.process.onExit().thenRun(started::close);
+    var _ = started.process.onExit().thenRun(started::close);
     return started;
   }
 
@@ -100,14 +100,13 @@ final class LuaProcess implements AutoCloseable {
   /** Sends a command and serves the script until it ends. Without an answer, the process ends. */
   LuaOutcome run(LuaCallbacks callbacks, Duration limit, Object... command) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    var unused =
+    var _ =
         done.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionally(
-                late -> {
-                  // All timeouts of the JVM share this thread, and the kill reads all of /proc.
-                  new Thread(this::close, "lua-timeout").start();
-                  return null;
-                });
+            .exceptionally(late -> {
+              // All timeouts of the JVM share this thread, and the kill reads all of /proc.
+              new Thread(this::close, "lua-timeout").start();
+              return null;
+            });
     try {
       channel.send(command);
       return serve(callbacks);

@@ -92,12 +92,11 @@ final class SlurmTable {
     Release release = EmulatedRelease.of(config);
     Map<String, Object> table = new HashMap<>();
     ALWAYS.forEach((name, value) -> table.put(name, LuaFields.unsigned(value.longValue())));
-    LATER.forEach(
-        (behaviour, added) -> {
-          if (behaviour.in(release)) {
-            added.forEach((name, value) -> table.put(name, value.doubleValue()));
-          }
-        });
+    LATER.forEach((behaviour, added) -> {
+      if (behaviour.in(release)) {
+        added.forEach((name, value) -> table.put(name, value.doubleValue()));
+      }
+    });
     boolean hasAllErrors = Behaviour.LUA_HAS_ALL_ERRORS.in(release);
     for (SlurmError error : SlurmError.values()) {
       if (hasAllErrors ? error.knownIn(release) : FIRST_ERRORS.contains(error)) {

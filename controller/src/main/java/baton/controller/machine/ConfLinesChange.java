@@ -90,19 +90,16 @@ final class ConfLinesChange {
         .map(job -> job.partition().value())
         .filter(removed::contains)
         .findFirst()
-        .map(
-            name ->
-                "partition "
-                    + name
-                    + " still has jobs. Keep a PartitionName line for it, or use --force");
+        .map(name ->
+            "partition "
+                + name
+                + " still has jobs. Keep a PartitionName line for it, or use --force");
   }
 
   private String changed(Map<String, String> defaults) {
     return defaults.keySet().stream()
-        .filter(
-            key ->
-                !values(before, key, defaults.get(key))
-                    .equals(values(after, key, defaults.get(key))))
+        .filter(key ->
+            !values(before, key, defaults.get(key)).equals(values(after, key, defaults.get(key))))
         .sorted()
         .collect(Collectors.joining(", "));
   }

@@ -49,10 +49,9 @@ final class K3sServers {
   private boolean isReady(MachineName name) {
     return report(name).stream()
         .flatMap(report -> report.checks().stream())
-        .anyMatch(
-            check ->
-                MachineWire.K3S_CHECK.equals(check.name())
-                    && String.valueOf(check.detail()).startsWith(MachineWire.K3S_SERVING));
+        .anyMatch(check ->
+            MachineWire.K3S_CHECK.equals(check.name())
+                && String.valueOf(check.detail()).startsWith(MachineWire.K3S_SERVING));
   }
 
   /** Whether Kubernetes' data is on that machine's disk. */
@@ -170,9 +169,8 @@ final class K3sServers {
     List<Machine> members = machines.members();
     boolean isOneStarting =
         servers.stream()
-            .anyMatch(
-                one ->
-                    !isReady(one) && (report(one).isPresent() || !reports.hasHeardAll(nowNanos)));
+            .anyMatch(one ->
+                !isReady(one) && (report(one).isPresent() || !reports.hasHeardAll(nowNanos)));
     boolean isOneLeaving =
         members.stream()
             .anyMatch(one -> !servers.contains(one.name()) && isNeededByEtcd(one.name()));
@@ -187,7 +185,7 @@ final class K3sServers {
             .filter(this::isBehind)
             .min(
                 Comparator.comparing((Machine other) -> !servers.contains(other.name()))
-                    .thenComparing(Machine::host))
+                    .thenComparingLong(Machine::host))
             .filter(next -> next.name().equals(machine.name()))
             .isPresent();
     return isServer ? reports.takeK3sTurn(machine.name(), isNext, nowNanos) : isNext;
@@ -234,11 +232,10 @@ final class K3sServers {
         .stream()
             .filter(from -> minor(wanted) < minor(from) || minor(wanted) > minor(from) + 1)
             .findFirst()
-            .map(
-                from ->
-                    ("K3s is at %s and can change only to the same or the next minor release. To"
-                            + " set %s anyway, use --force")
-                        .formatted(from, wanted));
+            .map(from ->
+                ("K3s is at %s and can change only to the same or the next minor release. To"
+                        + " set %s anyway, use --force")
+                    .formatted(from, wanted));
   }
 
   private static int minor(String version) {

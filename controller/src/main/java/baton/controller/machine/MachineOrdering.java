@@ -249,11 +249,10 @@ final class MachineOrdering {
       // The clock is read after the report, because a negative age means "never heard".
       reports
           .of(machine.name())
-          .ifPresent(
-              heard ->
-                  status
-                      .heardMillisAgo((time.monotonicNanos() - heard.atNanos()) / 1_000_000)
-                      .report(heard.report()));
+          .ifPresent(heard ->
+              status
+                  .heardMillisAgo((time.monotonicNanos() - heard.atNanos()) / 1_000_000)
+                  .report(heard.report()));
       all.add(status.build());
     }
     MachineList.Builder list = MachineList.builder().settings(open(machines.settings()));

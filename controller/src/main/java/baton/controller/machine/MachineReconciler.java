@@ -177,9 +177,8 @@ public final class MachineReconciler implements Worker {
     }
     Optional<MachineName> place =
         new K3sServers(machines, reports, time.monotonicNanos())
-            .first(
-                name ->
-                    machines.get(name).flatMap(group::memberOn).equals(Optional.of(group.id())));
+            .first(name ->
+                machines.get(name).flatMap(group::memberOn).equals(Optional.of(group.id())));
     if (place.isEmpty() || place.get().equals(k3s.server())) {
       return Optional.empty();
     }
@@ -231,14 +230,13 @@ public final class MachineReconciler implements Worker {
             machines,
             TemporaryDrain.GPUS,
             (machine, report) -> HardwareFacts.lacksGpus(machine, report.facts().gres()))
-        .or(
-            () ->
-                drainWhile(
-                    machines,
-                    TemporaryDrain.RELOAD,
-                    (machine, report) ->
-                        report.checks().stream()
-                            .anyMatch(check -> MachineWire.RELOAD_CHECK.equals(check.name()))));
+        .or(() ->
+            drainWhile(
+                machines,
+                TemporaryDrain.RELOAD,
+                (machine, report) ->
+                    report.checks().stream()
+                        .anyMatch(check -> MachineWire.RELOAD_CHECK.equals(check.name()))));
   }
 
   private Optional<Command> drainWhile(
@@ -288,10 +286,9 @@ public final class MachineReconciler implements Worker {
   private static boolean hasListedPods(MachineReports.Heard server) {
     return !server.report().podNodes().isEmpty()
         || server.report().checks().stream()
-            .anyMatch(
-                check ->
-                    MachineWire.K3S_NODES_CHECK.equals(check.name())
-                        && check.state() != CheckState.FAILED);
+            .anyMatch(check ->
+                MachineWire.K3S_NODES_CHECK.equals(check.name())
+                    && check.state() != CheckState.FAILED);
   }
 
   /**

@@ -165,9 +165,8 @@ public final class MachineService implements MachineHost {
         MachineSettingsRequest.refusalToMoveMesh(request, log.state())
             .or(() -> servers().refusalToSet(request))
             .or(() -> MachineSettingsRequest.refusalToRewrite(request, log.state()))
-            .or(
-                () ->
-                    MachineSettingsRequest.refusalToReload(request, log.state(), activeConf.get()));
+            .or(() ->
+                MachineSettingsRequest.refusalToReload(request, log.state(), activeConf.get()));
     return harm.isPresent() && !request.containsKey(MachineWire.FORCE)
         ? ControlReplies.refused(harm.get())
         : commits.answer(MachineSettingsRequest.settings(request, log, vault));

@@ -77,11 +77,10 @@ final class MemberChanges {
       // roles count at once, and the machine that joins may have an empty disk
       Optional<String> loss =
           refusalOf(name, roles, request)
-              .or(
-                  () ->
-                      servers()
-                          .refusalToReplace(machine)
-                          .filter(any -> !request.containsKey(MachineWire.FORCE)));
+              .or(() ->
+                  servers()
+                      .refusalToReplace(machine)
+                      .filter(any -> !request.containsKey(MachineWire.FORCE)));
       if (loss.isPresent()) {
         return ControlReplies.refused(loss.get());
       }
@@ -114,15 +113,12 @@ final class MemberChanges {
         machines().get(machine).filter(one -> one.roles().has(MachineRole.CONTROLLER)).isPresent();
     Optional<String> loss =
         refusalOf(name, roles.get(), request)
-            .or(
-                () ->
-                    isController || request.containsKey(MachineWire.FORCE)
-                        ? Optional.empty()
-                        : refusalOfController(machine, roles.get(), "use --force"))
-            .or(
-                () ->
-                    dataLoss(machine, request)
-                        .filter(any -> !roles.get().has(MachineRole.K3S_SERVER)));
+            .or(() ->
+                isController || request.containsKey(MachineWire.FORCE)
+                    ? Optional.empty()
+                    : refusalOfController(machine, roles.get(), "use --force"))
+            .or(() ->
+                dataLoss(machine, request).filter(any -> !roles.get().has(MachineRole.K3S_SERVER)));
     return loss.isPresent()
         ? ControlReplies.refused(loss.get())
         : commits.answer(
@@ -241,12 +237,11 @@ final class MemberChanges {
         .filter(name -> !name.equals(controller) && !reports.isHeard(name, now))
         .filter(name -> hasJobs(name.value()) && slurmdResponds(name))
         .findFirst()
-        .map(
-            name ->
-                name
-                    + " runs jobs, but its agent has not reported. It would miss the new controller,"
-                    + " and its jobs could run twice. Start that agent and try again, or "
-                    + override);
+        .map(name ->
+            name
+                + " runs jobs, but its agent has not reported. It would miss the new controller,"
+                + " and its jobs could run twice. Start that agent and try again, or "
+                + override);
   }
 
   private boolean slurmdResponds(MachineName name) {

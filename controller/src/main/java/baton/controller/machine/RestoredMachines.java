@@ -99,12 +99,11 @@ public final class RestoredMachines {
 
   private static boolean hasSurvivor(Collection<Machine> members, Machines backup) {
     return members.stream()
-        .anyMatch(
-            one ->
-                backup
-                    .get(one.name())
-                    .filter(old -> Objects.equals(old.sealing(), one.sealing()))
-                    .isPresent());
+        .anyMatch(one ->
+            backup
+                .get(one.name())
+                .filter(old -> Objects.equals(old.sealing(), one.sealing()))
+                .isPresent());
   }
 
   /**

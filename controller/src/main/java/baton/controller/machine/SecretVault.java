@@ -71,10 +71,9 @@ final class SecretVault {
   private PrivateKey authority() throws IOException {
     return authorityKey
         .get()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "this controller has not received the certificate authority's key yet"));
+        .orElseThrow(() ->
+            new IOException(
+                "this controller has not received the certificate authority's key yet"));
   }
 
   Bytes open(GroupSecret secret) throws IOException {

@@ -40,11 +40,10 @@ final class StrandedJobs {
             .orElse(Instant.MAX);
     Instant knownFrom = listedSince(machine.get());
     return state.jobs().values().stream()
-        .filter(
-            job ->
-                readListAt(job)
-                    .filter(time -> !time.isBefore(knownFrom) && time.isBefore(othersKnownFrom))
-                    .isPresent())
+        .filter(job ->
+            readListAt(job)
+                .filter(time -> !time.isBefore(knownFrom) && time.isBefore(othersKnownFrom))
+                .isPresent())
         .map(Job::id)
         .toList();
   }

@@ -24,10 +24,9 @@ final class UnmanagedHosts {
 
   Stream<String> nodes(ClusterConfig config) {
     return config.nodes().stream()
-        .filter(
-            node ->
-                Stream.of(node.name().value(), node.hostName(), node.address())
-                    .noneMatch(this::isManaged))
+        .filter(node ->
+            Stream.of(node.name().value(), node.hostName(), node.address())
+                .noneMatch(this::isManaged))
         .map(node -> node.name().value());
   }
 

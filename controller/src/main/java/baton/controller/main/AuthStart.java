@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -107,14 +106,13 @@ final class AuthStart {
   }
 
   private void followKeys(KeyRing ring) {
-    configuration.onReload(
-        () -> {
-          ring.reload();
-          ring.problem().ifPresent(why -> LOG.error("{}. The old keys stay in use", why));
-        });
+    configuration.onReload(() -> {
+      ring.reload();
+      ring.problem().ifPresent(why -> LOG.error("{}. The old keys stay in use", why));
+    });
     ScheduledExecutorService timer = Background.timer("slurm-keys");
     toClose.accept(timer::shutdownNow);
-    ScheduledFuture<?> unused =
+    var _ =
         timer.scheduleWithFixedDelay(
             () -> ring.refresh(TimeSource.system().now()),
             KEY_SECONDS,

@@ -52,11 +52,10 @@ final class ClientCommands {
     }
     return log.propose(command, patience.get(), answers)
         .thenCompose(ClientCommands::reply)
-        .thenApply(
-            reply -> {
-              requests.write(command, reply);
-              return reply;
-            });
+        .thenApply(reply -> {
+          requests.write(command, reply);
+          return reply;
+        });
   }
 
   private static CompletionStage<Reply> reply(CommitOutcome<Reply> submission) {

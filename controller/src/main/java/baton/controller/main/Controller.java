@@ -103,6 +103,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
@@ -292,7 +293,7 @@ public final class Controller implements AutoCloseable {
     events = EventHub.start(options.data(), replicator::awaitCurrent, quarantine);
     toClose.push(events);
     replicator.follow(events);
-    CompletionStage<Void> unused = replicator.removal().thenRun(this::leave);
+    var _ = replicator.removal().thenRun(this::leave);
     if (membership.isPresent()) {
       membership.get().begin(replicator);
     }
@@ -608,7 +609,7 @@ public final class Controller implements AutoCloseable {
     for (int i = 0; i < configuration.conf().slurmctldPortCount(); i++) {
       addresses.add(new InetSocketAddress(configuration.conf().slurmctldPort() + i));
     }
-    return addresses;
+    return Collections.unmodifiableList(addresses);
   }
 
   private Gate gate(Executor executor) {
@@ -668,12 +669,11 @@ public final class Controller implements AutoCloseable {
         view.members().stream()
             .map(member -> MemberName.id(member.name()) + " at " + member.address())
             .collect(Collectors.joining(", "));
-    pages.waitsForOthers(
-        () ->
-            "no leader yet: a quorum of the controllers must be running ("
-                + all
-                + ")\n"
-                + groupStanding());
+    pages.waitsForOthers(() ->
+        "no leader yet: a quorum of the controllers must be running ("
+            + all
+            + ")\n"
+            + groupStanding());
   }
 
   private void refuseRival() throws StartRefused {
@@ -690,9 +690,8 @@ public final class Controller implements AutoCloseable {
   /** Who leads the group, how far its members are, and the last failover to here. */
   private String groupStanding() {
     StringBuilder lines = new StringBuilder();
-    membership.ifPresent(
-        member ->
-            member.status().forEach((name, value) -> lines.append(name + ": " + value + "\n")));
+    membership.ifPresent(member ->
+        member.status().forEach((name, value) -> lines.append(name + ": " + value + "\n")));
     return lines.toString();
   }
 

@@ -9,7 +9,6 @@ import baton.controller.web.tls.ServerCertificate;
 import baton.protocol.net.server.ListenFailure;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -50,7 +49,7 @@ final class HttpStart {
     ServerCertificate certificate = new ServerCertificate(files, TimeSource.system());
     ScheduledExecutorService timer = Background.timer("certificate");
     toClose.accept(timer::shutdownNow);
-    Future<?> unused =
+    var _ =
         timer.scheduleWithFixedDelay(certificate::refresh, 0, REFRESH_SECONDS, TimeUnit.SECONDS);
     return certificate;
   }

@@ -51,10 +51,9 @@ record RaftGroupFacts(ControllerGroup member, Supplier<GroupView> view) implemen
     Map<String, String> addresses = member.identity().peers();
     return view.get().members().stream()
         .map(one -> MemberName.id(one.name()))
-        .filter(
-            id ->
-                MemberHosts.runsOn(id, addresses.getOrDefault(id, ""), machine)
-                    || (id.equals(id()) && isThisHost(machine)))
+        .filter(id ->
+            MemberHosts.runsOn(id, addresses.getOrDefault(id, ""), machine)
+                || (id.equals(id()) && isThisHost(machine)))
         .findFirst();
   }
 

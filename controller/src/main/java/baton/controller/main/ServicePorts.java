@@ -14,7 +14,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -158,7 +157,7 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
   private synchronized void stopAccepting() {
     Duration patience = messageTimeout.get();
     for (SlurmServer server : servers) {
-      CompletionStage<Void> unused = server.drain(patience);
+      var _ = server.drain(patience);
       CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS, executor)
           .execute(server::close);
     }

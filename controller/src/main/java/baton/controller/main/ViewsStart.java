@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -78,7 +77,7 @@ final class ViewsStart {
     toClose.accept(recorder);
     toClose.accept(timer::shutdown);
     timer.execute(recorder::load);
-    ScheduledFuture<?> unused =
+    var _ =
         timer.scheduleWithFixedDelay(
             () -> context.quarantine().attempt("sampling", "history", null, () -> sample(recorder)),
             FIRST_SAMPLE_AFTER.toSeconds(),

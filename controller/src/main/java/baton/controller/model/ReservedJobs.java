@@ -4,6 +4,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -82,7 +83,7 @@ public record ReservedJobs(SortedTable<ReservedJobs.IndexKey, JobId> jobs) {
     for (String name : namedBy(job.request())) {
       places.add(new IndexKey(name, Use.of(job), job.id()));
     }
-    return places;
+    return Collections.unmodifiableSet(places);
   }
 
   /** The reservations that a job names: it takes the first that it can run in. */

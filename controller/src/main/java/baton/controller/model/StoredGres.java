@@ -82,16 +82,15 @@ final class StoredGres {
   static List<HeldGres> of(Gres held) {
     List<HeldGres> stored = new ArrayList<>();
     held.amounts()
-        .forEach(
-            (kind, amount) ->
-                stored.add(
-                    HeldGres.builder()
-                        .name(kind.name())
-                        .type(kind.type())
-                        .count(amount.count())
-                        .devices(amount.devices().size() == 0 ? null : amount.devices())
-                        .perDevice(amount.perDevice())
-                        .build()));
+        .forEach((kind, amount) ->
+            stored.add(
+                HeldGres.builder()
+                    .name(kind.name())
+                    .type(kind.type())
+                    .count(amount.count())
+                    .devices(amount.devices().size() == 0 ? null : amount.devices())
+                    .perDevice(amount.perDevice())
+                    .build()));
     return stored;
   }
 }

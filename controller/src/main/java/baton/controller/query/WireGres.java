@@ -92,11 +92,10 @@ public final class WireGres {
 
     List<GresPerDevice> perDevice() {
       return byNode.stream()
-          .map(
-              held ->
-                  held == null || held.perDevice().isEmpty()
-                      ? GresPerDevice.builder().build()
-                      : GresPerDevice.builder().present(true).counts(held.perDevice()).build())
+          .map(held ->
+              held == null || held.perDevice().isEmpty()
+                  ? GresPerDevice.builder().build()
+                  : GresPerDevice.builder().present(true).counts(held.perDevice()).build())
           .toList();
     }
   }
@@ -228,7 +227,7 @@ public final class WireGres {
         all.add(prep(kind, held.stream().filter(meant).toList()));
       }
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   private static boolean isTold(GresKind kind) {

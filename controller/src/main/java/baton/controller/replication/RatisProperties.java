@@ -42,12 +42,11 @@ final class RatisProperties {
     return RaftGroup.valueOf(
         groupId(settings),
         settings.members().stream()
-            .map(
-                name ->
-                    RaftPeer.newBuilder()
-                        .setId(RaftPeerId.valueOf(name))
-                        .setAddress(settings.network().address(name))
-                        .build())
+            .map(name ->
+                RaftPeer.newBuilder()
+                    .setId(RaftPeerId.valueOf(name))
+                    .setAddress(settings.network().address(name))
+                    .build())
             .toList());
   }
 

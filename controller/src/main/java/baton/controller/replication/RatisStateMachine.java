@@ -394,15 +394,14 @@ final class RatisStateMachine<S, R, D>
 
   @Override
   public void close() {
-    lifeCycle.checkStateAndClose(
-        () -> {
-          if (disk != null) {
-            disk.close();
-          }
-          if (received != null) {
-            received.close();
-          }
-        });
+    lifeCycle.checkStateAndClose(() -> {
+      if (disk != null) {
+        disk.close();
+      }
+      if (received != null) {
+        received.close();
+      }
+    });
   }
 
   // --- the log ---

@@ -49,11 +49,10 @@ final class RatisStop {
   static void close(Closeable server, Duration patience, FaultHandler faults) {
     ExecutorService closer = Background.thread("ratis-stopper");
     Future<Void> closing =
-        closer.submit(
-            () -> {
-              server.close();
-              return null;
-            });
+        closer.submit(() -> {
+          server.close();
+          return null;
+        });
     closer.shutdown();
     try {
       awaitUninterruptibly(closing, patience);

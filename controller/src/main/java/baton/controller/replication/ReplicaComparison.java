@@ -114,17 +114,16 @@ final class ReplicaComparison {
     if (index <= lastIndex || !due || !underWay.compareAndSet(false, true)) {
       return;
     }
-    CompletionStage<DigestVote> unused =
+    var _ =
         run()
-            .whenComplete(
-                (finding, failure) -> {
-                  lastNanos = System.nanoTime();
-                  lastIndex = division.getInfo().getLastAppliedIndex();
-                  underWay.set(false);
-                  if (failure != null) {
-                    LOG.debug("the controllers' states could not be compared", failure);
-                  }
-                });
+            .whenComplete((finding, failure) -> {
+              lastNanos = System.nanoTime();
+              lastIndex = division.getInfo().getLastAppliedIndex();
+              underWay.set(false);
+              if (failure != null) {
+                LOG.debug("the controllers' states could not be compared", failure);
+              }
+            });
   }
 
   /** Returns how often all members' states were found to be the same. */
@@ -150,13 +149,12 @@ final class ReplicaComparison {
               : digestAt(member, mark, MOST_QUESTIONS));
     }
     return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all -> {
-              Map<String, StateDigest> said = new HashMap<>();
-              asked.forEach(
-                  (member, digest) -> digest.join().ifPresent(known -> said.put(member, known)));
-              return said;
-            });
+        .thenApply(all -> {
+          Map<String, StateDigest> said = new HashMap<>();
+          asked.forEach(
+              (member, digest) -> digest.join().ifPresent(known -> said.put(member, known)));
+          return said;
+        });
   }
 
   private CompletableFuture<Optional<StateDigest>> digestAt(
@@ -164,15 +162,14 @@ final class ReplicaComparison {
     return others
         .send(question(member, mark))
         .handle((reply, failure) -> failure == null ? answered(reply, mark) : DigestResponse.LATER)
-        .thenCompose(
-            answer ->
-                answer.isFinal() || questions <= 1
-                    ? CompletableFuture.completedFuture(answer.digest())
-                    : CompletableFuture.supplyAsync(
-                            () -> null,
-                            CompletableFuture.delayedExecutor(
-                                ASK_AGAIN.toMillis(), TimeUnit.MILLISECONDS))
-                        .thenCompose(waited -> digestAt(member, mark, questions - 1)));
+        .thenCompose(answer ->
+            answer.isFinal() || questions <= 1
+                ? CompletableFuture.completedFuture(answer.digest())
+                : CompletableFuture.supplyAsync(
+                        () -> null,
+                        CompletableFuture.delayedExecutor(
+                            ASK_AGAIN.toMillis(), TimeUnit.MILLISECONDS))
+                    .thenCompose(waited -> digestAt(member, mark, questions - 1)));
   }
 
   /** What a member said; {@code isFinal} when asking again would bring nothing else. */

@@ -5,7 +5,6 @@ import baton.controller.fault.FaultHandler;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -100,7 +99,7 @@ final class ReplicaWatch implements AutoCloseable {
   }
 
   void start() {
-    ScheduledFuture<?> unused =
+    var _ =
         timer.scheduleWithFixedDelay(this::look, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
   }
 

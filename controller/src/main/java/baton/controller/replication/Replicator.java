@@ -536,12 +536,10 @@ public final class Replicator<S, R, D> implements AutoCloseable {
   public CompletionStage<StateDigest> checkReplicas() {
     return comparison
         .run()
-        .thenApply(
-            finding ->
-                finding
-                    .agreed()
-                    .orElseThrow(
-                        () -> new IllegalStateException("no majority agrees: " + finding)));
+        .thenApply(finding ->
+            finding
+                .agreed()
+                .orElseThrow(() -> new IllegalStateException("no majority agrees: " + finding)));
   }
 
   private void compareFromTimeToTime() {

@@ -43,50 +43,46 @@ public final class RequestLog {
       return;
     }
     line(command)
-        .filter(
-            line ->
-                budget.take(missing -> LOG.info("{} more lines about changes left out", missing)))
+        .filter(line ->
+            budget.take(missing -> LOG.info("{} more lines about changes left out", missing)))
         .ifPresent(line -> LOG.info("{}", line));
   }
 
   /** What it says; empty for what the log of jobs tells, and what programs do by themselves. */
   static Optional<String> line(Command command) {
-    if (command instanceof RequeueJob job) {
-      return by(job.caller(), job(job.jobId(), job.arrayTasks()) + " queued again");
-    } else if (command instanceof SuspendJob job) {
-      return by(
-          job.caller(),
-          job(job.jobId(), job.arrayTasks()) + (job.resume() ? " resumed" : " suspended"));
-    } else if (command instanceof UpdateJob job) {
-      return by(job.caller(), job(job.jobId(), job.arrayTasks()) + " changed");
-    } else if (command instanceof UpdateNodes nodes) {
-      return by(nodes.caller(), "nodes " + names(nodes.nodes()) + " changed");
-    } else if (command instanceof CreateNodes nodes) {
-      return by(
-          nodes.caller(),
-          "creation of nodes "
-              + names(nodes.nodes().stream().map(NodeDefinition::name).toList())
-              + " requested");
-    } else if (command instanceof DeleteNodes nodes) {
-      return by(nodes.caller(), "nodes " + names(nodes.nodes()) + " deleted");
-    } else if (command instanceof UpdatePartition partition) {
-      return by(
-          partition.caller(),
-          "partition "
-              + partition.changes().name()
-              + (partition.create() ? " created" : " changed"));
-    } else if (command instanceof DeletePartition partition) {
-      return by(partition.caller(), "partition " + partition.name() + " deleted");
-    } else if (command instanceof UpdateReservation reservation) {
-      return by(
-          reservation.caller(),
-          "reservation "
-              + reservation.changes().name()
-              + (reservation.create() ? " created" : " changed"));
-    } else if (command instanceof DeleteReservation reservation) {
-      return by(reservation.caller(), "reservation " + reservation.name() + " deleted");
-    }
-    return Optional.empty();
+    return switch (command) {
+      case RequeueJob job -> by(job.caller(), job(job.jobId(), job.arrayTasks()) + " queued again");
+      case SuspendJob job ->
+          by(
+              job.caller(),
+              job(job.jobId(), job.arrayTasks()) + (job.resume() ? " resumed" : " suspended"));
+      case UpdateJob job -> by(job.caller(), job(job.jobId(), job.arrayTasks()) + " changed");
+      case UpdateNodes nodes -> by(nodes.caller(), "nodes " + names(nodes.nodes()) + " changed");
+      case CreateNodes nodes ->
+          by(
+              nodes.caller(),
+              "creation of nodes "
+                  + names(nodes.nodes().stream().map(NodeDefinition::name).toList())
+                  + " requested");
+      case DeleteNodes nodes -> by(nodes.caller(), "nodes " + names(nodes.nodes()) + " deleted");
+      case UpdatePartition partition ->
+          by(
+              partition.caller(),
+              "partition "
+                  + partition.changes().name()
+                  + (partition.create() ? " created" : " changed"));
+      case DeletePartition partition ->
+          by(partition.caller(), "partition " + partition.name() + " deleted");
+      case UpdateReservation reservation ->
+          by(
+              reservation.caller(),
+              "reservation "
+                  + reservation.changes().name()
+                  + (reservation.create() ? " created" : " changed"));
+      case DeleteReservation reservation ->
+          by(reservation.caller(), "reservation " + reservation.name() + " deleted");
+      case null, default -> Optional.empty();
+    };
   }
 
   private static Optional<String> by(Caller caller, String what) {

@@ -258,10 +258,9 @@ final class BackfillSchedule {
       Instant since = moment;
       moment =
           run.partitionsOf(job).stream()
-              .map(
-                  where ->
-                      pool.nextAnywhere(
-                          job, where, since, last, RequestShape.time(job, where), changes))
+              .map(where ->
+                  pool.nextAnywhere(
+                      job, where, since, last, RequestShape.time(job, where), changes))
               .filter(Objects::nonNull)
               .min(Comparator.naturalOrder())
               .orElse(null);

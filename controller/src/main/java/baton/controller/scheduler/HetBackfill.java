@@ -493,7 +493,7 @@ final class HetBackfill {
 
   private Partition lastPartition(Job component) {
     List<Partition> partitions = run.partitionsOf(component);
-    return partitions.get(partitions.size() - 1);
+    return partitions.getLast();
   }
 
   /** Reports a job that free nodes would not help. */

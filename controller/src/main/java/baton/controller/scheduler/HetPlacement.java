@@ -242,7 +242,7 @@ final class HetPlacement {
     return admitting.stream()
         .filter(partition -> admitting.size() == 1 || !partitionFilter.neverFits(job, partition))
         .findFirst()
-        .orElse(admitting.get(admitting.size() - 1));
+        .orElse(admitting.getLast());
   }
 
   /** The partition whose MaxTime and priority a pending component shows; null if it has one. */

@@ -145,7 +145,7 @@ final class LicenseSchedule {
   }
 
   private NavigableMap<Instant, Long> useOf(String name) {
-    return use.computeIfAbsent(name, unused -> new TreeMap<>());
+    return use.computeIfAbsent(name, _ -> new TreeMap<>());
   }
 
   private void hold(Licenses held, Instant start, Instant end) {

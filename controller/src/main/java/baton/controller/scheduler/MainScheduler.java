@@ -490,7 +490,7 @@ final class MainScheduler {
 
   private JobReason reasonOfImpossible(JobQueue.Entry entry) {
     RequestShape shape = RequestShape.of(entry.asked(), entry.partition());
-    return impossible.computeIfAbsent(shape, unused -> whyNever(entry));
+    return impossible.computeIfAbsent(shape, _ -> whyNever(entry));
   }
 
   /** True if too few nodes match its --extra. It is not held: their Extra may change any time. */

@@ -334,13 +334,12 @@ final class PartitionFilter {
 
   private List<NodeName> findAvailable(Partition partition) {
     return partition.members().stream()
-        .filter(
-            name ->
-                snapshot
-                    .nodes()
-                    .get(name)
-                    .filter(node -> NodeLifecycle.isAvailable(snapshot, node))
-                    .isPresent())
+        .filter(name ->
+            snapshot
+                .nodes()
+                .get(name)
+                .filter(node -> NodeLifecycle.isAvailable(snapshot, node))
+                .isPresent())
         .toList();
   }
 

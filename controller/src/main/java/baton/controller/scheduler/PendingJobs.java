@@ -178,7 +178,7 @@ final class PendingJobs {
   /** True if the job's previous turn has left its limit, which {@code Priority} never replaces. */
   private boolean hasMetLimit(Job job) {
     List<Limited> turns = unconfirmed.get(job.id());
-    return turns != null && turns.get(turns.size() - 1).otherwise() == null;
+    return turns != null && turns.getLast().otherwise() == null;
   }
 
   /** Writes the reason and expected start of each job to the report, after all turns. */
@@ -204,7 +204,7 @@ final class PendingJobs {
 
   /** The last turn's other reason shows, unless any turn confirms the limit. */
   private void confirm(List<Limited> turns, boolean isBackfillOver) {
-    Limited last = turns.get(turns.size() - 1);
+    Limited last = turns.getLast();
     Job job = last.entry().job();
     PendingReasons.Shown shown = last.otherwise();
     // a lack of nodes replaces any limit, and only backfill could name that again

@@ -139,10 +139,9 @@ final class PlannedPreemptions {
   boolean considers(HetPlacement placement, List<Job> components) {
     return searchesLeft > 0
         && components.stream()
-            .anyMatch(
-                job ->
-                    placement.partitionsOf(job).stream()
-                        .anyMatch(partition -> policy.isPreemptor(job, partition)));
+            .anyMatch(job ->
+                placement.partitionsOf(job).stream()
+                    .anyMatch(partition -> policy.isPreemptor(job, partition)));
   }
 
   /** True if preemption may remove this obstacle. */
@@ -294,12 +293,11 @@ final class PlannedPreemptions {
     Set<JobId> victims = room.victimJobs().map(Job::id).collect(Collectors.toSet());
     return nodesOf(room.allocation())
         .filter(node -> NodeLifecycle.has(node, NodeFlag.POWER_DOWN))
-        .anyMatch(
-            node ->
-                snapshot.holdingsOn(node.name()).stream()
-                    .map(Holding::jobId)
-                    .filter(id -> !victims.contains(id) && !running.isLeaving(id))
-                    .noneMatch(id -> JobLifecycle.isRunning(snapshot.jobs().require(id))));
+        .anyMatch(node ->
+            snapshot.holdingsOn(node.name()).stream()
+                .map(Holding::jobId)
+                .filter(id -> !victims.contains(id) && !running.isLeaving(id))
+                .noneMatch(id -> JobLifecycle.isRunning(snapshot.jobs().require(id))));
   }
 
   /**
@@ -351,10 +349,8 @@ final class PlannedPreemptions {
     for (NodeAllocation share : room.allocation().nodes()) {
       BitSet cores = NodeResources.heldBy(share).cores().toBitSet();
       snapshot.holdingsOn(share.node()).stream()
-          .filter(
-              held ->
-                  running.isLeaving(held.jobId())
-                      && cores.intersects(held.taken().cores().toBitSet()))
+          .filter(held ->
+              running.isLeaving(held.jobId()) && cores.intersects(held.taken().cores().toBitSet()))
           .forEach(held -> awaited.add(snapshot.jobs().require(held.jobId())));
     }
     return goneAt(Stream.concat(awaited.stream(), room.victimJobs()), preemptor);
@@ -375,7 +371,7 @@ final class PlannedPreemptions {
     // within a plan, a node gains room only by losing a victim
     BitSet nodes =
         closed.isEmpty()
-            ? promising.computeIfAbsent(shape, unused -> Clearance.nodesWithRoom(pool))
+            ? promising.computeIfAbsent(shape, _ -> Clearance.nodesWithRoom(pool))
             : Clearance.nodesWithRoom(pool);
     nodes.or(running().vacatedNodes());
     NodePool open = pool.during(now, now.plus(shape.time())).without(closed);
@@ -453,12 +449,11 @@ final class PlannedPreemptions {
 
   private void leave(Candidate victim) {
     running.leave(victim);
-    outlooks.forEach(
-        (reaches, outlook) -> {
-          if (!outlook.gone().contains(victim.job.id())) {
-            outdated.add(reaches);
-          }
-        });
+    outlooks.forEach((reaches, outlook) -> {
+      if (!outlook.gone().contains(victim.job.id())) {
+        outdated.add(reaches);
+      }
+    });
   }
 
   private boolean isStored(JobStart start) {

@@ -120,10 +120,9 @@ final class VictimSearch {
     UnitIndex own = ExclusiveBlocks.of(snapshot, job.request(), partition);
     return candidate.components.stream()
         .flatMap(one -> Holding.heldBy(one).stream())
-        .anyMatch(
-            held ->
-                sharesBlock(own, held, chosen)
-                    || sharesBlock(ExclusiveBlocks.of(snapshot, held), held, chosen));
+        .anyMatch(held ->
+            sharesBlock(own, held, chosen)
+                || sharesBlock(ExclusiveBlocks.of(snapshot, held), held, chosen));
   }
 
   private boolean sharesBlock(UnitIndex blocks, Holding held, BitSet nodes) {

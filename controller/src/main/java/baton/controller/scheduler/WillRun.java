@@ -121,9 +121,8 @@ public final class WillRun {
     Partition first = JobQueue.partition(snapshot, wanted, wanted.partition());
     return JobQueue.byTier(snapshot, wanted).stream()
         .filter(partition -> PartitionStateFlag.SUBMIT.isIn(partition.stateUp()))
-        .map(
-            partition ->
-                new WillRun(snapshot, wanted, asEstimated(snapshot, partition, first), now));
+        .map(partition ->
+            new WillRun(snapshot, wanted, asEstimated(snapshot, partition, first), now));
   }
 
   /** Each partition gives its nodes, but the first one gives some of the settings. */
@@ -174,11 +173,10 @@ public final class WillRun {
     Set<String> named = new HashSet<>(RequiredNodes.of(request).all().hosts());
     FeatureRequest features = FeatureRequest.of(state.config(), request);
     long cpus = request.memoryPerCpu() ? Math.max(1, request.minCpusPerNode()) : 1;
-    return places(
-        node ->
-            (!named.isEmpty() && !named.contains(node.name().value()))
-                || !features.accepts(node)
-                || node.definition().realMemoryMiB() / cpus < request.memoryMiB());
+    return places(node ->
+        (!named.isEmpty() && !named.contains(node.name().value()))
+            || !features.accepts(node)
+            || node.definition().realMemoryMiB() / cpus < request.memoryMiB());
   }
 
   private BitSet places(Predicate<Node> test) {

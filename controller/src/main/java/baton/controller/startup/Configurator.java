@@ -424,23 +424,20 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
       if (!node.registration().isEmpty() && !(byAgent && isLeftToItsAgent(state, node))) {
         targets
             .target(state, node.name())
-            .ifPresent(
-                target ->
-                    byRelease
-                        .computeIfAbsent(target.release(), release -> new ArrayList<>())
-                        .add(target));
+            .ifPresent(target ->
+                byRelease
+                    .computeIfAbsent(target.release(), release -> new ArrayList<>())
+                    .add(target));
       }
     }
-    byRelease.forEach(
-        (release, nodes) ->
-            channel.sendToAll(
-                nodes,
-                configless
-                    ? new Message(
-                        MessageType.REQUEST_RECONFIGURE_WITH_CONFIG,
-                        configuration.files(release, true))
-                    : Message.empty(MessageType.REQUEST_RECONFIGURE),
-                (node, outcome) -> LOG.debug("reconfigure of {}: {}", node.name(), outcome)));
+    byRelease.forEach((release, nodes) ->
+        channel.sendToAll(
+            nodes,
+            configless
+                ? new Message(
+                    MessageType.REQUEST_RECONFIGURE_WITH_CONFIG, configuration.files(release, true))
+                : Message.empty(MessageType.REQUEST_RECONFIGURE),
+            (node, outcome) -> LOG.debug("reconfigure of {}: {}", node.name(), outcome)));
   }
 
   /**

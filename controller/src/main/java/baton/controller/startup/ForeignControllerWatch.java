@@ -3,7 +3,6 @@ package baton.controller.startup;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -22,12 +21,11 @@ public final class ForeignControllerWatch implements AutoCloseable {
   private final BooleanSupplier runs;
   private final Consumer<String> found;
   private final ScheduledExecutorService executor =
-      Executors.newSingleThreadScheduledExecutor(
-          work -> {
-            Thread thread = new Thread(work, "rivals");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "rivals");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private ForeignControllerWatch(
       ForeignControllers foreignControllers, BooleanSupplier runs, Consumer<String> found) {
@@ -45,8 +43,7 @@ public final class ForeignControllerWatch implements AutoCloseable {
   public static ForeignControllerWatch start(
       ForeignControllers foreignControllers, BooleanSupplier runs, Consumer<String> found) {
     ForeignControllerWatch watch = new ForeignControllerWatch(foreignControllers, runs, found);
-    ScheduledFuture<?> unused =
-        watch.executor.scheduleWithFixedDelay(watch::look, 1, LOOK_SECONDS, TimeUnit.SECONDS);
+    var _ = watch.executor.scheduleWithFixedDelay(watch::look, 1, LOOK_SECONDS, TimeUnit.SECONDS);
     return watch;
   }
 

@@ -63,7 +63,7 @@ public final class MungeTrust implements Trust {
     String last = "";
     while (true) {
       try {
-        String unused = seal(new byte[0], slurmUser);
+        var _ = seal(new byte[0], slurmUser);
         return;
       } catch (IOException e) {
         if (!last.equals(e.getMessage())) {

@@ -179,7 +179,7 @@ public final class Api {
           long millis = TimeUnit.MILLISECONDS.convert(Duration.between(context.time().now(), end));
           CompletableFuture<Void> expiry =
               new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
-          CompletionStage<Void> unused = expiry.thenRun(stream::close);
+          var _ = expiry.thenRun(stream::close);
           stream.onClose(() -> expiry.cancel(false));
         };
     return new HttpAnswer(

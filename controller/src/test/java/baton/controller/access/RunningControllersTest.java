@@ -109,11 +109,10 @@ final class RunningControllersTest {
   private String cutOff() throws IOException {
     byte[] undetermined =
         AdministratorWire.refused("it could not be committed: Refused[refusal=UNDETERMINED]");
-    return controller(
-        question ->
-            question[0] == AdministratorWire.CARRY_OUT
-                ? CompletableFuture.completedStage(undetermined)
-                : questions(false).answer(question));
+    return controller(question ->
+        question[0] == AdministratorWire.CARRY_OUT
+            ? CompletableFuture.completedStage(undetermined)
+            : questions(false).answer(question));
   }
 
   /** Its time is over with the first answer, as when that took half a minute. */

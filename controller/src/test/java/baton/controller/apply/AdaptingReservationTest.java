@@ -182,7 +182,7 @@ class AdaptingReservationTest {
     Reply fixed =
         submit(
             ReservationChanges.builder().name("hers").flags(ReservationFlag.STATIC.bit()), false);
-    assertEquals(!says, fixed == Reply.ACCEPTED);
+    assertEquals(!says, fixed.equals(Reply.ACCEPTED));
   }
 
   @Test

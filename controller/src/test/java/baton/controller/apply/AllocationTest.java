@@ -166,9 +166,8 @@ class AllocationTest {
     Partition main = cluster.state().config().partitions().get(0);
     Partition high =
         main.toBuilder().name(PartitionName.of("high")).flags(0).priorityTier(4).build();
-    cluster.configure(
-        config ->
-            config.release(release).partitions(List.of(main, high)).enforcePartLimits(enforced));
+    cluster.configure(config ->
+        config.release(release).partitions(List.of(main, high)).enforcePartLimits(enforced));
     return List.of(high.name(), main.name());
   }
 
@@ -323,18 +322,16 @@ class AllocationTest {
             .members(List.of(little.name()))
             .priorityTier(tierOfSmall)
             .build();
-    cluster.configure(
-        config ->
-            config.nodes(List.of(before.nodes().get(0), little)).partitions(List.of(main, small)));
+    cluster.configure(config ->
+        config.nodes(List.of(before.nodes().get(0), little)).partitions(List.of(main, small)));
     cluster.accepted(Fixture.batch().requiredNodes("n1").minCpus(4));
     cluster.schedule();
     assertEquals(
         new Reply.JobFailed(JobId.of(2), SlurmError.ESLURM_NODES_BUSY, text),
-        immediateFailure(
-            job ->
-                job.shareMode(NoVal.NO_VAL16)
-                    .memoryMiB(500)
-                    .partitions(List.of(main.name(), small.name()))));
+        immediateFailure(job ->
+            job.shareMode(NoVal.NO_VAL16)
+                .memoryMiB(500)
+                .partitions(List.of(main.name(), small.name()))));
   }
 
   @Test

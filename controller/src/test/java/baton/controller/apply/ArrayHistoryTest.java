@@ -240,23 +240,19 @@ class ArrayHistoryTest {
     }
 
     private void nothingLost() {
-      tasks.forEach(
-          (array, all) -> {
-            BitSet known = new BitSet();
-            for (Job job : cluster.state().jobs().values()) {
-              if (array.equals(job.arrayJobId())) {
-                each(job, known::set);
-              }
-            }
-            BitSet gone = (BitSet) all.clone();
-            gone.andNot(known);
-            gone.stream()
-                .forEach(
-                    task ->
-                        assertTrue(
-                            ended.contains(array + "_" + task),
-                            () -> "lost " + array + "_" + task));
-          });
+      tasks.forEach((array, all) -> {
+        BitSet known = new BitSet();
+        for (Job job : cluster.state().jobs().values()) {
+          if (array.equals(job.arrayJobId())) {
+            each(job, known::set);
+          }
+        }
+        BitSet gone = (BitSet) all.clone();
+        gone.andNot(known);
+        gone.stream()
+            .forEach(task ->
+                assertTrue(ended.contains(array + "_" + task), () -> "lost " + array + "_" + task));
+      });
     }
 
     /** With nobody interfering, every task that is not held comes to its end. */

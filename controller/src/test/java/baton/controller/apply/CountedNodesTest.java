@@ -165,14 +165,13 @@ final class CountedNodesTest {
   @CsvSource({"1, n1", "2, n2"})
   void linearFindsRoomBesideOneSharingJob(int jobs, String expected) {
     useLinear("24.11");
-    cluster.configure(
-        config ->
-            config
-                .defaultMemoryMiB(1)
-                .partitions(
-                    config.partitions().stream()
-                        .map(one -> one.toBuilder().maxShare(4).build())
-                        .toList()));
+    cluster.configure(config ->
+        config
+            .defaultMemoryMiB(1)
+            .partitions(
+                config.partitions().stream()
+                    .map(one -> one.toBuilder().maxShare(4).build())
+                    .toList()));
     for (int job = 0; job < jobs; job++) {
       cluster.accepted(
           Fixture.batch().requiredNodes("n1").shareMode(ShareMode.SHARED).timeLimitMinutes(10L));
@@ -187,9 +186,8 @@ final class CountedNodesTest {
   @CsvSource({"1, n1", "0, n2"})
   void linearFindsRoomBesideASuspendedJobThatLeavesMemory(long memoryMiB, String expected) {
     useLinear("24.11");
-    cluster.configure(
-        config ->
-            config.defaultMemoryMiB(1).selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+    cluster.configure(config ->
+        config.defaultMemoryMiB(1).selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
     JobId id =
         cluster.accepted(
             Fixture.batch().requiredNodes("n1").memoryMiB(memoryMiB).timeLimitMinutes(10L));

@@ -47,16 +47,15 @@ class DeletedNodesTest {
         cluster.state().nodes().require(COME).definition().toBuilder()
             .state(NodeFlag.DYNAMIC_NORM.bit())
             .build());
-    cluster.show(
-        state ->
-            state.toBuilder()
-                .config(state.config().toBuilder().nodes(nodes).build())
-                .build()
-                .with(
-                    state.nodes().require(COME).toBuilder()
-                        .definition(nodes.get(1))
-                        .flags(NodeFlag.DYNAMIC_NORM.bit())
-                        .build()));
+    cluster.show(state ->
+        state.toBuilder()
+            .config(state.config().toBuilder().nodes(nodes).build())
+            .build()
+            .with(
+                state.nodes().require(COME).toBuilder()
+                    .definition(nodes.get(1))
+                    .flags(NodeFlag.DYNAMIC_NORM.bit())
+                    .build()));
   }
 
   @Test

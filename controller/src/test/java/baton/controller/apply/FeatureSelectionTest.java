@@ -32,15 +32,14 @@ final class FeatureSelectionTest {
   private final Fixture cluster = Fixture.withNodes(3);
 
   FeatureSelectionTest() {
-    cluster.configure(
-        config -> {
-          List<NodeDefinition> nodes = new ArrayList<>();
-          for (int i = 0; i < FEATURES.size(); i++) {
-            NodeDefinition node = cluster.state().config().nodes().get(i);
-            nodes.add(node.toBuilder().features(FEATURES.get(i)).weight(3 + 2L * i).build());
-          }
-          return config.nodes(nodes);
-        });
+    cluster.configure(config -> {
+      List<NodeDefinition> nodes = new ArrayList<>();
+      for (int i = 0; i < FEATURES.size(); i++) {
+        NodeDefinition node = cluster.state().config().nodes().get(i);
+        nodes.add(node.toBuilder().features(FEATURES.get(i)).weight(3 + 2L * i).build());
+      }
+      return config.nodes(nodes);
+    });
   }
 
   @ParameterizedTest

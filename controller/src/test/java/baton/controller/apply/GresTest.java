@@ -179,17 +179,16 @@ class GresTest {
 
   @Test
   void eachTaskHasItsGpuThoughTwoShareACore() {
-    cluster.configure(
-        config ->
-            config
-                .release("26.05")
-                .nodes(
-                    List.of(
-                        config.nodes().get(0).toBuilder()
-                            .cpus(16)
-                            .threadsPerCore(2)
-                            .gres("gpu:4")
-                            .build())));
+    cluster.configure(config ->
+        config
+            .release("26.05")
+            .nodes(
+                List.of(
+                    config.nodes().get(0).toBuilder()
+                        .cpus(16)
+                        .threadsPerCore(2)
+                        .gres("gpu:4")
+                        .build())));
     GresLine four = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build();
     cluster.register(
         N1,

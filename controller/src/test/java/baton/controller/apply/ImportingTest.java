@@ -217,12 +217,11 @@ class ImportingTest {
     Parameter suspend = Parameter.builder().name("SuspendProgram").value("/bin/true").build();
     Parameter time = Parameter.builder().name("SuspendTime").value("60").build();
     cluster.configure(config -> config.parameters(List.of(resume, suspend, time)));
-    cluster.show(
-        state ->
-            state.with(
-                state.nodes().require(NodeName.of("n1")).toBuilder()
-                    .flags(NodeFlag.POWERED_DOWN.bit())
-                    .build()));
+    cluster.show(state ->
+        state.with(
+            state.nodes().require(NodeName.of("n1")).toBuilder()
+                .flags(NodeFlag.POWERED_DOWN.bit())
+                .build()));
     take(
         0,
         jobs(running(7, "n1").stateFlags(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit())));

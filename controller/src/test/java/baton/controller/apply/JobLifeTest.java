@@ -369,12 +369,11 @@ class JobLifeTest {
   }
 
   private void parameters(String... names) {
-    cluster.configure(
-        config ->
-            config.parameters(
-                Stream.of(names)
-                    .map(name -> Parameter.builder().name(name).value("/site/script").build())
-                    .toList()));
+    cluster.configure(config ->
+        config.parameters(
+            Stream.of(names)
+                .map(name -> Parameter.builder().name(name).value("/site/script").build())
+                .toList()));
   }
 
   private List<String> mail(int number) {

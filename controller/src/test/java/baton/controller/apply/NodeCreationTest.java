@@ -48,14 +48,13 @@ class NodeCreationTest {
     Partition main =
         cluster.state().config().partitions().get(0).toBuilder().nodeSets("ALL").build();
     Partition fast = Partition.builder().name(PartitionName.of("fast")).nodeSets("set").build();
-    cluster.configure(
-        config ->
-            config
-                .release("24.11")
-                .selectType("select/cons_tres")
-                .partitions(List.of(main, fast))
-                .nodeSets(List.of(NodeSet.builder().name("set").feature("fast").build()))
-                .parameters(List.of(Parameter.builder().name("MaxNodeCount").value("3").build())));
+    cluster.configure(config ->
+        config
+            .release("24.11")
+            .selectType("select/cons_tres")
+            .partitions(List.of(main, fast))
+            .nodeSets(List.of(NodeSet.builder().name("set").feature("fast").build()))
+            .parameters(List.of(Parameter.builder().name("MaxNodeCount").value("3").build())));
     written = cluster.state().config();
   }
 

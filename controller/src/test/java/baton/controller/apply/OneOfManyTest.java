@@ -45,38 +45,33 @@ final class OneOfManyTest {
   private final Fixture cluster = Fixture.withNodes(2);
 
   /** What ends two jobs at once. */
-  private enum End {
-    TIME_LIMIT(
-        test -> {
-          test.cluster.pass(10 * 60);
-          return test.timePassed();
-        }),
-    SILENT_NODE(
-        test -> {
-          test.cluster.pass(1);
-          test.silent();
-          test.cluster.pass(300);
-          return test.timePassed();
-        }),
-    END_OF_A_RESERVATION(
-        test -> {
-          test.cluster.pass(5 * 60);
-          return test.timePassed();
-        }),
-    NODE_THAT_SLURM_CONF_HAS_NO_MORE(
-        test -> {
-          ClusterConfig config = test.cluster.state().config();
-          return Configure.builder()
-              .time(test.cluster.now())
-              .config(config.toBuilder().nodes(config.nodes().subList(1, 2)).build())
-              .build();
-        }),
-    CLIENTS_THAT_ARE_GONE(
-        test ->
-            ClientsGone.builder()
-                .time(test.cluster.now())
-                .jobs(List.copyOf(test.cluster.state().jobs().keys()))
-                .build());
+  enum End {
+    TIME_LIMIT(test -> {
+      test.cluster.pass(10 * 60);
+      return test.timePassed();
+    }),
+    SILENT_NODE(test -> {
+      test.cluster.pass(1);
+      test.silent();
+      test.cluster.pass(300);
+      return test.timePassed();
+    }),
+    END_OF_A_RESERVATION(test -> {
+      test.cluster.pass(5 * 60);
+      return test.timePassed();
+    }),
+    NODE_THAT_SLURM_CONF_HAS_NO_MORE(test -> {
+      ClusterConfig config = test.cluster.state().config();
+      return Configure.builder()
+          .time(test.cluster.now())
+          .config(config.toBuilder().nodes(config.nodes().subList(1, 2)).build())
+          .build();
+    }),
+    CLIENTS_THAT_ARE_GONE(test ->
+        ClientsGone.builder()
+            .time(test.cluster.now())
+            .jobs(List.copyOf(test.cluster.state().jobs().keys()))
+            .build());
 
     @SuppressWarnings("ImmutableEnumChecker") // without state
     private final Function<OneOfManyTest, Command> command;

@@ -19,9 +19,8 @@ final class PartitionOfSetsTest {
   void theyStandForTheirNodes(String typed, String nodes) {
     Fixture fixture = Fixture.withNodes(4);
     List<NodeSet> sets = List.of(NodeSet.builder().name("pair").nodes("n[1-2]").build());
-    fixture.show(
-        state ->
-            state.toBuilder().config(state.config().toBuilder().nodeSets(sets).build()).build());
+    fixture.show(state ->
+        state.toBuilder().config(state.config().toBuilder().nodeSets(sets).build()).build());
     PartitionName name = fixture.state().partitions().keys().iterator().next();
     fixture.apply(
         UpdatePartition.builder()

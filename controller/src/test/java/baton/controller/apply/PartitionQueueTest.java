@@ -42,26 +42,24 @@ final class PartitionQueueTest {
   private final Fixture cluster = Fixture.withNodes(3);
 
   PartitionQueueTest() {
-    cluster.configure(
-        config ->
-            config
-                .priorityType("priority/multifactor")
-                .priority(
-                    PriorityConfig.builder().weightPartition(1000).calcPeriodSeconds(300).build())
-                .partitions(
-                    List.of(
-                        partition("main", "n1,n2,n3").priorityJobFactor(10).flags(1).build(),
-                        partition("urgent", "n1")
-                            .priorityTier(10)
-                            .priorityJobFactor(100)
-                            .maxTimeMinutes(60)
-                            .build(),
-                        partition("lazy", "n2,n3").priorityJobFactor(5).build(),
-                        partition("tiny", "n3")
-                            .priorityTier(5)
-                            .priorityJobFactor(20)
-                            .maxTimeMinutes(10)
-                            .build())));
+    cluster.configure(config ->
+        config
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightPartition(1000).calcPeriodSeconds(300).build())
+            .partitions(
+                List.of(
+                    partition("main", "n1,n2,n3").priorityJobFactor(10).flags(1).build(),
+                    partition("urgent", "n1")
+                        .priorityTier(10)
+                        .priorityJobFactor(100)
+                        .maxTimeMinutes(60)
+                        .build(),
+                    partition("lazy", "n2,n3").priorityJobFactor(5).build(),
+                    partition("tiny", "n3")
+                        .priorityTier(5)
+                        .priorityJobFactor(20)
+                        .maxTimeMinutes(10)
+                        .build())));
   }
 
   @Test
@@ -304,15 +302,14 @@ final class PartitionQueueTest {
 
   @Test
   void aPartitionThatDoesNotLetTheJobInDoesNotKeepItOutOfOthers() {
-    cluster.configure(
-        config -> {
-          List<Partition> all =
-              Stream.concat(
-                      cluster.state().config().partitions().stream(),
-                      Stream.of(partition("bobs", "n3").allowGroups("bob").build()))
-                  .toList();
-          return config.partitions(all);
-        });
+    cluster.configure(config -> {
+      List<Partition> all =
+          Stream.concat(
+                  cluster.state().config().partitions().stream(),
+                  Stream.of(partition("bobs", "n3").allowGroups("bob").build()))
+              .toList();
+      return config.partitions(all);
+    });
     JobId id = cluster.accepted(asking(5, "bobs", "tiny"));
     cluster.schedule();
     assertRuns("tiny", "n3", id);

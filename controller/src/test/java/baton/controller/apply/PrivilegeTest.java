@@ -64,12 +64,11 @@ class PrivilegeTest {
   @Test
   void onlySlurmUserAndRootUsePartitionsForRoot() {
     Fixture cluster = Fixture.withNodes(1);
-    cluster.configure(
-        config ->
-            config.partitions(
-                cluster.state().config().partitions().stream()
-                    .map(one -> one.toBuilder().flags(one.flags() | ROOT_ONLY).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.partitions(
+            cluster.state().config().partitions().stream()
+                .map(one -> one.toBuilder().flags(one.flags() | ROOT_ONLY).build())
+                .toList()));
     JobRequest own =
         Fixture.batch().userId(ADMINISTRATOR.uid()).groupId(ADMINISTRATOR.gid()).build();
     assertEquals(refused(SlurmError.ESLURM_ACCESS_DENIED), submit(cluster, ADMINISTRATOR, own));

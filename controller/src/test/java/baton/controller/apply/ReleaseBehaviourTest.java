@@ -67,15 +67,13 @@ class ReleaseBehaviourTest {
   void whoIsNotInThePartitionsGroupsWaitsFrom2302() {
     for (String release : List.of("22.05", "23.02")) {
       Fixture cluster = standingInFor(release);
-      cluster.configure(
-          config -> {
-            List<Partition> partitions = new ArrayList<>();
-            for (Partition partition : config.build().partitions()) {
-              partitions.add(
-                  partition.toBuilder().allowGroups("staff").allowUids(Longs.of(7)).build());
-            }
-            return config.partitions(partitions);
-          });
+      cluster.configure(config -> {
+        List<Partition> partitions = new ArrayList<>();
+        for (Partition partition : config.build().partitions()) {
+          partitions.add(partition.toBuilder().allowGroups("staff").allowUids(Longs.of(7)).build());
+        }
+        return config.partitions(partitions);
+      });
       Reply reply = cluster.submit(Fixture.batch().build());
       if (release.equals("22.05")) {
         assertEquals(SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP, refusal(reply));
@@ -129,12 +127,11 @@ class ReleaseBehaviourTest {
   void from2511NobodyWaitsForWhatAJobOnlyPrefers() {
     for (String release : List.of("25.05", "25.11")) {
       Fixture cluster = standingInFor(release);
-      cluster.configure(
-          config ->
-              config.nodes(
-                  cluster.state().config().nodes().stream()
-                      .map(node -> node.toBuilder().features("fast").build())
-                      .toList()));
+      cluster.configure(config ->
+          config.nodes(
+              cluster.state().config().nodes().stream()
+                  .map(node -> node.toBuilder().features("fast").build())
+                  .toList()));
       for (int i = 0; i < cluster.state().config().nodes().size(); i++) {
         cluster.accepted(Fixture.batch().minCpusPerNode(4).minCpus(4));
       }

@@ -69,9 +69,8 @@ class ReservationPartsTest {
         cluster.state().config().partitions().get(0).toBuilder()
             .members(nodes.stream().map(NodeDefinition::name).toList())
             .build();
-    cluster.configure(
-        config ->
-            config.release(release).nodes(nodes).partitions(List.of(main)).parameters(PARAMETERS));
+    cluster.configure(config ->
+        config.release(release).nodes(nodes).partitions(List.of(main)).parameters(PARAMETERS));
     GresLine gpus = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build();
     for (NodeDefinition node : nodes) {
       cluster.register(

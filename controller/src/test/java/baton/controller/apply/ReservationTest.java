@@ -176,9 +176,8 @@ class ReservationTest {
   @ParameterizedTest
   @CsvSource({"22.05, bob", "24.11, alice"})
   void aJobIsNotLockedOut(String release, String users) {
-    fixture.show(
-        state ->
-            state.toBuilder().config(state.config().toBuilder().release(release).build()).build());
+    fixture.show(state ->
+        state.toBuilder().config(state.config().toBuilder().release(release).build()).build());
     made(wish("hers", "n1"));
     JobId waits = job("hers", 10);
     Reply busy =
@@ -206,9 +205,8 @@ class ReservationTest {
 
   @Test
   void aJobThatKeepsItsReasonIsEligibleOnceItsReservationBegins() {
-    fixture.show(
-        state ->
-            state.toBuilder().config(state.config().toBuilder().release("24.11").build()).build());
+    fixture.show(state ->
+        state.toBuilder().config(state.config().toBuilder().release("24.11").build()).build());
     made(wish("hers", "n[1-2]").start(fixture.now().plusSeconds(HOUR)));
     JobId waits =
         fixture.accepted(
@@ -431,9 +429,8 @@ class ReservationTest {
 
   @Test
   void jobsMayGoOnForResvOverRun() {
-    fixture.configure(
-        config ->
-            config.parameters(List.of(Parameter.builder().name("ResvOverRun").value("1").build())));
+    fixture.configure(config ->
+        config.parameters(List.of(Parameter.builder().name("ResvOverRun").value("1").build())));
     made(wish("hers", "n1"));
     JobId id = job("hers", 300);
     scheduled(id);
@@ -449,9 +446,8 @@ class ReservationTest {
 
   @Test
   void nodesAreNotMarkedWhileJobsOverrun() {
-    fixture.configure(
-        config ->
-            config.parameters(List.of(Parameter.builder().name("ResvOverRun").value("1").build())));
+    fixture.configure(config ->
+        config.parameters(List.of(Parameter.builder().name("ResvOverRun").value("1").build())));
     made(wish("hers", "n1"));
     scheduled(job("hers", 300));
     passed();

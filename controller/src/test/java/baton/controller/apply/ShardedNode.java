@@ -24,12 +24,11 @@ public final class ShardedNode {
             .gres("gpu:2,shard:8")
             .build();
     Parameter types = Parameter.builder().name("GresTypes").value("gpu,shard").build();
-    cluster.configure(
-        config ->
-            config
-                .nodes(List.of(node))
-                .parameters(List.of(types))
-                .selectTypeParameters(Integer.decode(parameters)));
+    cluster.configure(config ->
+        config
+            .nodes(List.of(node))
+            .parameters(List.of(types))
+            .selectTypeParameters(Integer.decode(parameters)));
     GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
     GresLine shards =
         GresLine.builder().name("shard").count(4).flags(GresFlag.HAS_FILE.bit()).build();

@@ -91,22 +91,19 @@ public final class StateAudit {
         share
             .cores()
             .indices()
-            .forEach(
-                core -> {
-                  Job other = holderOfCore.put(share.node() + ":" + core, job);
-                  assertTrue(
-                      other == null,
-                      () -> "core " + core + " of " + share.node() + " given out twice");
-                });
+            .forEach(core -> {
+              Job other = holderOfCore.put(share.node() + ":" + core, job);
+              assertTrue(
+                  other == null, () -> "core " + core + " of " + share.node() + " given out twice");
+            });
         memory.merge(share.node(), share.memoryMiB(), Long::sum);
         for (HeldGres gres : share.gres()) {
           gres.devices()
               .indices()
-              .forEach(
-                  device ->
-                      assertTrue(
-                          devices.add(share.node() + " " + gres.name() + device),
-                          () -> gres.name() + device + " of " + share.node() + " given out twice"));
+              .forEach(device ->
+                  assertTrue(
+                      devices.add(share.node() + " " + gres.name() + device),
+                      () -> gres.name() + device + " of " + share.node() + " given out twice"));
         }
       }
     }
@@ -124,9 +121,8 @@ public final class StateAudit {
       if (completing) {
         boolean epilogRuns =
             state.effects().values().stream()
-                .anyMatch(
-                    effect ->
-                        effect.kind() == EffectKind.RUN_EPILOG && effect.jobId().equals(job.id()));
+                .anyMatch(effect ->
+                    effect.kind() == EffectKind.RUN_EPILOG && effect.jobId().equals(job.id()));
         assertTrue(
             epilogRuns || !job.completingNodes().isEmpty(), () -> job.id() + " completes nowhere");
       }

@@ -145,13 +145,12 @@ class StepLifeTest {
     nodes.add(nodes.get(0).toBuilder().name(other).features("lost,changeable").build());
     FeatureHelpers helpers = FeatureHelpers.builder().changeable(List.of("changeable")).build();
     cluster.configure(config -> config.release(release).nodes(nodes).featureHelpers(helpers));
-    cluster.show(
-        state ->
-            state.with(
-                state.nodes().require(other).toBuilder()
-                    .featuresAvailable("active,offered,changeable")
-                    .featuresActive("active")
-                    .build()));
+    cluster.show(state ->
+        state.with(
+            state.nodes().require(other).toBuilder()
+                .featuresAvailable("active,offered,changeable")
+                .featuresActive("active")
+                .build()));
     refused(error, create(asks(1, 1).features(feature).port(0)));
   }
 
@@ -198,10 +197,9 @@ class StepLifeTest {
         config.nodes().get(0).toBuilder().cpus(16).coresPerSocket(8).threadsPerCore(2).build();
     config = config.toBuilder().release("24.11").nodes(List.of(node)).defaultMemoryMiB(10).build();
     site.apply(Configure.builder().time(site.now()).config(config).start(true).build());
-    site.show(
-        state ->
-            state.with(
-                cluster.state().nodes().require(node.name()).toBuilder().definition(node).build()));
+    site.show(state ->
+        state.with(
+            cluster.state().nodes().require(node.name()).toBuilder().definition(node).build()));
     JobId whole = site.accepted(Fixture.batch().minCpus(16).taskCount(16));
     site.schedule();
     CreateStep command =
@@ -381,12 +379,11 @@ class StepLifeTest {
   void aNoKillJobKeepsARebootedNode() {
     useAgents();
     Job running = cluster.job(job);
-    cluster.show(
-        state ->
-            state.with(
-                running.toBuilder()
-                    .request(running.request().toBuilder().killOnNodeFail(false).build())
-                    .build()));
+    cluster.show(state ->
+        state.with(
+            running.toBuilder()
+                .request(running.request().toBuilder().killOnNodeFail(false).build())
+                .build()));
     rebootN2DuringAStep();
     assertEquals(running.allocation(), cluster.job(job).allocation());
     assertEquals("n2", owed(EffectKind.CLIENT_STEP_MISSING).text());

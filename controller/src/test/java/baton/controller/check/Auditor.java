@@ -258,12 +258,11 @@ public final class Auditor {
     }
     ClusterLicenses.all(state)
         .counts()
-        .forEach(
-            (name, count) -> {
-              if (state.index().licenses().get(name).orElse(0L) > count) {
-                found("I3", "more licences of " + name + " are given out than there are");
-              }
-            });
+        .forEach((name, count) -> {
+          if (state.index().licenses().get(name).orElse(0L) > count) {
+            found("I3", "more licences of " + name + " are given out than there are");
+          }
+        });
     for (Long id : present) {
       if (!there.contains(id) && !jobs.get(id).isFinished()) {
         found("I1", jobs.get(id) + " is gone and had not ended");

@@ -116,7 +116,7 @@ final class CompareReplicas {
     }
 
     long lastIndex() {
-      return log.isEmpty() ? snapshots.lastKey() : log.get(log.size() - 1).index;
+      return log.isEmpty() ? snapshots.lastKey() : log.getLast().index;
     }
 
     void digestAt(NavigableSet<Long> places, CompareReplicas comparison) throws IOException {

@@ -110,10 +110,9 @@ public final class PowerAudit {
   private static List<Job> activeOn(ClusterState state, String node) {
     return state.jobs().values().stream()
         .filter(job -> job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED)
-        .filter(
-            job ->
-                job.allocation().get(0).nodes().stream()
-                    .anyMatch(share -> share.node().value().equals(node)))
+        .filter(job ->
+            job.allocation().get(0).nodes().stream()
+                .anyMatch(share -> share.node().value().equals(node)))
         .toList();
   }
 

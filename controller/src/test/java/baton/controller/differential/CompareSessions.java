@@ -95,9 +95,8 @@ public final class CompareSessions {
 
   private void printTable(int inVain) {
     System.out.printf("%n%-12s %8s %8s %8s%n", "program", "equal", "accepted", "DIFFER");
-    countsByProgram.forEach(
-        (program, counts) ->
-            System.out.printf("%-12s %8d %8d %8d%n", program, counts[0], counts[1], counts[2]));
+    countsByProgram.forEach((program, counts) ->
+        System.out.printf("%-12s %8d %8d %8d%n", program, counts[0], counts[1], counts[2]));
     System.out.printf(
         "%d commands, %d differ without being listed, %d listed in vain%n",
         commands, refused, inVain);

@@ -116,7 +116,7 @@ final class FaultyEffectTest extends DispatcherScene {
     log.apply(SubmitJob.builder().time(time.now()).caller(ROOT).request(whole).build());
     plan();
     List<JobId> all = List.copyOf(log.state().jobs().keys());
-    return all.get(all.size() - 1);
+    return all.getLast();
   }
 
   private List<JobId> launched() {
@@ -226,10 +226,9 @@ final class FaultyEffectTest extends DispatcherScene {
   @Test
   void whatTheChannelThrowsIsTakenForAMessageThatMayHaveArrived() {
     JobId job = start(Uid.of(2001), 0);
-    channel.onSend(
-        () -> {
-          throw new IllegalStateException("planted");
-        });
+    channel.onSend(() -> {
+      throw new IllegalStateException("planted");
+    });
     work();
     channel.onSend(() -> {});
     pass(20);

@@ -64,6 +64,6 @@ public final class RecordedChannel implements NodeChannel {
 
   public Sent last(MessageType type) {
     List<Sent> all = all(type);
-    return all.get(all.size() - 1);
+    return all.getLast();
   }
 }

@@ -230,9 +230,8 @@ class ExplainedCasesTest {
     cluster.schedule();
     assertEquals(Outlook.YES, explain(id).waitingHelps());
 
-    cluster.show(
-        state ->
-            state.with(state.jobs().require(holder).toBuilder().state(JobState.SUSPENDED).build()));
+    cluster.show(state ->
+        state.with(state.jobs().require(holder).toBuilder().state(JobState.SUSPENDED).build()));
     assertEquals(Outlook.WHEN_OTHERS_ACT, explain(id).waitingHelps());
   }
 
@@ -335,12 +334,11 @@ class ExplainedCasesTest {
 
   @Test
   void coresOfTheSystemAreNotFree() {
-    cluster.configure(
-        config ->
-            config.nodes(
-                config.build().nodes().stream()
-                    .map(one -> one.toBuilder().coreSpecCount(1).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.nodes(
+            config.build().nodes().stream()
+                .map(one -> one.toBuilder().coreSpecCount(1).build())
+                .toList()));
     assertStarts(cluster.accepted(job().minCpus(6)));
     assertShows("free on these nodes: 0 CPUs", text(explain(cluster.accepted(job()))));
   }
@@ -376,11 +374,8 @@ class ExplainedCasesTest {
     partitions(main -> main.graceTimeSeconds(120), other -> other.priorityTier(9));
     Parameter type =
         Parameter.builder().name("PreemptType").value("preempt/partition_prio").build();
-    cluster.configure(
-        config ->
-            config
-                .preemptMode(PreemptMode.CANCEL.bit())
-                .parameters(List.of(Fixture.SLURMDBD, type)));
+    cluster.configure(config ->
+        config.preemptMode(PreemptMode.CANCEL.bit()).parameters(List.of(Fixture.SLURMDBD, type)));
     cluster.schedule();
     assertShows("and was preempted: its grace time ends in 2 min.", explain(victim).summary());
     assertShows("was preempted: its grace time ends in 2 min", text(explain(id)));
@@ -909,30 +904,23 @@ class ExplainedCasesTest {
   }
 
   private void features(String first, String second) {
-    cluster.configure(
-        config ->
-            config.nodes(
-                config.build().nodes().stream()
-                    .map(
-                        one ->
-                            one.toBuilder()
-                                .features(one.name().equals(N1) ? first : second)
-                                .build())
-                    .toList()));
+    cluster.configure(config ->
+        config.nodes(
+            config.build().nodes().stream()
+                .map(
+                    one -> one.toBuilder().features(one.name().equals(N1) ? first : second).build())
+                .toList()));
   }
 
   private void gpusOnFirstNode() {
     Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
-    cluster.configure(
-        config ->
-            config
-                .parameters(List.of(Fixture.SLURMDBD, types))
-                .nodes(
-                    config.build().nodes().stream()
-                        .map(
-                            one ->
-                                one.name().equals(N1) ? one.toBuilder().gres("gpu:2").build() : one)
-                        .toList()));
+    cluster.configure(config ->
+        config
+            .parameters(List.of(Fixture.SLURMDBD, types))
+            .nodes(
+                config.build().nodes().stream()
+                    .map(one -> one.name().equals(N1) ? one.toBuilder().gres("gpu:2").build() : one)
+                    .toList()));
     GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
     cluster.register(N1, told -> told.gres(List.of(gpus)));
   }

@@ -107,9 +107,8 @@ class ExplainerTest {
   void aDrainedNodeIsNamedWithItsReasonAsTextUnlessNodesArePrivate() {
     JobId id = cluster.accepted(job().minNodes(2).maxNodes(2));
     Node node = cluster.state().nodes().values().iterator().next();
-    cluster.show(
-        state ->
-            state.with(node.toBuilder().flags(NodeFlag.DRAIN.bit()).reason("fan\033[2J").build()));
+    cluster.show(state ->
+        state.with(node.toBuilder().flags(NodeFlag.DRAIN.bit()).reason("fan\033[2J").build()));
 
     Explanation answer = explain(id, OWNER);
     assertEquals(Outlook.WHEN_OTHERS_ACT, answer.waitingHelps());

@@ -40,9 +40,8 @@ class RemediesTest {
     assertTrue(cluster.state().jobs().values().stream().anyMatch(JobLifecycle::isRunning));
     Partition partition = cluster.state().partitions().require(cluster.job(array).partition());
     Partition shorter = partition.toBuilder().maxTimeMinutes(20).build();
-    cluster.show(
-        state ->
-            state.toBuilder().partitions(state.partitions().with(shorter.name(), shorter)).build());
+    cluster.show(state ->
+        state.toBuilder().partitions(state.partitions().with(shorter.name(), shorter)).build());
     String remedy = remedies(array);
     Matcher named = Pattern.compile("JobId='?\\d+(?:_\\[(.*)]')? TimeLimit").matcher(remedy);
     assertTrue(named.find(), remedy);

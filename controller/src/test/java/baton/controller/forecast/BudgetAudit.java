@@ -92,12 +92,11 @@ final class BudgetAudit implements TimedCluster.Observer, Fixture.Witness {
     meter(state, now);
     Map<AssociationId, Long> counted = new HashMap<>(cpuSeconds);
     charge(counted, state, job -> -LimitAudit.uncountedSeconds(state, job, now));
-    counted.forEach(
-        (id, seconds) ->
-            assertEquals(
-                (double) seconds,
-                UsageSums.of(state.usages().of(id), TresId.CPU),
-                "CPU seconds of association " + id));
+    counted.forEach((id, seconds) ->
+        assertEquals(
+            (double) seconds,
+            UsageSums.of(state.usages().of(id), TresId.CPU),
+            "CPU seconds of association " + id));
   }
 
   private void meter(ClusterState state, Instant now) {

@@ -113,11 +113,10 @@ final class DependencyAudit {
 
   private static boolean hasNamesake(ClusterState state, Job job) {
     return state.pendingJobs().stream()
-        .anyMatch(
-            other ->
-                other.id().compareTo(job.id()) < 0
-                    && other.request().userId().equals(job.request().userId())
-                    && other.request().name().equals(job.request().name()));
+        .anyMatch(other ->
+            other.id().compareTo(job.id()) < 0
+                && other.request().userId().equals(job.request().userId())
+                && other.request().name().equals(job.request().name()));
   }
 
   private List<Task> awaited(String term, long ownIndex) {

@@ -35,14 +35,13 @@ class ForecasterTest {
 
   ForecasterTest() {
     Partition main = cluster.state().config().partitions().get(0);
-    cluster.configure(
-        config ->
-            config
-                .schedulerType("sched/backfill")
-                .partitions(
-                    List.of(
-                        main.toBuilder().nodes("n1").members(main.members().subList(0, 1)).build(),
-                        main.toBuilder().name(PartitionName.of("it's")).flags(0).build())));
+    cluster.configure(config ->
+        config
+            .schedulerType("sched/backfill")
+            .partitions(
+                List.of(
+                    main.toBuilder().nodes("n1").members(main.members().subList(0, 1)).build(),
+                    main.toBuilder().name(PartitionName.of("it's")).flags(0).build())));
   }
 
   private static JobRequest.Builder wholeNode(long minutes) {

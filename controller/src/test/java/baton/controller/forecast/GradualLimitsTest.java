@@ -96,13 +96,12 @@ class GradualLimitsTest {
   @Test
   void followingDecayLeavesWorkForSuggestions() {
     JobId id = aboveItsBudget();
-    cluster.configure(
-        config ->
-            config.priority(
-                cluster.state().config().priority().toBuilder()
-                    .weightAge(1_000_000_000)
-                    .maxAgeSeconds(Duration.ofDays(7).toSeconds())
-                    .build()));
+    cluster.configure(config ->
+        config.priority(
+            cluster.state().config().priority().toBuilder()
+                .weightAge(1_000_000_000)
+                .maxAgeSeconds(Duration.ofDays(7).toSeconds())
+                .build()));
     for (int i = 0; i < 50; i++) {
       cluster.accepted(job(1, 10));
     }
@@ -119,12 +118,10 @@ class GradualLimitsTest {
 
   /** Twice the budget is used, and usage halves in an hour. */
   private JobId aboveItsBudget() {
-    cluster.configure(
-        config ->
-            config
-                .priorityType("priority/multifactor")
-                .priority(
-                    PriorityConfig.builder().halfLifeSeconds(3600).calcPeriodSeconds(1).build()));
+    cluster.configure(config ->
+        config
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().halfLifeSeconds(3600).calcPeriodSeconds(1).build()));
     pass(1);
     limited.account(one -> one.groupTresMinutes(THOUSAND));
     Usage usage = UsageSums.withTres(Usage.builder(), Map.of(1L, 2000 * 60.0)).build();

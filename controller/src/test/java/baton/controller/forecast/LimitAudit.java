@@ -178,13 +178,12 @@ final class LimitAudit {
     }
     return accountsOf(job).stream()
         .filter(level -> ofAssociation.applyAsLong(level) != UNSET)
-        .map(
-            level ->
-                new Budget(
-                    level.account(),
-                    ofAssociation.applyAsLong(level),
-                    minutesBelow(level, seconds),
-                    one -> accountsOf(one).contains(level)));
+        .map(level ->
+            new Budget(
+                level.account(),
+                ofAssociation.applyAsLong(level),
+                minutesBelow(level, seconds),
+                one -> accountsOf(one).contains(level)));
   }
 
   private long minutesBelow(Association level, ToDoubleFunction<Usage> seconds) {
@@ -328,13 +327,12 @@ final class LimitAudit {
   private boolean checkQos(
       String name, ToLongFunction<Qos> limit, Predicate<Job> whose, ToLongFunction<List<Job>> use) {
     Optional<Qos> first = firstQos(limit);
-    first.ifPresent(
-        qos ->
-            check(
-                name + " of " + qos.name(),
-                limit.applyAsLong(qos),
-                whose.and(one -> has(one, qos)),
-                use));
+    first.ifPresent(qos ->
+        check(
+            name + " of " + qos.name(),
+            limit.applyAsLong(qos),
+            whose.and(one -> has(one, qos)),
+            use));
     return first.isPresent();
   }
 

@@ -111,10 +111,9 @@ final class QueueRun {
     PreemptionPolicy policy = PreemptionPolicy.of(state());
     return jobs(JobState.PENDING).stream()
         .filter(other -> other.expectedStart() != null && other.expectedStart().isBefore(end))
-        .anyMatch(
-            other ->
-                JobQueue.byTier(state(), other).stream()
-                    .anyMatch(partition -> policy.prevails(other, partition, job)));
+        .anyMatch(other ->
+            JobQueue.byTier(state(), other).stream()
+                .anyMatch(partition -> policy.prevails(other, partition, job)));
   }
 
   private Instant nextTurn(Instant latest) {

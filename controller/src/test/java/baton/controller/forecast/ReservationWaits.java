@@ -69,21 +69,19 @@ final class ReservationWaits implements TimedCluster.Observer {
         || state.pendingJobs().stream()
             .filter(other -> !other.id().equals(job.id()) && other.priority() > 0)
             .flatMap(other -> wanted(state, other))
-            .anyMatch(
-                theirs ->
-                    job.request().licenses() != null
-                        || !confines(own)
-                        || !confines(theirs)
-                        || Reservations.hasAny(theirs, own.nodes()));
+            .anyMatch(theirs ->
+                job.request().licenses() != null
+                    || !confines(own)
+                    || !confines(theirs)
+                    || Reservations.hasAny(theirs, own.nodes()));
   }
 
   private static Stream<Reservation> wanted(ClusterState state, Job job) {
     return state.reservations().values().stream()
-        .filter(
-            one ->
-                job.request().reservation() == null
-                    ? Reservations.has(one, ReservationFlag.MAGNETIC)
-                    : Reservations.isNamedBy(one, job.request()));
+        .filter(one ->
+            job.request().reservation() == null
+                ? Reservations.has(one, ReservationFlag.MAGNETIC)
+                : Reservations.isNamedBy(one, job.request()));
   }
 
   private static boolean confines(Reservation one) {

@@ -23,11 +23,10 @@ class WorkTest {
 
   @Test
   void fairSharesOfManyAssociationsAreTimed() {
-    cluster.configure(
-        config ->
-            config
-                .priorityType("priority/multifactor")
-                .priority(PriorityConfig.builder().calcPeriodSeconds(300).build()));
+    cluster.configure(config ->
+        config
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().calcPeriodSeconds(300).build()));
     assertFalse(afterAnHour().isSpent());
     addAccounts(300);
     assertTrue(afterAnHour().isSpent());

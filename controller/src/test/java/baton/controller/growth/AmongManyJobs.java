@@ -82,12 +82,11 @@ final class AmongManyJobs {
               low.toBuilder().name(PartitionName.of("high")).flags(0).priorityTier(9).build();
           Parameter type =
               Parameter.builder().name("PreemptType").value("preempt/partition_prio").build();
-          cluster.configure(
-              config ->
-                  config
-                      .partitions(List.of(low, high))
-                      .parameters(List.of(type))
-                      .preemptMode(PreemptMode.REQUEUE.bit()));
+          cluster.configure(config ->
+              config
+                  .partitions(List.of(low, high))
+                  .parameters(List.of(type))
+                  .preemptMode(PreemptMode.REQUEUE.bit()));
           for (int i = 0; i < size; i++) {
             cluster.accepted(Fixture.batch());
           }
@@ -110,9 +109,8 @@ final class AmongManyJobs {
           JobId array = cluster.accepted(Fixture.batch().arrayIndexes("1-" + 2 * size));
           split(cluster, array, "1-" + size);
           // the two runs of ids meet in a table of twice their number
-          cluster.show(
-              state ->
-                  state.with(state.facts().toBuilder().nextJobId(JobId.of(4L * size)).build()));
+          cluster.show(state ->
+              state.with(state.facts().toBuilder().nextJobId(JobId.of(4L * size)).build()));
           split(cluster, array, size + "-" + (2 * size - 1));
           return Events.command(
               cluster,
@@ -172,11 +170,10 @@ final class AmongManyJobs {
         "many heterogeneous jobs start",
         size -> {
           Fixture cluster = Events.cluster(size / 2);
-          cluster.configure(
-              config ->
-                  config
-                      .schedulerType("sched/backfill")
-                      .schedulerParameters("bf_max_job_test=" + size));
+          cluster.configure(config ->
+              config
+                  .schedulerType("sched/backfill")
+                  .schedulerParameters("bf_max_job_test=" + size));
           for (int i = 0; i < size / 4; i++) {
             cluster.acceptedTogether(Fixture.batch().minCpus(4), Fixture.batch().minCpus(4));
           }

@@ -36,11 +36,10 @@ final class AmongManyNodes {
             "a job is submitted whose priority counts its part of the partition",
             size -> {
               Fixture cluster = cluster(size);
-              cluster.configure(
-                  config ->
-                      config
-                          .priorityType("priority/multifactor")
-                          .priority(PriorityConfig.builder().weightTres("cpu=1000").build()));
+              cluster.configure(config ->
+                  config
+                      .priorityType("priority/multifactor")
+                      .priority(PriorityConfig.builder().weightTres("cpu=1000").build()));
               return Events.command(
                   cluster, AmongManyJobs.submission(cluster, Fixture.batch().build()));
             }),

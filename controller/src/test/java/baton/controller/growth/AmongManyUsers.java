@@ -160,12 +160,11 @@ final class AmongManyUsers {
 
   private static Fixture cluster(int users, int mayAge) {
     Fixture cluster = Events.cluster(1).accounted();
-    cluster.configure(
-        config ->
-            config
-                .priorityType("priority/multifactor")
-                .schedulerType("sched/backfill")
-                .accountingStorageEnforce(LIMITS));
+    cluster.configure(config ->
+        config
+            .priorityType("priority/multifactor")
+            .schedulerType("sched/backfill")
+            .accountingStorageEnforce(LIMITS));
     List<Association> all = new ArrayList<>();
     all.add(Association.builder().id(ROOT).account("root").build());
     all.add(

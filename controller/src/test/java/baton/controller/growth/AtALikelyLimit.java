@@ -42,9 +42,8 @@ final class AtALikelyLimit {
           Fixture cluster = Events.cluster(size).accounted();
           List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
           nodes.set(0, nodes.get(0).toBuilder().features("rare").build());
-          cluster.configure(
-              config ->
-                  config.nodes(nodes).selectType("select/linear").accountingStorageEnforce(LIMITS));
+          cluster.configure(config ->
+              config.nodes(nodes).selectType("select/linear").accountingStorageEnforce(LIMITS));
           cluster.setNode(nodes.get(0).name(), NodeFlag.DRAIN.bit());
           limitJobs(cluster, 1);
           JobId last = null;
@@ -64,13 +63,12 @@ final class AtALikelyLimit {
         size -> {
           Fixture cluster = Events.cluster(size).accounted();
           cluster.createReservation(WithReservations.maintenance(cluster));
-          cluster.configure(
-              config ->
-                  config
-                      .release("22.05")
-                      .schedulerType("sched/backfill")
-                      .schedulerParameters("bf_max_job_test=10")
-                      .accountingStorageEnforce(LIMITS));
+          cluster.configure(config ->
+              config
+                  .release("22.05")
+                  .schedulerType("sched/backfill")
+                  .schedulerParameters("bf_max_job_test=10")
+                  .accountingStorageEnforce(LIMITS));
           limitJobs(cluster, 1);
           JobId last = null;
           for (int i = 0; i < size; i++) {

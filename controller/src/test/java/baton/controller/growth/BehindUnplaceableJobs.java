@@ -56,12 +56,11 @@ final class BehindUnplaceableJobs {
     nodes.set(size - 1, nodes.get(size - 1).toBuilder().features("b").build());
     Partition main = cluster.state().config().partitions().get(0);
     Partition other = main.toBuilder().name(PartitionName.of("other")).flags(0).build();
-    cluster.configure(
-        config ->
-            config
-                .nodes(nodes)
-                .partitions(List.of(main, other))
-                .topologies(List.of(TestTopologies.islands(size, size / 2))));
+    cluster.configure(config ->
+        config
+            .nodes(nodes)
+            .partitions(List.of(main, other))
+            .topologies(List.of(TestTopologies.islands(size, size / 2))));
     return cluster;
   }
 }

@@ -56,12 +56,11 @@ final class OfAllNodes {
             "sinfo is answered where partitions weigh what they bill",
             size -> {
               Fixture cluster = Events.cluster(size);
-              cluster.configure(
-                  config -> {
-                    Partition main = config.build().partitions().get(0);
-                    return config.partitions(
-                        List.of(main.toBuilder().billingWeights("CPU=2.0").build()));
-                  });
+              cluster.configure(config -> {
+                Partition main = config.build().partitions().get(0);
+                return config.partitions(
+                    List.of(main.toBuilder().billingWeights("CPU=2.0").build()));
+              });
               ClusterState state = cluster.state();
               Requester root =
                   new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
@@ -131,14 +130,13 @@ final class OfAllNodes {
 
   private static Runnable filling(int size) {
     Fixture cluster = Events.cluster(size);
-    cluster.configure(
-        config ->
-            config
-                .parameters(List.of(Parameter.builder().name("GresTypes").value("gpu").build()))
-                .nodes(
-                    config.build().nodes().stream()
-                        .map(one -> one.toBuilder().gres("gpu:2").build())
-                        .toList()));
+    cluster.configure(config ->
+        config
+            .parameters(List.of(Parameter.builder().name("GresTypes").value("gpu").build()))
+            .nodes(
+                config.build().nodes().stream()
+                    .map(one -> one.toBuilder().gres("gpu:2").build())
+                    .toList()));
     GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
     for (NodeName node : cluster.state().nodes().keys()) {
       cluster.register(node, told -> told.gres(List.of(gpus)));

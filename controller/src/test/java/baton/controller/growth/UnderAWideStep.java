@@ -77,16 +77,14 @@ final class UnderAWideStep {
 
   private static Fixture running(int size, boolean batch) {
     Fixture cluster = Events.cluster(size);
-    cluster.configure(
-        config ->
-            config
-                .parameters(
-                    List.of(setting("SuspendProgram", "/off"), setting("ResumeProgram", "/on")))
-                .partitions(
-                    List.of(
-                        cluster.state().config().partitions().get(0).toBuilder()
-                            .suspendTimeSeconds(100)
-                            .build())));
+    cluster.configure(config ->
+        config
+            .parameters(List.of(setting("SuspendProgram", "/off"), setting("ResumeProgram", "/on")))
+            .partitions(
+                List.of(
+                    cluster.state().config().partitions().get(0).toBuilder()
+                        .suspendTimeSeconds(100)
+                        .build())));
     cluster.accepted(
         Fixture.batch().batch(batch).minNodes(size).minCpus(size).killOnNodeFail(false));
     cluster.schedule();

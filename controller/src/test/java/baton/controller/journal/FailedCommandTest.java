@@ -173,10 +173,9 @@ final class FailedCommandTest {
   @Test
   void whatIsNotTheSameEverywhereStopsTheReplica() {
     ReplicatedCluster cluster =
-        new ReplicatedCluster(
-            (state, command) -> {
-              throw new StackOverflowError();
-            });
+        new ReplicatedCluster((state, command) -> {
+          throw new StackOverflowError();
+        });
     byte[] command = CommandCodec.encode(POISON, Format.V1);
     assertThrows(StackOverflowError.class, () -> cluster.apply(cluster.initial(), command));
   }

@@ -58,10 +58,9 @@ final class SubmitterTest {
   @Test
   void whatThrowsKeepsNothingElseFromBeingTakenUp() {
     List<String> done = new ArrayList<>();
-    submitter.post(
-        () -> {
-          throw new IllegalStateException("a bug");
-        });
+    submitter.post(() -> {
+      throw new IllegalStateException("a bug");
+    });
     submitter.post(() -> done.add("the next"));
     assertThrows(IllegalStateException.class, submitter::takeUp);
     assertEquals(List.of("the next"), done);

@@ -132,7 +132,7 @@ final class GroupWatchTest {
     groups.put("phys", List.of(3L));
     later(Duration.ofMinutes(10));
     assertEquals(Longs.of(0, 3, 7, SLURM), allowed());
-    UpdatePartition late = (UpdatePartition) log.commands().get(log.commands().size() - 1);
+    UpdatePartition late = (UpdatePartition) log.commands().getLast();
     PartitionChanges others =
         PartitionChanges.builder().name(CHEMISTS).allowGroups("bio").allowUids(Longs.of(9)).build();
     log.apply(late.toBuilder().changes(others).build());

@@ -431,10 +431,9 @@ final class SchedulerWorkerTest {
 
   @Test
   void aStartThatCannotBeCommittedHoldsUpNoOther() {
-    log.fail(
-        command ->
-            command instanceof ApplyPlan plan
-                && plan.starts().stream().anyMatch(start -> start.jobId().equals(JobId.of(1))));
+    log.fail(command ->
+        command instanceof ApplyPlan plan
+            && plan.starts().stream().anyMatch(start -> start.jobId().equals(JobId.of(1))));
     JobId odd = submit(NoVal.NO_VAL);
     JobId other = submit(NoVal.NO_VAL);
     pass(30);

@@ -76,7 +76,7 @@ final class TimerWorkerTest {
   private List<Command> after(int seconds) {
     for (int i = 0; i < seconds; i++) {
       time.pass(Duration.ofSeconds(1));
-      int unused = agent.doWork();
+      var _ = agent.doWork();
     }
     return log.commands();
   }
@@ -110,11 +110,10 @@ final class TimerWorkerTest {
   void withInactiveLimitANewLeaderListensFirst() {
     Job job = waiting(5, List.of());
     JobRequest missed = job.request().toBuilder().deadline(time.now().minusSeconds(60)).build();
-    log.show(
-        state ->
-            state.with(job.toBuilder().cronDue(false).request(missed).build()).toBuilder()
-                .config(state.config().toBuilder().inactiveLimitSeconds(60).build())
-                .build());
+    log.show(state ->
+        state.with(job.toBuilder().cronDue(false).request(missed).build()).toBuilder()
+            .config(state.config().toBuilder().inactiveLimitSeconds(60).build())
+            .build());
     assertFalse(after(10).stream().anyMatch(TimePassed.class::isInstance));
     assertTrue(after(10).stream().anyMatch(TimePassed.class::isInstance));
   }
@@ -130,7 +129,7 @@ final class TimerWorkerTest {
     time.pass(Duration.between(time.now(), cluster.now()).abs());
     log.show(state -> cluster.state());
     List<Command> commands = after(60);
-    assertEquals(List.of(jobs.get(1)), ((TimePassed) commands.get(commands.size() - 1)).dueJobs());
+    assertEquals(List.of(jobs.get(1)), ((TimePassed) commands.getLast()).dueJobs());
   }
 
   @Test

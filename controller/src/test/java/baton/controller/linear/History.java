@@ -57,32 +57,30 @@ record History(
   List<String> faults() {
     List<String> faults = new ArrayList<>(idsGivenTwice());
     JobModel model = new JobModel();
-    jobs.forEach(
-        (name, operations) -> {
-          Verdict verdict = Linearizer.judge(model, operations);
-          if (verdict instanceof Verdict.Rejected) {
-            faults.add(explain(name, operations, Contradiction.in(model, operations)));
-          } else if (verdict instanceof Verdict.Undecided) {
-            faults.add("job " + name + ": too many orders were tried, nothing is known");
-          }
-        });
+    jobs.forEach((name, operations) -> {
+      Verdict verdict = Linearizer.judge(model, operations);
+      if (verdict instanceof Verdict.Rejected) {
+        faults.add(explain(name, operations, Contradiction.in(model, operations)));
+      } else if (verdict instanceof Verdict.Undecided) {
+        faults.add("job " + name + ": too many orders were tried, nothing is known");
+      }
+    });
     return faults;
   }
 
   private List<String> idsGivenTwice() {
     Map<Long, String> owners = new TreeMap<>();
     List<String> faults = new ArrayList<>();
-    jobs.forEach(
-        (name, operations) -> {
-          for (Operation<JobAction> operation : operations) {
-            if (operation.action() instanceof JobAction.Submit submit && submit.id() != 0) {
-              String other = owners.putIfAbsent(submit.id(), name);
-              if (other != null) {
-                faults.add("id " + submit.id() + " was given to job " + other + " and to " + name);
-              }
-            }
+    jobs.forEach((name, operations) -> {
+      for (Operation<JobAction> operation : operations) {
+        if (operation.action() instanceof JobAction.Submit submit && submit.id() != 0) {
+          String other = owners.putIfAbsent(submit.id(), name);
+          if (other != null) {
+            faults.add("id " + submit.id() + " was given to job " + other + " and to " + name);
           }
-        });
+        }
+      }
+    });
     return faults;
   }
 

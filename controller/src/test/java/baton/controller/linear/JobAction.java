@@ -92,9 +92,8 @@ sealed interface JobAction {
       name.ifPresent(value -> text.append(" name=").append(value));
       comment.ifPresent(value -> text.append(" comment=").append(value));
       limitMinutes.ifPresent(value -> text.append(" limit=").append(value));
-      priority.ifPresent(
-          value ->
-              text.append(value == 0 ? " hold" : value > 0 ? " priority=" + value : " release"));
+      priority.ifPresent(value ->
+          text.append(value == 0 ? " hold" : value > 0 ? " priority=" + value : " release"));
       return text.append(" -> ").append(answer).toString();
     }
   }

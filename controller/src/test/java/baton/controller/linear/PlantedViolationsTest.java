@@ -41,6 +41,7 @@ class PlantedViolationsTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality") // two lines of a history may be equal
   void oneIdForTwoJobs() throws Exception {
     Map<String, String> one = first(is("submit"));
     Map<String, String> other = first(is("submit").and(line -> line != one));
@@ -132,10 +133,9 @@ class PlantedViolationsTest {
         first(
             is("show")
                 .and(at("RUNNING"))
-                .and(
-                    line ->
-                        all(script("ended", line)).stream()
-                            .anyMatch(end -> time(end, "call") > time(line, "return"))));
+                .and(line ->
+                    all(script("ended", line)).stream()
+                        .anyMatch(end -> time(end, "call") > time(line, "return"))));
     Map<String, String> submit = first(is("submit").and(sameJob(show)));
     show.put("state", submit.get("exit").equals("0") ? RAN : "FAILED");
     show.put("exit", submit.get("exit"));
@@ -209,16 +209,16 @@ class PlantedViolationsTest {
   }
 
   /** Whether nobody else may have changed the setting between the update's call and the end. */
+  @SuppressWarnings("ReferenceEquality") // two lines of a history may be equal
   private boolean quiet(String setting, Pair pair, Map<String, String> end) {
     Set<String> kinds = Set.of("hold", "release", "update");
     return lines.stream()
         .filter(sameJob(pair.update()))
         .filter(line -> line != pair.update() && kinds.contains(line.get("op")))
         .filter(line -> line.containsKey(setting) || setting.equals("priority"))
-        .allMatch(
-            line ->
-                (line.containsKey("return") && time(line, "return") < time(pair.update(), "call"))
-                    || time(line, "call") > time(end, "return"));
+        .allMatch(line ->
+            (line.containsKey("return") && time(line, "return") < time(pair.update(), "call"))
+                || time(line, "call") > time(end, "return"));
   }
 
   private static long time(Map<String, String> line, String which) {

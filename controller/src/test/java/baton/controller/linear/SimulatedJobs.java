@@ -258,12 +258,11 @@ final class SimulatedJobs {
     List<String> written = new ArrayList<>();
     for (Map<String, String> line : lines) {
       StringBuilder text = new StringBuilder("{");
-      line.forEach(
-          (name, value) -> {
-            String quote = value.matches("-?[0-9]+") ? "" : "\"";
-            text.append(text.length() == 1 ? "" : ",");
-            text.append('"').append(name).append("\":").append(quote).append(value).append(quote);
-          });
+      line.forEach((name, value) -> {
+        String quote = value.matches("-?[0-9]+") ? "" : "\"";
+        text.append(text.length() == 1 ? "" : ",");
+        text.append('"').append(name).append("\":").append(quote).append(value).append(quote);
+      });
       written.add(text.append('}').toString());
     }
     return written;

@@ -32,9 +32,8 @@ class LuaLogTest implements TimeSource {
 
   private List<String> lines() {
     return events.stream()
-        .map(
-            event ->
-                MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))
+        .map(event ->
+            MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))
         .toList();
   }
 

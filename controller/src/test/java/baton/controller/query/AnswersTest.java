@@ -468,12 +468,11 @@ class AnswersTest {
   void aPendingJobWithoutALimitShowsMaxTimeDespiteANewDefaultTime() {
     Fixture cluster = Fixture.withNodes(1);
     JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(NoVal.NO_VAL));
-    cluster.configure(
-        config ->
-            config.partitions(
-                config.build().partitions().stream()
-                    .map(one -> one.toBuilder().maxTimeMinutes(60).defaultTimeMinutes(5).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.partitions(
+            config.build().partitions().stream()
+                .map(one -> one.toBuilder().maxTimeMinutes(60).defaultTimeMinutes(5).build())
+                .toList()));
     JobInfo info = JobView.of(cluster.state(), cluster.job(id), asker(Release.V24_11, 0));
     assertEquals(60, info.timeLimit());
   }

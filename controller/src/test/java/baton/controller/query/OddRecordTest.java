@@ -42,38 +42,33 @@ final class OddRecordTest {
   private final ClusterState state = state();
 
   /** Who asks, and the ids that are shown. */
-  private enum Answer {
-    SQUEUE(
-        (test, failures) ->
-            JobAnswers.all(test.state, test.asker(), failures).stream().map(Job::id).toList()),
-    SQUEUE_OF_IDS(
-        (test, failures) ->
-            JobAnswers.named(test.state, test.asker(), List.of(1L, 2L), failures).stream()
-                .map(Job::id)
-                .toList()),
-    JOB_STATES(
-        (test, failures) ->
-            JobAnswers.states(test.state, test.asker(), List.of(), failures).jobs().stream()
-                .map(one -> one.jobId())
-                .toList()),
-    STEPS(
-        (test, failures) ->
-            StepAnswers.of(test.state, test.asker(), JobId.of(NoVal.NO_VAL), NoVal.NO_VAL, failures)
-                .orElseThrow()
-                .steps()
-                .stream()
-                .map(JobStepInfo::stepId)
-                .map(step -> step.jobId())
-                .toList()),
-    SSHARE(
-        (test, failures) ->
-            ShareAnswers.of(test.state, test.asker(), SharesRequest.DEFAULT, failures)
-                .associations()
-                .stream()
-                .filter(one -> one.user() == 1)
-                .map(AssociationShares::associationId)
-                .map(JobId::of)
-                .toList());
+  enum Answer {
+    SQUEUE((test, failures) ->
+        JobAnswers.all(test.state, test.asker(), failures).stream().map(Job::id).toList()),
+    SQUEUE_OF_IDS((test, failures) ->
+        JobAnswers.named(test.state, test.asker(), List.of(1L, 2L), failures).stream()
+            .map(Job::id)
+            .toList()),
+    JOB_STATES((test, failures) ->
+        JobAnswers.states(test.state, test.asker(), List.of(), failures).jobs().stream()
+            .map(one -> one.jobId())
+            .toList()),
+    STEPS((test, failures) ->
+        StepAnswers.of(test.state, test.asker(), JobId.of(NoVal.NO_VAL), NoVal.NO_VAL, failures)
+            .orElseThrow()
+            .steps()
+            .stream()
+            .map(JobStepInfo::stepId)
+            .map(step -> step.jobId())
+            .toList()),
+    SSHARE((test, failures) ->
+        ShareAnswers.of(test.state, test.asker(), SharesRequest.DEFAULT, failures)
+            .associations()
+            .stream()
+            .filter(one -> one.user() == 1)
+            .map(AssociationShares::associationId)
+            .map(JobId::of)
+            .toList());
 
     @SuppressWarnings("ImmutableEnumChecker") // without state
     private final BiFunction<OddRecordTest, Failures, List<JobId>> shown;

@@ -79,18 +79,17 @@ final class PriorityAnswersTest {
   @Test
   void aPendingJobIsShownWithEachOfItsQos() {
     Fixture cluster = Fixture.withNodes(1).accounted();
-    cluster.configure(
-        config ->
-            config
-                .release("24.11")
-                .priorityType("priority/multifactor")
-                .priority(PriorityConfig.builder().weightQos(1000).build()));
+    cluster.configure(config ->
+        config
+            .release("24.11")
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightQos(1000).build()));
     cluster.apply(
         AccountingChanged.builder()
             .time(cluster.now())
             .qos(List.of(qos(1, "low", 1), qos(2, "high", 4)))
             .build());
-    JobId unused = cluster.accepted(Fixture.batch().qos("low,high"));
+    var _ = cluster.accepted(Fixture.batch().qos("low,high"));
     Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, cluster.now());
 
     assertEquals(
@@ -103,7 +102,7 @@ final class PriorityAnswersTest {
   @Test
   void anArrayAtItsThrottleIsNotShown() {
     Fixture cluster = weighingSize();
-    JobId unused = cluster.accepted(Fixture.batch().arrayIndexes("1-4%2"));
+    var _ = cluster.accepted(Fixture.batch().arrayIndexes("1-4%2"));
     assertEquals(1, shown(cluster).size());
     cluster.schedule();
     assertEquals(List.of(), shown(cluster));
@@ -121,7 +120,7 @@ final class PriorityAnswersTest {
             .durationMinutes(60)
             .build();
     cluster.createReservation(later);
-    JobId unused = cluster.accepted(Fixture.batch().userName("alice").reservation("later"));
+    var _ = cluster.accepted(Fixture.batch().userName("alice").reservation("later"));
     assertEquals(List.of(), shown(cluster));
     cluster.pass(600);
     assertEquals(1, shown(cluster).size());
@@ -142,7 +141,7 @@ final class PriorityAnswersTest {
             .priorityTier(9)
             .build();
     cluster.configure(config -> config.partitions(List.of(main, small)));
-    JobId unused =
+    var _ =
         cluster.accepted(
             Fixture.batch().minNodes(2).minCpus(2).partitions(List.of(main.name(), small.name())));
     assertEquals(
@@ -180,7 +179,7 @@ final class PriorityAnswersTest {
     Fixture cluster = weighingSize();
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     cluster.accepted(Fixture.batch().minNodes(2).minCpus(8));
-    JobId unused = cluster.accepted(Fixture.batch().shareMode(ShareMode.ALONE));
+    var _ = cluster.accepted(Fixture.batch().shareMode(ShareMode.ALONE));
     cluster.schedule();
     cluster.pass(10);
     assertEquals(500.0, shown(cluster).get(0).jobSizePriority());
@@ -193,12 +192,11 @@ final class PriorityAnswersTest {
   @CsvSource({"22.05, 250", "24.11, 1000"})
   void factorsStayUntilThePriorityIsComputedAgain(String release, double afterReconfigure) {
     Fixture cluster = Fixture.withNodes(1).accounted();
-    cluster.configure(
-        config ->
-            config
-                .release(release)
-                .priorityType("priority/multifactor")
-                .priority(PriorityConfig.builder().weightQos(1000).build()));
+    cluster.configure(config ->
+        config
+            .release(release)
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightQos(1000).build()));
     AccountingChanged.Builder changed = AccountingChanged.builder().time(cluster.now());
     cluster.apply(changed.qos(List.of(qos(1, "low", 1), qos(2, "high", 4))).build());
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
@@ -256,11 +254,10 @@ final class PriorityAnswersTest {
 
   private static Fixture weighing(PriorityConfig.Builder weights) {
     Fixture cluster = Fixture.withNodes(2);
-    cluster.configure(
-        config ->
-            config
-                .priorityType("priority/multifactor")
-                .priority(weights.calcPeriodSeconds(300).build()));
+    cluster.configure(config ->
+        config
+            .priorityType("priority/multifactor")
+            .priority(weights.calcPeriodSeconds(300).build()));
     return cluster;
   }
 

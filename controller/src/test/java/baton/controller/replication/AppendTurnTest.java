@@ -48,15 +48,14 @@ final class AppendTurnTest {
     CountDownLatch installs = new CountDownLatch(1);
     CountDownLatch installed = new CountDownLatch(1);
     RaftServer busy =
-        member(
-            method -> {
-              if (!method.equals("installSnapshot")) {
-                throw new IOException("busy");
-              }
-              installs.countDown();
-              installed.await();
-              return InstallSnapshotReplyProto.getDefaultInstance();
-            });
+        member(method -> {
+          if (!method.equals("installSnapshot")) {
+            throw new IOException("busy");
+          }
+          installs.countDown();
+          installed.await();
+          return InstallSnapshotReplyProto.getDefaultInstance();
+        });
     AppendEntriesRequestProto heartbeat =
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(REQUEST)
@@ -93,17 +92,16 @@ final class AppendTurnTest {
     AtomicInteger appends = new AtomicInteger();
     CountDownLatch written = new CountDownLatch(1);
     RaftServer slow =
-        member(
-            method -> {
-              if (method.equals("installSnapshot")) {
-                return InstallSnapshotReplyProto.newBuilder()
-                    .setResult(InstallSnapshotResult.ALREADY_INSTALLED)
-                    .build();
-              }
-              appends.incrementAndGet();
-              written.await();
-              return AppendEntriesReplyProto.getDefaultInstance();
-            });
+        member(method -> {
+          if (method.equals("installSnapshot")) {
+            return InstallSnapshotReplyProto.newBuilder()
+                .setResult(InstallSnapshotResult.ALREADY_INSTALLED)
+                .build();
+          }
+          appends.incrementAndGet();
+          written.await();
+          return AppendEntriesReplyProto.getDefaultInstance();
+        });
     CompletableFuture<Void> first = appendingTo(slow);
     while (appends.get() == 0) {
       Thread.sleep(1);
@@ -129,12 +127,11 @@ final class AppendTurnTest {
     CountDownLatch written = new CountDownLatch(1);
     CountDownLatch begun = new CountDownLatch(1);
     RaftServer slow =
-        member(
-            method -> {
-              begun.countDown();
-              written.await();
-              return AppendEntriesReplyProto.getDefaultInstance();
-            });
+        member(method -> {
+          begun.countDown();
+          written.await();
+          return AppendEntriesReplyProto.getDefaultInstance();
+        });
     CompletableFuture<Void> append = appendingTo(slow);
     begun.await();
     assertThrows(IOException.class, turn::awaitWritten);
@@ -147,10 +144,9 @@ final class AppendTurnTest {
   @Test
   void aPieceOfAnEarlierLeaderDoesNotReachTheMember() throws Exception {
     RaftServer untouched =
-        member(
-            method -> {
-              throw new IOException(method + " was called");
-            });
+        member(method -> {
+          throw new IOException(method + " was called");
+        });
     InstallSnapshotReplyProto reply =
         turn.install(
             untouched,

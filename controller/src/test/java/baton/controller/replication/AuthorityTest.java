@@ -113,7 +113,7 @@ final class AuthorityTest {
 
   private boolean isHeard(String at, MemberIdentity member) {
     try {
-      ControlMessage unused =
+      var _ =
           ControlClient.ask(
               record(at).address(),
               Map.of(ControlField.OPERATION, ControlField.STAND),
@@ -253,13 +253,12 @@ final class AuthorityTest {
     group
         .member(first)
         .group()
-        .answerMachines(
-            request -> {
-              if (request.get(ControlField.OPERATION).equals(step) && !moved.getAndSet(true)) {
-                assertDoesNotThrow(() -> group.awaitLeads(next));
-              }
-              return ControlReplies.done();
-            });
+        .answerMachines(request -> {
+          if (request.get(ControlField.OPERATION).equals(step) && !moved.getAndSet(true)) {
+            assertDoesNotThrow(() -> group.awaitLeads(next));
+          }
+          return ControlReplies.done();
+        });
     Map<String, String> answer;
     int attempts = 0;
     do { // a stall of this machine ends the connection to the leader

@@ -153,25 +153,24 @@ public final class Controllers {
     GroupOptions options = options(id);
     started.put(
         id,
-        threads.submit(
-            () -> {
-              ControllerGroup group =
-                  OwnAddress.listen(() -> ControllerGroup.enter(options, trust, said.get(id)::add));
-              try {
-                Replicator<Notebook.Page, Long, String> replicator =
-                    group.start(
-                        ReplicationSettings.alone(data(id), "test")
-                            .withSnapshots(1000, 2)
-                            .withElections(electionMillis),
-                        state,
-                        ownFaults);
-                group.begin(replicator);
-                return new Controller(group, replicator);
-              } catch (IOException | GroupRefused | InterruptedException e) {
-                group.close();
-                throw e;
-              }
-            }));
+        threads.submit(() -> {
+          ControllerGroup group =
+              OwnAddress.listen(() -> ControllerGroup.enter(options, trust, said.get(id)::add));
+          try {
+            Replicator<Notebook.Page, Long, String> replicator =
+                group.start(
+                    ReplicationSettings.alone(data(id), "test")
+                        .withSnapshots(1000, 2)
+                        .withElections(electionMillis),
+                    state,
+                    ownFaults);
+            group.begin(replicator);
+            return new Controller(group, replicator);
+          } catch (IOException | GroupRefused | InterruptedException e) {
+            group.close();
+            throw e;
+          }
+        }));
   }
 
   void end(String id) throws Exception {

@@ -263,10 +263,9 @@ final class FalseAcknowledgementTest {
   private static boolean isWaitingForVotes(RaftServer.Division division) {
     String election = division.getMemberId() + "-LeaderElection";
     return Thread.getAllStackTraces().keySet().stream()
-        .anyMatch(
-            thread ->
-                thread.getName().startsWith(election)
-                    && thread.getState() == Thread.State.TIMED_WAITING);
+        .anyMatch(thread ->
+            thread.getName().startsWith(election)
+                && thread.getState() == Thread.State.TIMED_WAITING);
   }
 
   /** Who leads next makes the membership that it knows the group's. */

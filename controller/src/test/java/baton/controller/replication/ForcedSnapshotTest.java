@@ -73,10 +73,9 @@ final class ForcedSnapshotTest {
   @Test
   void whatCannotBeForcedDoesNotTakeItsPlace() throws IOException {
     RatisStateMachine<Notebook.Page, Long, String> member =
-        start(
-            path -> {
-              throw new IOException("the disk fails");
-            });
+        start(path -> {
+          throw new IOException("the disk fails");
+        });
     assertThrows(UncheckedIOException.class, member::pause);
     assertEquals(LifeCycle.State.RUNNING, member.getLifeCycleState());
     member.close();

@@ -232,12 +232,11 @@ abstract class GroupScenarios {
     Map<String, CommitOutcome<Long>> became = proposeWhileMembersAreCutOff(100);
     List<String> lines = currentLines(leader());
     assertEquals(List.of(), twice(lines), "carried out twice");
-    became.forEach(
-        (line, how) -> {
-          boolean committed = how instanceof CommitOutcome.Committed;
-          assertTrue(committed || how.equals(CommitOutcome.refused(Refusal.UNDETERMINED)), line);
-          assertTrue(!committed || lines.contains(line), line);
-        });
+    became.forEach((line, how) -> {
+      boolean committed = how instanceof CommitOutcome.Committed;
+      assertTrue(committed || how.equals(CommitOutcome.refused(Refusal.UNDETERMINED)), line);
+      assertTrue(!committed || lines.contains(line), line);
+    });
     faults.assertNone();
   }
 
@@ -438,16 +437,14 @@ abstract class GroupScenarios {
 
   private String leader() throws InterruptedException {
     AtomicReference<String> leader = new AtomicReference<>();
-    await(
-        () -> {
-          group.forEach(
-              (member, replica) -> {
-                if (replica.isLeader()) {
-                  leader.set(member);
-                }
-              });
-          return leader.get() != null;
-        });
+    await(() -> {
+      group.forEach((member, replica) -> {
+        if (replica.isLeader()) {
+          leader.set(member);
+        }
+      });
+      return leader.get() != null;
+    });
     return leader.get();
   }
 
@@ -510,10 +507,8 @@ abstract class GroupScenarios {
   /** What may tell why something did not happen. */
   private String present() {
     StringBuilder all = new StringBuilder();
-    group.forEach(
-        (member, replica) ->
-            all.append(
-                "\n%s has %s: %s".formatted(member, replica.stateAt(), replica.group().view())));
+    group.forEach((member, replica) ->
+        all.append("\n%s has %s: %s".formatted(member, replica.stateAt(), replica.group().view())));
     return all.append("\nfaults: ")
         .append(faults.fatalFaults())
         .append(faults.reportedFaults())

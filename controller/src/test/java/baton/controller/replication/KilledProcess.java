@@ -74,13 +74,12 @@ final class KilledProcess {
       room.acquireUninterruptibly();
       replicator
           .submit(Notebook.append(line))
-          .thenAccept(
-              submission -> {
-                if (submission instanceof CommitOutcome.Committed<Long>) {
-                  out.println(line + END_OF_LINE);
-                }
-                room.release();
-              });
+          .thenAccept(submission -> {
+            if (submission instanceof CommitOutcome.Committed<Long>) {
+              out.println(line + END_OF_LINE);
+            }
+            room.release();
+          });
     }
   }
 }

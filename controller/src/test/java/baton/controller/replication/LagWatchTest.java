@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.replication.membership.LagWatch;
-import baton.controller.replication.proposal.CommitOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,7 +122,7 @@ final class LagWatchTest {
   private void hold(List<String> ids) throws Exception {
     Replicator<Notebook.Page, Long, String> leader = group.member(group.leader()).replicator();
     ids.forEach(id -> applying.get(id).hold());
-    CompletionStage<CommitOutcome<Long>> unused = leader.submit(Notebook.append("held"));
+    var _ = leader.submit(Notebook.append("held"));
     group.await("they wait", () -> ids.stream().map(applying::get).allMatch(HeldDisk::isWaitedFor));
   }
 

@@ -78,18 +78,17 @@ final class ReplicationBench {
     for (int i = 0; i < submitters; i++) {
       String name = i + "-" + System.nanoTime() + "-";
       Thread thread =
-          new Thread(
-              () -> {
-                String padding = environment(bytes);
-                for (long n = 0; System.nanoTime() - end < 0; n++) {
-                  byte[] command =
-                      blobs
-                          ? Notebook.appendBlob(name + n + padding)
-                          : Notebook.append(name + n + padding);
-                  replicator.submit(command).toCompletableFuture().join();
-                  acknowledged.increment();
-                }
-              });
+          new Thread(() -> {
+            String padding = environment(bytes);
+            for (long n = 0; System.nanoTime() - end < 0; n++) {
+              byte[] command =
+                  blobs
+                      ? Notebook.appendBlob(name + n + padding)
+                      : Notebook.append(name + n + padding);
+              replicator.submit(command).toCompletableFuture().join();
+              acknowledged.increment();
+            }
+          });
       thread.start();
       threads.add(thread);
     }

@@ -111,9 +111,8 @@ final class RestoredCopyTest {
     group.end(restored);
     putBack(restored);
     ControllerGroup place =
-        OwnAddress.listen(
-            () ->
-                ControllerGroup.enter(group.options(restored), group.trust(), System.err::println));
+        OwnAddress.listen(() ->
+            ControllerGroup.enter(group.options(restored), group.trust(), System.err::println));
     group.end(leader);
     group.start(behind);
     Replicator<Notebook.Page, Long, String> replica =

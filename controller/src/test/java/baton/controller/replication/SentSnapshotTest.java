@@ -121,17 +121,16 @@ final class SentSnapshotTest {
     formWithoutC(100);
     AtomicBoolean ended = new AtomicBoolean();
     Thread busy =
-        new Thread(
-            () -> {
-              try {
-                for (int i = 0; !ended.get(); i++) {
-                  append(Notebook.appendBlob("more " + i));
-                  takeSnapshots();
-                }
-              } catch (Exception e) {
-                faults.fatal("it could not go on", e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            for (int i = 0; !ended.get(); i++) {
+              append(Notebook.appendBlob("more " + i));
+              takeSnapshots();
+            }
+          } catch (Exception e) {
+            faults.fatal("it could not go on", e);
+          }
+        });
     busy.start();
     start("c");
     int reached = group.get("a").state().lines().size();

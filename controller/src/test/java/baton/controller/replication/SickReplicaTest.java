@@ -211,11 +211,10 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
       held.put(member, gate);
       start(
           member,
-          new Notebook(
-              () -> {
-                gate.acquireUninterruptibly();
-                gate.release();
-              }));
+          new Notebook(() -> {
+            gate.acquireUninterruptibly();
+            gate.release();
+          }));
     }
     append("one");
     awaitAllHave(1);
@@ -530,11 +529,10 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
 
   private String leader() throws InterruptedException {
     AtomicReference<String> leader = new AtomicReference<>();
-    await(
-        () -> {
-          leading().ifPresent(leader::set);
-          return leader.get() != null;
-        });
+    await(() -> {
+      leading().ifPresent(leader::set);
+      return leader.get() != null;
+    });
     return leader.get();
   }
 

@@ -77,7 +77,7 @@ final class JobLogTest {
   @Test
   void itSaysWhoCancelledAJob() {
     JobId id = cluster.accepted(Fixture.batch().userName("alice"));
-    List<String> unused = story(id);
+    var _ = story(id);
     cluster.apply(
         SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).signal(9).build());
     assertEquals(List.of("JobId=" + id + " ended: CANCELLED, by alice (uid 2001)"), story(id));

@@ -100,15 +100,14 @@ final class HugeRequestTest {
   void componentsAreNotGivenEachOthersNodesWithoutBound() {
     List<JobDescription> components =
         IntStream.range(0, 128)
-            .mapToObj(
-                i ->
-                    JobDescription.builder()
-                        .userId(Uid.ROOT)
-                        .groupId(Gid.of(0))
-                        .script("#!/bin/sh\n")
-                        .environment(List.of("PATH=/bin"))
-                        .requiredNodes(i + "x".repeat(200_000))
-                        .build())
+            .mapToObj(i ->
+                JobDescription.builder()
+                    .userId(Uid.ROOT)
+                    .groupId(Gid.of(0))
+                    .script("#!/bin/sh\n")
+                    .environment(List.of("PATH=/bin"))
+                    .requiredNodes(i + "x".repeat(200_000))
+                    .build())
             .toList();
     assertEquals(
         TOO_LONG,

@@ -137,17 +137,16 @@ final class JobSubmitPluginsTest {
     // The site allows a name or a comment, but not both.
     start(
         "site",
-        onUpdate(
-            (call, record) -> {
-              boolean names = call.job().jobName() != null;
-              Verdict verdict =
-                  names && record.request().comment() != null
-                      ? Verdict.refused(4711)
-                      : Verdict.accepted(call.job());
-              return names && asked.complete(null)
-                  ? overtaken.thenApply(late -> verdict)
-                  : verdict.now();
-            }));
+        onUpdate((call, record) -> {
+          boolean names = call.job().jobName() != null;
+          Verdict verdict =
+              names && record.request().comment() != null
+                  ? Verdict.refused(4711)
+                  : Verdict.accepted(call.job());
+          return names && asked.complete(null)
+              ? overtaken.thenApply(late -> verdict)
+              : verdict.now();
+        }));
     submit(job());
     CompletableFuture<Object> slow =
         CompletableFuture.supplyAsync(
@@ -163,12 +162,11 @@ final class JobSubmitPluginsTest {
   void eachRecordOfAnArrayHasItsVerdict() {
     start(
         "site",
-        onUpdate(
-            (call, record) ->
-                ("locked".equals(record.request().comment())
-                        ? Verdict.refused(4711).withMessage("no")
-                        : Verdict.accepted(call.job()).withMessage("yes"))
-                    .now()));
+        onUpdate((call, record) ->
+            ("locked".equals(record.request().comment())
+                    ? Verdict.refused(4711).withMessage("no")
+                    : Verdict.accepted(call.job()).withMessage("yes"))
+                .now()));
     submit(job().arrayIndexes("1-4"));
     update(changes("1_2").comment("locked"));
     List<String> outcomes =
@@ -186,12 +184,10 @@ final class JobSubmitPluginsTest {
     List<JobId> asked = new ArrayList<>();
     start(
         "site",
-        onUpdate(
-            (call, record) -> {
-              boolean hangs = call.job().jobName() != null && asked.add(record.id());
-              return (hangs ? Verdict.outage(SlurmError.EAGAIN) : Verdict.accepted(call.job()))
-                  .now();
-            }));
+        onUpdate((call, record) -> {
+          boolean hangs = call.job().jobName() != null && asked.add(record.id());
+          return (hangs ? Verdict.outage(SlurmError.EAGAIN) : Verdict.accepted(call.job())).now();
+        }));
     submit(job().arrayIndexes("1-4"));
     update(changes("1_2-3").comment("split"));
     JobArrayErrors told = (JobArrayErrors) update(changes("1").jobName("new"));
@@ -235,15 +231,14 @@ final class JobSubmitPluginsTest {
   void inAnUpdateAPluginSetsOnlyTheAdminCommentAndTheSiteFactor() {
     start(
         "site",
-        onUpdate(
-            (call, record) ->
-                Verdict.accepted(
-                        call.job().toBuilder()
-                            .adminComment("seen")
-                            .siteFactor(7)
-                            .nice(call.job().jobName() == null ? NoVal.NO_VAL : Nice.OFFSET - 1)
-                            .build())
-                    .now()));
+        onUpdate((call, record) ->
+            Verdict.accepted(
+                    call.job().toBuilder()
+                        .adminComment("seen")
+                        .siteFactor(7)
+                        .nice(call.job().jobName() == null ? NoVal.NO_VAL : Nice.OFFSET - 1)
+                        .build())
+                .now()));
     submit(job());
     assertEquals(code(SlurmError.ESLURM_ACCESS_DENIED), update(changes("1").jobName("nicer")));
     assertEquals(code(SlurmError.ESLURM_ACCESS_DENIED), update(changes("1").adminComment("seen")));

@@ -146,11 +146,10 @@ class RightsTest {
     String may =
         ALL.chars()
             .mapToObj(letter -> (char) letter)
-            .filter(
-                user ->
-                    !isRefused(
-                        controller(spoken).ask(spoken, type, body(type, spoken), USERS.get(user)),
-                        refusal))
+            .filter(user ->
+                !isRefused(
+                    controller(spoken).ask(spoken, type, body(type, spoken), USERS.get(user)),
+                    refusal))
             .map(String::valueOf)
             .collect(Collectors.joining());
     assertEquals(who, may, () -> type + " in " + spoken);

@@ -71,13 +71,12 @@ class RpcCoverageTest {
     Map<String, String> actual = standings(page);
     assertEquals(new TreeSet<>(actual.keySet()), new TreeSet<>(claimed.keySet()));
     Set<String> overstated = new TreeSet<>();
-    claimed.forEach(
-        (rpc, standing) -> {
-          boolean better = standing.equals("yes") || standing.equals("unconfigured");
-          if (better && actual.get(rpc).equals("no")) {
-            overstated.add(rpc);
-          }
-        });
+    claimed.forEach((rpc, standing) -> {
+      boolean better = standing.equals("yes") || standing.equals("unconfigured");
+      if (better && actual.get(rpc).equals("no")) {
+        overstated.add(rpc);
+      }
+    });
     assertEquals(Set.of(), overstated);
     assertTrue(claimed.size() > 100);
   }

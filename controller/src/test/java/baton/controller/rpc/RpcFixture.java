@@ -164,10 +164,9 @@ final class RpcFixture implements ClusterLog {
             bytes -> CompletableFuture.completedStage(Optional.of("signed")));
     // what would be signed is told as it is
     AddressCredentials plain =
-        new AddressCredentials(
-            bytes ->
-                CompletableFuture.completedStage(
-                    Optional.of(HexFormat.of().formatHex(bytes.toByteArray()))));
+        new AddressCredentials(bytes ->
+            CompletableFuture.completedStage(
+                Optional.of(HexFormat.of().formatHex(bytes.toByteArray()))));
     NodeTargets targets =
         new NodeTargets(new LookupCache<>(RpcFixture::literal, TimeSource.system(), Runnable::run));
     new StepHandlers(context, credentials, targets).register(builder);

@@ -67,11 +67,10 @@ class ComponentOrderTest {
   /** The arguments are for partition high. Partition low has tier 1 and the factor 10. */
   private static TieredCluster weighingPartitions(int tier, int factor, String... lines) {
     TieredCluster site = new TieredCluster(2, lines);
-    site.cluster.configure(
-        config ->
-            config
-                .priorityType("priority/multifactor")
-                .priority(PriorityConfig.builder().weightPartition(1000).build()));
+    site.cluster.configure(config ->
+        config
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightPartition(1000).build()));
     site.change("low", low -> low.priorityJobFactor(10));
     site.change("high", high -> high.priorityTier(tier).priorityJobFactor(factor));
     return site;

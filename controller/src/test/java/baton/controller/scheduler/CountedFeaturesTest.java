@@ -63,13 +63,12 @@ final class CountedFeaturesTest {
               .build());
     }
     Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
-    cluster.configure(
-        config ->
-            config
-                .release("24.11")
-                .schedulerType("sched/builtin")
-                .nodes(nodes)
-                .parameters(List.of(types)));
+    cluster.configure(config ->
+        config
+            .release("24.11")
+            .schedulerType("sched/builtin")
+            .nodes(nodes)
+            .parameters(List.of(types)));
     reportGpus(1);
   }
 

@@ -116,9 +116,8 @@ final class ExcludedJobsTest {
   @ParameterizedTest
   @CsvSource({"24.11", "26.05"})
   void behindOthersAnExcludedJobStillNamesItsMissingNode(String release) {
-    cluster.configure(
-        config ->
-            config.release(release).schedulerType("sched/builtin").accountingStorageEnforce(0));
+    cluster.configure(config ->
+        config.release(release).schedulerType("sched/builtin").accountingStorageEnforce(0));
     cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
     scheduledForRoot(everything());
     JobId id = scheduled(Fixture.batch().requiredNodes("n1"));
@@ -266,9 +265,8 @@ final class ExcludedJobsTest {
             .priorityTier(tier)
             .denyAccounts("lab")
             .build();
-    cluster.configure(
-        config ->
-            config.release(release).accountingStorageEnforce(0).partitions(List.of(open, closed)));
+    cluster.configure(config ->
+        config.release(release).accountingStorageEnforce(0).partitions(List.of(open, closed)));
     List<PartitionName> both = List.of(open.name(), closed.name());
     scheduled(everything());
     scheduledForRoot(everything().partitions(both));
@@ -283,9 +281,8 @@ final class ExcludedJobsTest {
         all.toBuilder().nodes("n1").members(List.of(NodeName.of("n1"))).priorityTier(5).build();
     Partition closed =
         all.toBuilder().name(PartitionName.of("closed")).flags(0).allowGroups("staff").build();
-    cluster.configure(
-        config ->
-            config.release(release).accountingStorageEnforce(0).partitions(List.of(open, closed)));
+    cluster.configure(config ->
+        config.release(release).accountingStorageEnforce(0).partitions(List.of(open, closed)));
     scheduled(allOfFirstNode());
     scheduled(everything().partitions(List.of(closed.name())));
     JobId id = scheduled(Fixture.batch().partitions(List.of(open.name(), closed.name())));
@@ -315,12 +312,11 @@ final class ExcludedJobsTest {
   @ParameterizedTest
   @CsvSource({"sched/backfill, 0", "sched/builtin, 4"})
   void onlyBuiltinSelectsForAJobWithADeniedQos(String scheduler, long cpus) {
-    cluster.configure(
-        config ->
-            config
-                .schedulerType(scheduler)
-                .priorityType("priority/multifactor")
-                .priority(PriorityConfig.builder().weightJobSize(1600).build()));
+    cluster.configure(config ->
+        config
+            .schedulerType(scheduler)
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightJobSize(1600).build()));
     limited.partition(main -> main.denyQos("normal"));
     JobId id = scheduled(Fixture.batch().shareMode(0));
     assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
@@ -363,9 +359,8 @@ final class ExcludedJobsTest {
   @CsvSource({"5, PARTITION_CONFIG", "90, PRIORITY"})
   void anUpdatedJobLearnsOfAllowGroupsOnlyIfItFitsBeforeTheSlotInFront(
       long minutes, JobReason expected) {
-    cluster.configure(
-        config ->
-            config.release("26.05").schedulerType("sched/backfill").accountingStorageEnforce(0));
+    cluster.configure(config ->
+        config.release("26.05").schedulerType("sched/backfill").accountingStorageEnforce(0));
     scheduled(Fixture.batch().timeLimitMinutes(10));
     scheduledForRoot(everything());
     limited.partition(main -> main.allowGroups("staff"));
@@ -376,9 +371,8 @@ final class ExcludedJobsTest {
 
   @Test
   void theSlotOfALaterJobDoesNotHideAllowGroups() {
-    cluster.configure(
-        config ->
-            config.release("26.05").schedulerType("sched/backfill").accountingStorageEnforce(0));
+    cluster.configure(config ->
+        config.release("26.05").schedulerType("sched/backfill").accountingStorageEnforce(0));
     scheduled(allOfFirstNode());
     assertEquals(JobReason.RESOURCES, reason(scheduledForRoot(allOfFirstNode())));
     limited.partition(main -> main.allowGroups("staff"));

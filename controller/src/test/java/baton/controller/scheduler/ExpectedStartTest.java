@@ -110,11 +110,10 @@ final class ExpectedStartTest {
     Fixture three = Fixture.withNodes(3);
     List<NodeDefinition> nodes =
         three.state().config().nodes().stream()
-            .map(
-                node ->
-                    node.toBuilder()
-                        .features(node.name().value().equals("n3") ? "slow" : "fast")
-                        .build())
+            .map(node ->
+                node.toBuilder()
+                    .features(node.name().value().equals("n3") ? "slow" : "fast")
+                    .build())
             .toList();
     three.configure(config -> config.release("26.05").nodes(nodes));
     for (String node : List.of("n3", "n1")) {

@@ -219,12 +219,11 @@ class HetBackfillTest {
   void aPendingComponentTriesLastWhereItsPriorityIsLowest() {
     List<Partition> both = cluster.state().config().partitions();
     Partition higher = both.get(1).toBuilder().priorityJobFactor(9).build();
-    cluster.configure(
-        config ->
-            config
-                .partitions(List.of(both.get(0), higher))
-                .priorityType("priority/multifactor")
-                .priority(PriorityConfig.builder().weightPartition(1000).build()));
+    cluster.configure(config ->
+        config
+            .partitions(List.of(both.get(0), higher))
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightPartition(1000).build()));
     started(wholeNodes("side", 2, 10));
     List<PartitionName> names = both.stream().map(Partition::name).toList();
     List<JobId> het =
@@ -649,12 +648,11 @@ class HetBackfillTest {
         both.get(0).toBuilder().name(PartitionName.of("low")).flags(0).priorityTier(0).build();
     Parameter type =
         Parameter.builder().name("PreemptType").value("preempt/partition_prio").build();
-    cluster.configure(
-        config ->
-            config
-                .parameters(List.of(type))
-                .preemptMode(PreemptMode.CANCEL.bit())
-                .partitions(List.of(both.get(0), both.get(1), low)));
+    cluster.configure(config ->
+        config
+            .parameters(List.of(type))
+            .preemptMode(PreemptMode.CANCEL.bit())
+            .partitions(List.of(both.get(0), both.get(1), low)));
     reserve("n5", 0, 25, 45);
     JobId victim = started(wholeNodes("low", 4, 120));
     submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10).reservation("r"));

@@ -292,9 +292,8 @@ final class LikelyLimitsTest {
 
   @Test
   void aReservedNodeDoesNotPostponeAJobThatWouldShareIt() {
-    cluster.configure(
-        config ->
-            config.release("22.05").selectTypeParameters(SelectTypeParameter.CR_SOCKET.bit()));
+    cluster.configure(config ->
+        config.release("22.05").selectTypeParameters(SelectTypeParameter.CR_SOCKET.bit()));
     reserve("n2");
     limited.qos(one -> one.maxTresPerJob(TresAmounts.of("1=2")));
     JobId id = cluster.accepted(job().requiredNodes("n2"));
@@ -305,11 +304,10 @@ final class LikelyLimitsTest {
   }
 
   private void selectLinear() {
-    cluster.configure(
-        config ->
-            config
-                .selectType("select/linear")
-                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+    cluster.configure(config ->
+        config
+            .selectType("select/linear")
+            .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
   }
 
   private static JobRequest.Builder job() {

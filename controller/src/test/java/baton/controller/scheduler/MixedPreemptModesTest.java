@@ -30,11 +30,10 @@ class MixedPreemptModesTest {
 
   private void rankFirst(QosId first) {
     Parameter type = Parameter.builder().name("PreemptType").value("preempt/qos").build();
-    cluster.configure(
-        config ->
-            config
-                .parameters(List.of(type))
-                .preemptMode(PreemptFlag.GANG.bit() | PreemptMode.SUSPEND.bit()));
+    cluster.configure(config ->
+        config
+            .parameters(List.of(type))
+            .preemptMode(PreemptFlag.GANG.bit() | PreemptMode.SUSPEND.bit()));
     site.change("low", partition -> partition.maxShare(OverSubscribeFlag.FORCE.bit() | 1));
     List<Qos> all =
         List.of(

@@ -37,7 +37,7 @@ final class NamedNodesTest {
   @ParameterizedTest
   @CsvSource({"22.05, PENDING", "24.11, RUNNING"})
   void oneBusyNodeOfTheListHoldsTheJob(String release, JobState expected) {
-    JobId unused = cluster.accepted(Fixture.batch().requiredNodes("n2").minCpus(4));
+    var _ = cluster.accepted(Fixture.batch().requiredNodes("n2").minCpus(4));
     cluster.schedule();
     assertEquals(expected, givenTwoNodes(release, 0).state());
   }
@@ -50,7 +50,7 @@ final class NamedNodesTest {
   @Test
   void oneListIsAChoiceForOneJobAndAPartForAnother() {
     cluster.configure(config -> config.release("24.11"));
-    JobId unused = cluster.accepted(Fixture.batch().requiredNodes("n[1-2]"));
+    var _ = cluster.accepted(Fixture.batch().requiredNodes("n[1-2]"));
     JobId wide = cluster.accepted(Fixture.batch().requiredNodes("n[1-2]").minNodes(3).minCpus(3));
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(wide).state());

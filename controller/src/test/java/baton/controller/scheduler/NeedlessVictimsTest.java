@@ -295,12 +295,11 @@ class NeedlessVictimsTest {
   @Test
   void underGangAndLinearAFreeRowOfAnotherPartitionIsNoRoom() {
     site(1);
-    cluster.configure(
-        config ->
-            config
-                .preemptMode(GANG)
-                .selectType("select/linear")
-                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+    cluster.configure(config ->
+        config
+            .preemptMode(GANG)
+            .selectType("select/linear")
+            .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
     for (String name : List.of("low", "high")) {
       site.change(name, partition -> partition.maxShare(OverSubscribeFlag.FORCE.bit() | 2));
     }

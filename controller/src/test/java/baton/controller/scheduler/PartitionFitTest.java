@@ -39,13 +39,12 @@ final class PartitionFitTest {
 
   @BeforeEach
   void partitions() {
-    cluster.configure(
-        config ->
-            config.partitions(
-                List.of(
-                    partition("short", "n1").maxTimeMinutes(60).defaultTimeMinutes(5).build(),
-                    partition("wide", "n2", "n3").minNodes(2).build(),
-                    partition("last", "n3").build())));
+    cluster.configure(config ->
+        config.partitions(
+            List.of(
+                partition("short", "n1").maxTimeMinutes(60).defaultTimeMinutes(5).build(),
+                partition("wide", "n2", "n3").minNodes(2).build(),
+                partition("last", "n3").build())));
   }
 
   private static Partition.Builder partition(String name, String... nodes) {
@@ -77,12 +76,11 @@ final class PartitionFitTest {
         cluster.state().config().nodes().stream()
             .map(node -> node.toBuilder().sockets(1).coresPerSocket(2).threadsPerCore(2).build())
             .toList();
-    cluster.configure(
-        config ->
-            config
-                .nodes(nodes)
-                .selectTypeParameters(SelectTypeParameter.CR_CPU.bit())
-                .partitions(List.of(partition("few", "n1").maxCpusPerNode(2).build())));
+    cluster.configure(config ->
+        config
+            .nodes(nodes)
+            .selectTypeParameters(SelectTypeParameter.CR_CPU.bit())
+            .partitions(List.of(partition("few", "n1").maxCpusPerNode(2).build())));
     assertEquals(JobState.RUNNING, scheduled(Fixture.batch(), "few").state());
     assertEquals(JobReason.RESOURCES, scheduled(Fixture.batch(), "few").reason());
   }
@@ -90,21 +88,19 @@ final class PartitionFitTest {
   private void twoSocketsWithALimit(long cpus) {
     List<NodeDefinition> nodes =
         cluster.state().config().nodes().stream()
-            .map(
-                node ->
-                    node.name().equals(NodeName.of("n2"))
-                        ? node.toBuilder().sockets(2).coresPerSocket(2).build()
-                        : node)
+            .map(node ->
+                node.name().equals(NodeName.of("n2"))
+                    ? node.toBuilder().sockets(2).coresPerSocket(2).build()
+                    : node)
             .toList();
-    cluster.configure(
-        config ->
-            config
-                .release("26.05")
-                .nodes(nodes)
-                .partitions(
-                    List.of(
-                        partition("few", "n1", "n2").maxCpusPerSocket(cpus).build(),
-                        partition("all", "n1", "n2").build())));
+    cluster.configure(config ->
+        config
+            .release("26.05")
+            .nodes(nodes)
+            .partitions(
+                List.of(
+                    partition("few", "n1", "n2").maxCpusPerSocket(cpus).build(),
+                    partition("all", "n1", "n2").build())));
   }
 
   @Test
@@ -232,9 +228,8 @@ final class PartitionFitTest {
       String obstacle, boolean hasLimit, String chosen) {
     Partition brief = partition("short", "n1").maxTimeMinutes(60).build();
     List<Partition> both = List.of(brief, partition("last", "n3").build());
-    cluster.configure(
-        config ->
-            config.release("26.05").schedulerParameters("extra_constraints").partitions(both));
+    cluster.configure(config ->
+        config.release("26.05").schedulerParameters("extra_constraints").partitions(both));
     JobRequest.Builder request =
         hasLimit
             ? Fixture.batch().timeLimitMinutes(90).timeMinMinutes(40)
@@ -309,12 +304,11 @@ final class PartitionFitTest {
 
   @Test
   void withoutBackfillAJobStartsBesideABlockedPartition() {
-    cluster.configure(
-        config ->
-            config
-                .schedulerType("sched/builtin")
-                .partitions(
-                    List.of(partition("one", "n1").build(), partition("all", "n1", "n2").build())));
+    cluster.configure(config ->
+        config
+            .schedulerType("sched/builtin")
+            .partitions(
+                List.of(partition("one", "n1").build(), partition("all", "n1", "n2").build())));
     scheduled(Fixture.batch(), "one");
     assertEquals(JobReason.RESOURCES, scheduled(Fixture.batch().minCpus(4), "one").reason());
     assertEquals(NodeName.of("n2"), scheduled(Fixture.batch(), "all").batchHost());
@@ -393,9 +387,8 @@ final class PartitionFitTest {
   @ParameterizedTest
   @CsvSource({"24.11, n2", "26.05, n1"})
   void aJobOfOneNodeGetsTheFirstInLaterReleases(String release, String node) {
-    cluster.configure(
-        config ->
-            config.release(release).partitions(List.of(partition("all", "n1", "n2").build())));
+    cluster.configure(config ->
+        config.release(release).partitions(List.of(partition("all", "n1", "n2").build())));
     scheduled(Fixture.batch().requiredNodes("n2"), "all");
     assertEquals(
         NodeName.of("n2"), scheduled(Fixture.batch().taskCount(NoVal.NO_VAL), "all").batchHost());

@@ -249,7 +249,7 @@ final class PlacementTest {
     use("24.11", TREE);
     cluster.configure(config -> config.schedulerParameters("bf_busy_nodes"));
     for (int minutes = 10; minutes <= 200; minutes += 10) {
-      JobId unused = cluster.accepted(nodes(1).timeLimitMinutes(minutes));
+      var _ = cluster.accepted(nodes(1).timeLimitMinutes(minutes));
     }
     cluster.schedule();
     Job job =
@@ -303,7 +303,7 @@ final class PlacementTest {
     for (int node = 0; node < 12; node++) {
       // the blocks take turns in freeing a node
       int minutes = 10 * (1 + node % 3 * 4 + node / 3);
-      JobId unused =
+      var _ =
           cluster.accepted(
               nodes(1).minCpus(4).requiredNodes("n" + (node + 1)).timeLimitMinutes(minutes));
     }

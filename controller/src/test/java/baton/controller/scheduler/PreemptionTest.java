@@ -76,14 +76,13 @@ class PreemptionTest {
               .graceTimeSeconds(graceSeconds)
               .build());
     }
-    cluster.configure(
-        config ->
-            config
-                .schedulerType("sched/backfill")
-                .maxJobCount(1_000_000)
-                .preemptMode(mode)
-                .parameters(parameters)
-                .partitions(partitions));
+    cluster.configure(config ->
+        config
+            .schedulerType("sched/backfill")
+            .maxJobCount(1_000_000)
+            .preemptMode(mode)
+            .parameters(parameters)
+            .partitions(partitions));
   }
 
   private void cancelling(String... lines) {
@@ -823,13 +822,12 @@ class PreemptionTest {
     }
     List<Qos> chain =
         Stream.of(2, 3)
-            .map(
-                id ->
-                    Qos.builder()
-                        .id(QosId.of(id))
-                        .name("q" + id)
-                        .preempts(List.of(QosId.of(id - 1)))
-                        .build())
+            .map(id ->
+                Qos.builder()
+                    .id(QosId.of(id))
+                    .name("q" + id)
+                    .preempts(List.of(QosId.of(id - 1)))
+                    .build())
             .toList();
     cluster.apply(AccountingChanged.builder().time(cluster.now()).qos(chain).build());
     assertEquals(

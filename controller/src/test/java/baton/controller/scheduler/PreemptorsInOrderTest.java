@@ -54,12 +54,11 @@ final class PreemptorsInOrderTest {
 
   private void configure(String release) {
     site.change("high", partition -> partition.priorityTier(1));
-    cluster.configure(
-        config ->
-            config
-                .release(release)
-                .schedulerType("sched/builtin")
-                .parameters(Fixture.parameters("PreemptType=preempt/qos")));
+    cluster.configure(config ->
+        config
+            .release(release)
+            .schedulerType("sched/builtin")
+            .parameters(Fixture.parameters("PreemptType=preempt/qos")));
     List<Qos> all =
         List.of(
             Qos.builder().id(NORMAL).name("normal").build(),

@@ -34,12 +34,11 @@ final class RandomClusterTest {
       RandomCluster cluster = new RandomCluster(seed);
       cluster
           .fixture()
-          .onCommand(
-              (before, command, outcome) -> {
-                if (command instanceof UpdateReservation update && update.create()) {
-                  count(update, before, outcome.next());
-                }
-              });
+          .onCommand((before, command, outcome) -> {
+            if (command instanceof UpdateReservation update && update.create()) {
+              count(update, before, outcome.next());
+            }
+          });
       Runnable round = generator.apply(cluster);
       for (int i = 0; i < ROUNDS; i++) {
         round.run();

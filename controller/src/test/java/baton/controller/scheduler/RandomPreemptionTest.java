@@ -115,10 +115,9 @@ class RandomPreemptionTest {
     int twoRows = OverSubscribeFlag.FORCE.bit() | 2;
     switch (feature) {
       case LINEAR ->
-          cluster.configure(
-              c ->
-                  c.selectType("select/linear")
-                      .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+          cluster.configure(c ->
+              c.selectType("select/linear")
+                  .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
       case TREE -> cluster.configure(c -> c.topologies(List.of(TestTopologies.tree(NODES, 2, 2))));
       case BLOCKS -> cluster.configure(c -> c.topologies(List.of(TestTopologies.blocks(NODES, 3))));
       case MCS -> cluster.configure(c -> c.mcsPlugin("mcs/label"));
@@ -133,9 +132,8 @@ class RandomPreemptionTest {
       case SHARED_HIGH -> site.change("high", p -> p.maxShare(twoRows));
       case OLD_RELEASE -> cluster.configure(c -> c.release("23.11"));
       case REBOOTS ->
-          cluster.configure(
-              c ->
-                  c.featureHelpers(FeatureHelpers.builder().changeable(List.of("a", "b")).build()));
+          cluster.configure(c ->
+              c.featureHelpers(FeatureHelpers.builder().changeable(List.of("a", "b")).build()));
       case GPUS -> {
         List<NodeDefinition> nodes =
             cluster.state().config().nodes().stream()
@@ -206,10 +204,9 @@ class RandomPreemptionTest {
     return !low.allocation().isEmpty()
         && state.jobs().values().stream()
             .filter(RandomPreemptionTest::isHigh)
-            .anyMatch(
-                high ->
-                    exclusivity.shields(
-                        low, high.request(), state.partitions().require(high.partition())));
+            .anyMatch(high ->
+                exclusivity.shields(
+                    low, high.request(), state.partitions().require(high.partition())));
   }
 
   private boolean hasLostItsRoom(Job preemptor) {

@@ -102,10 +102,9 @@ final class SchedulerOptionsTest {
   @CsvSource({"true, 7", "false, 9"})
   void fragmentationSumsWhatAJobBreaks(boolean blocks, long expected) {
     configure("");
-    cluster.configure(
-        config ->
-            config.topologies(
-                List.of(blocks ? TestTopologies.blocks(4, 2) : TestTopologies.torus(2, 2))));
+    cluster.configure(config ->
+        config.topologies(
+            List.of(blocks ? TestTopologies.blocks(4, 2) : TestTopologies.torus(2, 2))));
     JobId id = scheduled(nodes(1, 10));
     Partition main = cluster.state().config().partitions().get(0);
     assertEquals(
@@ -320,10 +319,8 @@ final class SchedulerOptionsTest {
     JobId id = scheduled(nodes(1, 10).extra("rack=a"));
     assertEquals(JobReason.CONSTRAINTS, cluster.job(id).reason());
     NodeName second = NodeName.of("n2");
-    cluster.show(
-        state ->
-            state.with(
-                state.nodes().require(second).toBuilder().extra("{\"rack\": \"a\"}").build()));
+    cluster.show(state ->
+        state.with(state.nodes().require(second).toBuilder().extra("{\"rack\": \"a\"}").build()));
     cluster.schedule();
     assertEquals(second, cluster.job(id).batchHost());
   }
@@ -339,14 +336,13 @@ final class SchedulerOptionsTest {
             .members(all.members().subList(2, 4))
             .build();
     Parameter licenses = Parameter.builder().name("Licenses").value("a:2").build();
-    cluster.configure(
-        config ->
-            config
-                .release("26.05")
-                .schedulerType("sched/backfill")
-                .schedulerParameters(options)
-                .parameters(List.of(licenses))
-                .partitions(List.of(main, side)));
+    cluster.configure(config ->
+        config
+            .release("26.05")
+            .schedulerType("sched/backfill")
+            .schedulerParameters(options)
+            .parameters(List.of(licenses))
+            .partitions(List.of(main, side)));
   }
 
   private void reserve(long flags, int minutesAhead) {

@@ -100,21 +100,18 @@ class StandingOffersTest {
             .build();
     Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
     Parameter system = Parameter.builder().name("AllowSpecResourcesUsage").value("yes").build();
-    cluster.configure(
-        config ->
-            config
-                .release(random.nextBoolean() ? "22.05" : "24.11")
-                .nodes(nodes)
-                .partitions(List.of(main))
-                .parameters(List.of(types, system)));
+    cluster.configure(config ->
+        config
+            .release(random.nextBoolean() ? "22.05" : "24.11")
+            .nodes(nodes)
+            .partitions(List.of(main))
+            .parameters(List.of(types, system)));
     List<GresLine> lines = List.of(gpus("a100", "0-3"), gpus("v100", "4-7"));
     IntStream.rangeClosed(1, NODES)
-        .forEach(
-            i ->
-                cluster.register(
-                    NodeName.of("n" + i),
-                    told ->
-                        told.cpus(8).sockets(2).coresPerSocket(4).realMemoryMiB(4000).gres(lines)));
+        .forEach(i ->
+            cluster.register(
+                NodeName.of("n" + i),
+                told -> told.cpus(8).sockets(2).coresPerSocket(4).realMemoryMiB(4000).gres(lines)));
     return cluster;
   }
 

@@ -97,9 +97,8 @@ final class StartOrderTest {
   void inOrderOfSubmissionTheLastPartitionJudgesAnUpdate(String scheduler, boolean warns) {
     Partition open = cluster.state().config().partitions().get(0);
     Partition closed = open.toBuilder().name(PartitionName.of("closed")).allowGroups("bob").build();
-    cluster.configure(
-        config ->
-            config.release("22.05").schedulerType(scheduler).partitions(List.of(open, closed)));
+    cluster.configure(config ->
+        config.release("22.05").schedulerType(scheduler).partitions(List.of(open, closed)));
     JobId id = cluster.accepted(Fixture.batch().partitions(List.of(open.name(), closed.name())));
     assertEquals(
         warns
@@ -124,12 +123,11 @@ final class StartOrderTest {
   void aFutureMagneticReservationDoesNotHideAPartitionsLimit() {
     reserveFirstNode(3600);
     JobId id = cluster.accepted(everything().maxNodes(2).userName("alice").timeLimitMinutes(10));
-    cluster.configure(
-        config ->
-            config.partitions(
-                config.build().partitions().stream()
-                    .map(one -> one.toBuilder().maxNodes(1).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.partitions(
+            config.build().partitions().stream()
+                .map(one -> one.toBuilder().maxNodes(1).build())
+                .toList()));
     cluster.schedule();
     assertEquals(JobReason.PARTITION_NODE_LIMIT, cluster.job(id).reason());
   }

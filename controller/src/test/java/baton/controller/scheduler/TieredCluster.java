@@ -33,22 +33,20 @@ final class TieredCluster {
         List.of(
             all.name(PartitionName.of("low")).priorityTier(1).build(),
             all.name(PartitionName.of("high")).priorityTier(2).build());
-    cluster.configure(
-        config ->
-            config
-                .release("26.05")
-                .schedulerType("sched/backfill")
-                .preemptMode(PreemptMode.CANCEL.bit())
-                .parameters(parameters)
-                .partitions(partitions));
+    cluster.configure(config ->
+        config
+            .release("26.05")
+            .schedulerType("sched/backfill")
+            .preemptMode(PreemptMode.CANCEL.bit())
+            .parameters(parameters)
+            .partitions(partitions));
   }
 
   void change(String partition, UnaryOperator<Partition.Builder> how) {
     List<Partition> partitions =
         cluster.state().config().partitions().stream()
-            .map(
-                one ->
-                    one.name().value().equals(partition) ? how.apply(one.toBuilder()).build() : one)
+            .map(one ->
+                one.name().value().equals(partition) ? how.apply(one.toBuilder()).build() : one)
             .toList();
     cluster.configure(config -> config.partitions(partitions));
   }

@@ -51,7 +51,7 @@ final class AccountingSender implements Worker {
     @Override
     public CompletionStage<CommitOutcome<Reply>> submit(Command command) {
       outstanding++;
-      CompletionStage<Void> unused = log.submit(command).thenAccept(this::answered);
+      var _ = log.submit(command).thenAccept(this::answered);
       return CompletableFuture.completedStage(
           new CommitOutcome.Committed<>(LogPosition.BEFORE_FIRST, Reply.ACCEPTED));
     }

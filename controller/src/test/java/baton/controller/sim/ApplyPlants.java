@@ -49,7 +49,7 @@ final class ApplyPlants {
   private ApplyPlants() {}
 
   /** Applies commands as production does, with something before, instead or after. */
-  private abstract static class Wrapped implements Plant {
+  abstract static class Wrapped implements Plant {
     @Override
     public ReplicatedState<ClusterState, Reply, Delta> replicated(
         ReplicatedState<ClusterState, Reply, Delta> sound, TimeSource clock) {
@@ -296,7 +296,7 @@ final class ApplyPlants {
   }
 
   /** A bug about steps. */
-  private abstract static class OfSteps extends Wrapped {
+  abstract static class OfSteps extends Wrapped {
     @Override
     public Set<Feature> needs() {
       return Set.of(Feature.STEPS);

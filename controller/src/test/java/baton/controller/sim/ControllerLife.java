@@ -157,11 +157,10 @@ final class ControllerLife
     CompletableFuture<Boolean> current = new CompletableFuture<>();
     long deadline = world.timeline().now() + PATIENCE.toNanos();
     awaitApplied(world.auditor().newestIndex(), deadline, current);
-    return current.thenCompose(
-        known ->
-            known && !state().nodes().isEmpty()
-                ? handle.get()
-                : CompletableFuture.completedStage(Answer.none()));
+    return current.thenCompose(known ->
+        known && !state().nodes().isEmpty()
+            ? handle.get()
+            : CompletableFuture.completedStage(Answer.none()));
   }
 
   private void awaitApplied(long index, long deadline, CompletableFuture<Boolean> current) {

@@ -76,7 +76,7 @@ class Disk {
   }
 
   long lastIndex() {
-    return entries.isEmpty() ? firstIndex() - 1 : entries.get(entries.size() - 1).index();
+    return entries.isEmpty() ? firstIndex() - 1 : entries.getLast().index();
   }
 
   /** Index of the oldest entry that is here, or that comes next. */
@@ -120,7 +120,7 @@ class Disk {
   /** Forgets an entry and all after it: another leader has others there. */
   void cutFrom(long index) {
     while (lastIndex() >= index) {
-      entries.remove(entries.size() - 1);
+      entries.removeLast();
     }
     durableTo = Math.min(durableTo, lastIndex());
   }

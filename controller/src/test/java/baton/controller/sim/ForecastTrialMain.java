@@ -16,7 +16,7 @@ public final class ForecastTrialMain {
     AtomicLong next = new AtomicLong(Long.parseLong(words[0]));
     LongStream.rangeClosed(next.get(), Long.parseLong(words[1]))
         .parallel()
-        .forEach(unused -> judge(next.getAndIncrement(), sums));
+        .forEach(_ -> judge(next.getAndIncrement(), sums));
     System.out.println("all: " + sums);
     System.exit(sums.get("misses") + sums.get("falsehoods") == 0 ? 0 : 1);
   }

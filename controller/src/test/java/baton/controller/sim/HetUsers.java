@@ -134,7 +134,7 @@ final class HetUsers {
     Job job = chance.perMille(500) ? leader : chance.pick(all);
     switch (chance.number(0, 9)) {
       case 0 -> users.cancel(job.id().value());
-      case 1 -> users.cancel(all.get(all.size() - 1).id().value());
+      case 1 -> users.cancel(all.getLast().id().value());
       case 2 -> users.requeue(job.id().value());
       case 3 -> requeueHeld(job);
       case 4 -> setPriority(job, chance.perMille(600) ? 0 : NoVal.INFINITE);
@@ -150,14 +150,13 @@ final class HetUsers {
   private void requeueHeld(Job job) {
     world.trace().say("users: requeuehold job", job.id());
     world.auditor().requeueAsked(job.id().value());
-    users.askOnce(
-        controller ->
-            RequeueJob.builder()
-                .time(controller.now())
-                .caller(Users.ALICE)
-                .jobId(job.id())
-                .flags(JobFlag.REQUEUE_HOLD.bit())
-                .build());
+    users.askOnce(controller ->
+        RequeueJob.builder()
+            .time(controller.now())
+            .caller(Users.ALICE)
+            .jobId(job.id())
+            .flags(JobFlag.REQUEUE_HOLD.bit())
+            .build());
   }
 
   private void setPriority(Job job, long priority) {
@@ -171,14 +170,13 @@ final class HetUsers {
   private void update(Job job, boolean alone, JobChanges.Builder builder) {
     JobChanges changes = builder.build();
     world.trace().say("users: update job", job.id(), alone ? "alone" : "", changes.priority());
-    users.askOnce(
-        controller ->
-            UpdateJob.builder()
-                .time(controller.now())
-                .caller(Users.ROOT)
-                .jobId(job.id())
-                .alone(alone)
-                .changes(changes)
-                .build());
+    users.askOnce(controller ->
+        UpdateJob.builder()
+            .time(controller.now())
+            .caller(Users.ROOT)
+            .jobId(job.id())
+            .alone(alone)
+            .changes(changes)
+            .build());
   }
 }

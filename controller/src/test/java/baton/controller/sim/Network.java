@@ -181,13 +181,12 @@ final class Network {
       Question<T> question,
       Consumer<Predicate<T>> handle) {
     if (!connection.reset) {
-      handle.accept(
-          answer -> {
-            if (!connection.reset) {
-              answered(from, to, question, answer);
-            }
-            return !connection.reset;
-          });
+      handle.accept(answer -> {
+        if (!connection.reset) {
+          answered(from, to, question, answer);
+        }
+        return !connection.reset;
+      });
     }
   }
 

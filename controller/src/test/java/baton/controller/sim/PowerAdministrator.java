@@ -67,29 +67,27 @@ final class PowerAdministrator {
     }
     cluster
         .users()
-        .askOnce(
-            controller ->
-                UpdateNodes.builder()
-                    .time(controller.now())
-                    .caller(Users.ROOT)
-                    .nodes(List.of(NodeName.of(node)))
-                    .state(order.state)
-                    .build());
+        .askOnce(controller ->
+            UpdateNodes.builder()
+                .time(controller.now())
+                .caller(Users.ROOT)
+                .nodes(List.of(NodeName.of(node)))
+                .state(order.state)
+                .build());
   }
 
   private void reboot(String node, boolean soon) {
     cluster.trace().say("administrator:", soon ? "reboot ASAP" : "reboot", node);
     cluster
         .users()
-        .askOnce(
-            controller ->
-                RebootNodes.builder()
-                    .time(controller.now())
-                    .caller(Users.ROOT)
-                    .nodes(List.of(NodeName.of(node)))
-                    .nextState(NoVal.NO_VAL)
-                    .soon(soon)
-                    .build());
+        .askOnce(controller ->
+            RebootNodes.builder()
+                .time(controller.now())
+                .caller(Users.ROOT)
+                .nodes(List.of(NodeName.of(node)))
+                .nextState(NoVal.NO_VAL)
+                .soon(soon)
+                .build());
   }
 
   /**

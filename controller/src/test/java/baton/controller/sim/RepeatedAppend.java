@@ -16,7 +16,7 @@ final class RepeatedAppend implements Plant {
     return new Disk() {
       private final Deque<Entry> queue = new ArrayDeque<>();
 
-      /** The last entry of a leader's that is being written. */
+      // the last entry of a leader's that is being written
       private long inHand = NOTHING;
 
       private void forget() {

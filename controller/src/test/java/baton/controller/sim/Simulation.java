@@ -96,12 +96,9 @@ final class Simulation {
   /** With a planted bug, a seed has only the features that the bug needs, and those forced. */
   static Result run(long seed, Plant plant, boolean traced, Set<Feature> forced) {
     Set<Feature> features = EnumSet.allOf(Feature.class);
-    features.removeIf(
-        feature ->
-            !forced.contains(feature)
-                && !(plant.equals(Plant.NONE)
-                    ? feature.isIn(seed)
-                    : plant.needs().contains(feature)));
+    features.removeIf(feature ->
+        !forced.contains(feature)
+            && !(plant.equals(Plant.NONE) ? feature.isIn(seed) : plant.needs().contains(feature)));
     return run(new Simulation(seed, plant, traced, features));
   }
 

@@ -274,7 +274,7 @@ final class Slurmd {
    */
   void launch(BatchJobLaunch launch, Predicate<Replied> answer) {
     if (rejecting) {
-      boolean unused = answer.test(code(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR));
+      var _ = answer.test(code(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR));
       return;
     }
     long munge = chance.perMille(50) ? chance.between(0, 2 * Timeline.SECOND) : Timeline.MILLI;
@@ -285,12 +285,12 @@ final class Slurmd {
     JobId jobId = launch.jobId();
     if (launched.contains(jobId)) {
       around.duplicate(process, jobId);
-      boolean unused = answer.test(code(SlurmError.ESLURM_DUPLICATE_JOB_ID));
+      var _ = answer.test(code(SlurmError.ESLURM_DUPLICATE_JOB_ID));
       return;
     }
     Script script = new Script(launch, new Actor(name + "/" + jobId));
     if (revocations.refuses(jobId, script.credentialTime(), timeline.now())) {
-      boolean unused = answer.test(code(SlurmError.ESLURMD_CREDENTIAL_REVOKED));
+      var _ = answer.test(code(SlurmError.ESLURMD_CREDENTIAL_REVOKED));
       return;
     }
     if (!answer.test(code(SlurmError.SLURM_SUCCESS))) {

@@ -38,7 +38,7 @@ final class StepRequests {
     // its clock stands still, because a new lookup would be answered on another thread
     PromptIdentities owners =
         new PromptIdentities((user, group) -> Identity.DEFAULT, new HandTime(), Runnable::run);
-    Identity unused = owners.of(Users.request("owner").build());
+    var _ = owners.of(Users.request("owner").build());
     StepCredentials credentials =
         new StepCredentials(
             owners, bytes -> CompletableFuture.completedStage(Optional.of("signed")));
@@ -50,10 +50,9 @@ final class StepRequests {
 
   private static CompletionStage<Reply> submit(ControllerLife life, Command command) {
     return life.propose(command)
-        .thenCompose(
-            outcome ->
-                outcome instanceof CommitOutcome.Committed<Reply> committed
-                    ? CompletableFuture.completedStage(committed.reply())
-                    : CompletableFuture.failedStage(new NotCommitted("simulated")));
+        .thenCompose(outcome ->
+            outcome instanceof CommitOutcome.Committed<Reply> committed
+                ? CompletableFuture.completedStage(committed.reply())
+                : CompletableFuture.failedStage(new NotCommitted("simulated")));
   }
 }

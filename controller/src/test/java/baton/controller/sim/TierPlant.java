@@ -22,11 +22,8 @@ record TierPlant(UnaryOperator<ClusterConfig> misread) implements Plant {
   }
 
   private static Plant inPartitions(UnaryOperator<Partition> misread) {
-    return new TierPlant(
-        config ->
-            config.toBuilder()
-                .partitions(config.partitions().stream().map(misread).toList())
-                .build());
+    return new TierPlant(config ->
+        config.toBuilder().partitions(config.partitions().stream().map(misread).toList()).build());
   }
 
   @Override

@@ -504,11 +504,10 @@ final class Users {
     world
         .plant()
         .propose(controller, command)
-        .thenAccept(
-            submission ->
-                told.accept(
-                    submission instanceof CommitOutcome.Committed<Reply> committed
-                        ? committed.reply()
-                        : null));
+        .thenAccept(submission ->
+            told.accept(
+                submission instanceof CommitOutcome.Committed<Reply> committed
+                    ? committed.reply()
+                    : null));
   }
 }

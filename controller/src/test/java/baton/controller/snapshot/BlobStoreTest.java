@@ -192,16 +192,15 @@ final class BlobStoreTest {
     try (BlobStore store = open()) {
       store.put(SCRIPT_ID, SCRIPT, 0);
       Thread reader =
-          new Thread(
-              () -> {
-                try {
-                  while (!ended.get()) {
-                    assertArrayEquals(SCRIPT, store.get(SCRIPT_ID).orElseThrow());
-                  }
-                } catch (IOException | RuntimeException | AssertionError e) {
-                  faults.fatal("it was not found", e);
-                }
-              });
+          new Thread(() -> {
+            try {
+              while (!ended.get()) {
+                assertArrayEquals(SCRIPT, store.get(SCRIPT_ID).orElseThrow());
+              }
+            } catch (IOException | RuntimeException | AssertionError e) {
+              faults.fatal("it was not found", e);
+            }
+          });
       reader.start();
       for (int i = 1; i < 300; i++) {
         byte[] blob = random(i, 100);

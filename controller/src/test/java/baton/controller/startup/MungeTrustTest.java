@@ -21,11 +21,10 @@ final class MungeTrustTest {
       assertThrows(
           InterruptedException.class,
           () ->
-              munge.await(
-                  words -> {
-                    said.add(words);
-                    Thread.currentThread().interrupt();
-                  }));
+              munge.await(words -> {
+                said.add(words);
+                Thread.currentThread().interrupt();
+              }));
     }
     assertTrue(said.get(0).startsWith("waits for munged: "), said::toString);
     assertTrue(said.get(0).contains(socket), said::toString);

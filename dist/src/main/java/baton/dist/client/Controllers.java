@@ -192,9 +192,8 @@ final class Controllers {
 
   private static String listed(Map<URI, Miss> misses) {
     StringBuilder text = new StringBuilder("No Baton controller answers:\n");
-    misses.forEach(
-        (address, miss) ->
-            text.append("  " + address.getAuthority() + ": " + miss.getMessage() + "\n"));
+    misses.forEach((address, miss) ->
+        text.append("  " + address.getAuthority() + ": " + miss.getMessage() + "\n"));
     return text.toString();
   }
 

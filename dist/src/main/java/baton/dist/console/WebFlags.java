@@ -89,7 +89,7 @@ public final class WebFlags {
     Optional<WebOptions.Tls> tls = options().tls();
     try {
       if (tls.isPresent()) {
-        PemIdentity unused = PemIdentity.read(tls.get());
+        var _ = PemIdentity.read(tls.get());
       }
     } catch (UnusableKey unusable) {
       throw new ParameterException(spec.commandLine(), unusable.getMessage(), unusable);

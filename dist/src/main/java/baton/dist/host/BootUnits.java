@@ -64,7 +64,7 @@ public final class BootUnits {
     try {
       Process process = start("is-enabled", unit);
       String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      int unused = process.waitFor();
+      var _ = process.waitFor();
       // systemd up to 252 prints nothing for a unit that is not there, later ones not-found
       return Optional.of(said.strip().toLowerCase(Locale.ROOT))
           .filter(state -> !state.isEmpty() && !state.equals("not-found"));

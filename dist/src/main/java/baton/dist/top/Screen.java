@@ -3,6 +3,7 @@ package baton.dist.top;
 import baton.controller.web.cluster.Capacity;
 import baton.controller.web.cluster.ClusterSummary;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
@@ -102,7 +103,7 @@ final class Screen {
       lines.add(Cells.text(action.question(), ALERT));
       action.warning().map(Cells::text).ifPresent(lines::add);
       lines.add(Cells.text("y: yes   any other key: no"));
-      return lines;
+      return Collections.unmodifiableList(lines);
     }
     return List.of(status(model), Cells.text(keys(model.pane()), AttributedStyle.DEFAULT.faint()));
   }

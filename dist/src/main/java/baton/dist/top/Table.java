@@ -79,7 +79,7 @@ record Table<T>(List<Column<T>> columns) {
       int dropped = rank;
       shown.removeIf(sized -> sized.column().dispensable() == dropped);
     }
-    shown.add(new Sized<>(columns.get(columns.size() - 1), Math.max(0, rest(shown, width))));
+    shown.add(new Sized<>(columns.getLast(), Math.max(0, rest(shown, width))));
     return shown;
   }
 

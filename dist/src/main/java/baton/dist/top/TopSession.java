@@ -95,7 +95,7 @@ final class TopSession {
       } catch (ApiFailure failure) {
         change(model -> model.unanswered(TopApi.oneLine(failure)));
       }
-      boolean unused = refreshNow.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = refreshNow.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -121,12 +121,10 @@ final class TopSession {
               }
             },
             name);
-    thread.setUncaughtExceptionHandler(
-        (failed, bug) ->
-            events.add(
-                model -> {
-                  throw new IllegalStateException("thread " + name + " failed", bug);
-                }));
+    thread.setUncaughtExceptionHandler((failed, bug) ->
+        events.add(model -> {
+          throw new IllegalStateException("thread " + name + " failed", bug);
+        }));
     thread.setDaemon(true);
     thread.start();
   }

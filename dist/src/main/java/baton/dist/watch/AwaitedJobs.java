@@ -22,14 +22,13 @@ final class AwaitedJobs {
   }
 
   void add(JobEvent job) {
-    records.forEach(
-        (id, known) -> {
-          if (job.matches(id)) {
-            known.put(job.key(), result(id, job));
-          } else {
-            known.remove(job.key()); // the task has left its array's record
-          }
-        });
+    records.forEach((id, known) -> {
+      if (job.matches(id)) {
+        known.put(job.key(), result(id, job));
+      } else {
+        known.remove(job.key()); // the task has left its array's record
+      }
+    });
   }
 
   /** Before a new snapshot. It may lack a job that had not ended, whose result is then unknown. */

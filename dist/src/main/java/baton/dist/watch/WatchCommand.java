@@ -128,10 +128,9 @@ public final class WatchCommand implements Callable<Integer> {
       throw usage("--wait takes job ids and no other filter, as in: baton watch --wait 812");
     }
     return jobs.stream()
-        .map(
-            id ->
-                JobSelector.parse(id)
-                    .orElseThrow(() -> usage("'" + id + "' is not a job id. Write 7, 7_3 or 7+1")))
+        .map(id ->
+            JobSelector.parse(id)
+                .orElseThrow(() -> usage("'" + id + "' is not a job id. Write 7, 7_3 or 7+1")))
         .toList();
   }
 

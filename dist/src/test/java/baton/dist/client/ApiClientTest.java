@@ -126,11 +126,10 @@ final class ApiClientTest {
 
   @Test
   void aPostWhoseAnswerIsLostIsNotRepeated() throws IOException {
-    controller(
-        request -> {
-          ports.get(0).server.close();
-          return saying("lost");
-        });
+    controller(request -> {
+      ports.get(0).server.close();
+      return saying("lost");
+    });
     controller(request -> saying("second"));
     assertFails("may have taken effect", () -> client().post("/x"));
   }

@@ -127,11 +127,9 @@ final class CredentialsTest {
         Map.of(
             "munged", new MungeCredentials(new AuthInfo(Optional.of(absent), 0)),
             "sackd", new SackCredentials("c", Map.of("SLURM_SACK_SOCKET", absent)));
-    byDaemon.forEach(
-        (daemon, client) -> {
-          String said =
-              assertThrows(ApiFailure.class, () -> client.authorization(JOBS)).getMessage();
-          assertTrue(said.contains(daemon) && said.contains(absent), said);
-        });
+    byDaemon.forEach((daemon, client) -> {
+      String said = assertThrows(ApiFailure.class, () -> client.authorization(JOBS)).getMessage();
+      assertTrue(said.contains(daemon) && said.contains(absent), said);
+    });
   }
 }

@@ -23,13 +23,13 @@ final class BootUnitsTest {
         TestProgram.write(
             units.resolve("systemctl"),
             """
-        #!/bin/sh
-        cd "$(dirname "$0")"
-        case $1 in
-          is-enabled) cat "$2" 2>/dev/null ;;
-          *) echo "$1"d >"$2" ;;
-        esac
-        """);
+            #!/bin/sh
+            cd "$(dirname "$0")"
+            case $1 in
+              is-enabled) cat "$2" 2>/dev/null ;;
+              *) echo "$1"d >"$2" ;;
+            esac
+            """);
     boot = new BootUnits(systemctl.toString());
   }
 

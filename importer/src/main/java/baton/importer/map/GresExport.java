@@ -146,7 +146,7 @@ final class GresExport {
               .stepPerDevice(perDevice)
               .build());
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   private static boolean sameType(GresStepState used, GresJobState held) {

@@ -112,10 +112,9 @@ public final class NodeTable {
     return state.jobs().values().stream()
         .filter(JobLifecycle::isActive)
         .filter(job -> job.request().batch())
-        .filter(
-            job ->
-                (startedOnFirstNode(job) || isScriptFirst(job, state.order()))
-                    && !isScriptFirst(job, table))
+        .filter(job ->
+            (startedOnFirstNode(job) || isScriptFirst(job, state.order()))
+                && !isScriptFirst(job, table))
         .map(Job::id)
         .toList();
   }

@@ -61,7 +61,7 @@ final class ReservedParts {
               .build());
       first += counts[i];
     }
-    return parts;
+    return Collections.unmodifiableList(parts);
   }
 
   /**

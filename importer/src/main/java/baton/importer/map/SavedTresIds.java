@@ -145,12 +145,11 @@ final class SavedTresIds {
     all.put("billing", billing);
     others.amounts().forEach((kind, count) -> all.put(OtherTres.name(kind), count));
     Map<String, String> amounts = new LinkedHashMap<>();
-    all.forEach(
-        (name, count) -> {
-          if (count > 0) {
-            amounts.put(name, Long.toString(count));
-          }
-        });
+    all.forEach((name, count) -> {
+      if (count > 0) {
+        amounts.put(name, Long.toString(count));
+      }
+    });
     return amounts;
   }
 
@@ -160,15 +159,14 @@ final class SavedTresIds {
     }
     Map<String, String> before = parse(kept);
     StringBuilder text = new StringBuilder();
-    numbers.forEach(
-        (name, number) -> {
-          boolean counted = BasicTres.NAMES.contains(name);
-          String amount =
-              counted ? now.get(name) : now.getOrDefault(name, before.get(number.toString()));
-          if (amount != null) {
-            text.append(text.isEmpty() ? "" : ",").append(number).append('=').append(amount);
-          }
-        });
+    numbers.forEach((name, number) -> {
+      boolean counted = BasicTres.NAMES.contains(name);
+      String amount =
+          counted ? now.get(name) : now.getOrDefault(name, before.get(number.toString()));
+      if (amount != null) {
+        text.append(text.isEmpty() ? "" : ",").append(number).append('=').append(amount);
+      }
+    });
     return text.toString();
   }
 

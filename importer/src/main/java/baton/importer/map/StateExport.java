@@ -107,10 +107,8 @@ public final class StateExport {
             new SavedTresIds(tres),
             background
                 .cluster()
-                .orElseGet(
-                    () ->
-                        ClusterNumber.of(
-                            state.config().clusterName(), state.facts().clusterNumber())),
+                .orElseGet(() ->
+                    ClusterNumber.of(state.config().clusterName(), state.facts().clusterNumber())),
             background.qos().stream()
                 .filter(qos -> qos.name() != null)
                 .collect(Collectors.toMap(QosRecord::name, QosRecord::id, (a, b) -> a)),

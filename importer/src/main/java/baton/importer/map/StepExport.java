@@ -209,11 +209,10 @@ final class StepExport {
       return counted(job);
     }
     return counted(job).stream()
-        .map(
-            step ->
-                step.toBuilder()
-                    .shares(step.shares().stream().map(share -> inCores(job, share)).toList())
-                    .build())
+        .map(step ->
+            step.toBuilder()
+                .shares(step.shares().stream().map(share -> inCores(job, share)).toList())
+                .build())
         .toList();
   }
 

@@ -176,12 +176,11 @@ public final class StateDirectory {
     reader
         .release()
         .filter(other -> other != release)
-        .ifPresent(
-            other ->
-                faults.add(
-                    Fault.of(
-                        path,
-                        "is from release " + other + ", but the other files are from " + release)));
+        .ifPresent(other ->
+            faults.add(
+                Fault.of(
+                    path,
+                    "is from release " + other + ", but the other files are from " + release)));
     for (R record = reader.next(); record != null; record = reader.next()) {
       records.accept(record);
     }
@@ -261,12 +260,11 @@ public final class StateDirectory {
    */
   public void checkJobFiles(Collection<JobId> jobs) {
     jobs.parallelStream()
-        .flatMap(
-            job -> {
-              StateDirectory reader = new StateDirectory(source, release);
-              reader.jobFiles(job);
-              return reader.faults.stream();
-            })
+        .flatMap(job -> {
+          StateDirectory reader = new StateDirectory(source, release);
+          reader.jobFiles(job);
+          return reader.faults.stream();
+        })
         .forEachOrdered(faults::add);
   }
 
@@ -277,25 +275,22 @@ public final class StateDirectory {
   public Map<JobId, String> lostJobFiles(Collection<JobId> jobs) {
     Map<JobId, String> lost = new ConcurrentSkipListMap<>();
     jobs.parallelStream()
-        .forEach(
-            job -> {
-              StateDirectory reader = new StateDirectory(source, release);
-              JobFiles files = reader.jobFiles(job);
-              if (files.script().isEmpty() || files.environment().isEmpty()) {
-                String missing =
-                    files.script().isEmpty()
-                        ? JobFiles.scriptPath(job)
-                        : JobFiles.environmentPath(job);
-                Fault gone = Fault.of(missing, "is missing");
-                lost.put(job, reader.faults.stream().findFirst().orElse(gone).toString());
-              } else if (files.areTooLarge()) {
-                lost.put(
-                    job,
-                    "its script and environment have more than "
-                        + (JobFiles.MOST_BYTES >> 20)
-                        + " MiB");
-              }
-            });
+        .forEach(job -> {
+          StateDirectory reader = new StateDirectory(source, release);
+          JobFiles files = reader.jobFiles(job);
+          if (files.script().isEmpty() || files.environment().isEmpty()) {
+            String missing =
+                files.script().isEmpty() ? JobFiles.scriptPath(job) : JobFiles.environmentPath(job);
+            Fault gone = Fault.of(missing, "is missing");
+            lost.put(job, reader.faults.stream().findFirst().orElse(gone).toString());
+          } else if (files.areTooLarge()) {
+            lost.put(
+                job,
+                "its script and environment have more than "
+                    + (JobFiles.MOST_BYTES >> 20)
+                    + " MiB");
+          }
+        });
     return lost;
   }
 

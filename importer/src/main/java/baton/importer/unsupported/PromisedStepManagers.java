@@ -18,17 +18,14 @@ public final class PromisedStepManagers {
     return state.jobs().values().stream()
         .filter(
             job -> JobLifecycle.isRunningOrGangSuspended(job) && JobLifecycle.isConfiguring(job))
-        .filter(
-            job ->
-                !job.request().batch()
-                    && RequestFlag.STEPS_MADE_ON_NODE.isIn(job.request().bitFlags()))
-        .map(
-            job ->
-                Fault.of(
-                    StateFormats.JOBS.fileName(),
-                    "job "
-                        + job.id()
-                        + " is CONFIGURING and has no step manager yet, so its steps would fail under Baton"))
+        .filter(job ->
+            !job.request().batch() && RequestFlag.STEPS_MADE_ON_NODE.isIn(job.request().bitFlags()))
+        .map(job ->
+            Fault.of(
+                StateFormats.JOBS.fileName(),
+                "job "
+                    + job.id()
+                    + " is CONFIGURING and has no step manager yet, so its steps would fail under Baton"))
         .toList();
   }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
  * has {@code DEFAULT}, {@code toBuilder()}, and for each property a method of its name, in the
  * builder as well.
  */
+@SuppressWarnings("ReferenceEquality") // an unchanged value is returned as it is
 final class Properties {
   private Properties() {}
 
@@ -40,7 +41,7 @@ final class Properties {
       boolean same = true;
       for (Object item : items) {
         all.add(resetIn(item, layout, property));
-        same &= all.get(all.size() - 1) == item;
+        same &= all.getLast() == item;
       }
       return same ? value : all;
     }

@@ -148,7 +148,7 @@ final class AccountingExportTest {
     Job boots = running(fixture).toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).build();
     List<Bytes> told = exported("24.11", accounted(fixture).with(boots)).dbdMessages().messages();
     DbdJobStart last =
-        (DbdJobStart) PersistentMessage.decode(told.get(told.size() - 1), Release.V24_11).body();
+        (DbdJobStart) PersistentMessage.decode(told.getLast(), Release.V24_11).body();
     assertEquals(boots.id(), last.jobId());
     assertEquals(JobState.PENDING.value(), last.jobState());
     assertEquals(0, last.startTime());

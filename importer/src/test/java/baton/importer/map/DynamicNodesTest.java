@@ -132,7 +132,7 @@ class DynamicNodesTest {
     List<SavedNode> was = saved("d1", "d2");
     List<SavedNode> nodes = export(state, "26.05", was).nodes(was);
     assertEquals(was.size(), nodes.size());
-    SavedNode last = nodes.get(nodes.size() - 1);
+    SavedNode last = nodes.getLast();
     assertEquals("d1:7000", last.nodeName() + ":" + last.port());
   }
 
@@ -156,7 +156,7 @@ class DynamicNodesTest {
             | NodeFlag.DYNAMIC_NORM.bit()
             | NodeFlag.REBOOT_ISSUED.bit()
             | NodeFlag.NO_RESPOND.bit(),
-        nodes.get(nodes.size() - 1).nodeState());
+        nodes.getLast().nodeState());
   }
 
   /** slurmctld sets a node down if it computes its boot to be after its last answer. */

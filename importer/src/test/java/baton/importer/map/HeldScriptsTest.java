@@ -193,7 +193,7 @@ final class HeldScriptsTest {
   }
 
   private static boolean isUnsaved(List<ImportState> parts) {
-    return parts.get(parts.size() - 1).unsaved();
+    return parts.getLast().unsaved();
   }
 
   /** One that ends saves all of its files, and else each when it changes. */

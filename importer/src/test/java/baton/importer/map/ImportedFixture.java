@@ -94,16 +94,14 @@ record ImportedFixture(
       }
       return files
           .environment()
-          .map(
-              variables -> {
-                ByteArrayOutputStream all = new ByteArrayOutputStream();
-                variables.forEach(
-                    one -> {
-                      all.writeBytes(one.toByteArray());
-                      all.write(0);
-                    });
-                return all.toByteArray();
-              });
+          .map(variables -> {
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            variables.forEach(one -> {
+              all.writeBytes(one.toByteArray());
+              all.write(0);
+            });
+            return all.toByteArray();
+          });
     };
   }
 

@@ -202,7 +202,7 @@ class OddRecordsTest {
             .orElseThrow()
             .read(StateFormats.RESERVATIONS)
             .records();
-    assertEquals("n1", saved.get(saved.size() - 1).nodeList());
+    assertEquals("n1", saved.getLast().nodeList());
   }
 
   @Test

@@ -241,15 +241,12 @@ class StateExporterTest {
   /** Later releases name the output of each batch job, and their slurmstepd fails without. */
   private static List<Job> jobs(ClusterState state) {
     return state.jobs().values().stream()
-        .map(
-            job -> {
-              JobRequest asked = job.request();
-              boolean named = asked.standardOutput() != null || !asked.batch();
-              String output = named ? asked.standardOutput() : JobArrays.standardOutput(job);
-              return job.toBuilder()
-                  .request(asked.toBuilder().standardOutput(output).build())
-                  .build();
-            })
+        .map(job -> {
+          JobRequest asked = job.request();
+          boolean named = asked.standardOutput() != null || !asked.batch();
+          String output = named ? asked.standardOutput() : JobArrays.standardOutput(job);
+          return job.toBuilder().request(asked.toBuilder().standardOutput(output).build()).build();
+        })
         .toList();
   }
 }

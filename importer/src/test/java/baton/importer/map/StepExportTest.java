@@ -156,7 +156,7 @@ class StepExportTest {
   }
 
   private static SavedStep last(SavedJob saved) {
-    return saved.steps().get(saved.steps().size() - 1);
+    return saved.steps().getLast();
   }
 
   private static void assertNothingUsed(SavedJob saved) {

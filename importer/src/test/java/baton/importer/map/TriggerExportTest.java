@@ -92,7 +92,7 @@ class TriggerExportTest {
             .happened(List.of("n2"))
             .build();
     List<SavedTrigger> saved = TriggerMap.saved(state.with(pulled), List.of(), told -> {});
-    return saved.get(saved.size() - 1);
+    return saved.getLast();
   }
 
   @Test

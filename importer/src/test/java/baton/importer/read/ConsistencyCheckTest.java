@@ -161,13 +161,12 @@ class ConsistencyCheckTest {
         found(state, low, file.records()));
     List<SavedJob> begunAgain =
         file.records().stream()
-            .map(
-                job ->
-                    job.jobId().value() < 45
-                        ? job
-                        : job.toBuilder()
-                            .details(job.details().toBuilder().submitTime(1_000_000).build())
-                            .build())
+            .map(job ->
+                job.jobId().value() < 45
+                    ? job
+                    : job.toBuilder()
+                        .details(job.details().toBuilder().submitTime(1_000_000).build())
+                        .build())
             .toList();
     assertEquals(List.of(), found(state, low, begunAgain));
   }

@@ -85,10 +85,8 @@ record Credentials(
       throw new UnavailableException("SlurmUser " + slurmUser.get() + ": " + silent.getMessage());
     }
     return uid.map(Audience::only)
-        .orElseThrow(
-            () ->
-                new SlurmException(
-                    "SlurmUser " + slurmUser.get() + " is not a user of this host."));
+        .orElseThrow(() ->
+            new SlurmException("SlurmUser " + slurmUser.get() + " is not a user of this host."));
   }
 
   static Credentials tokens(Supplier<String> current) {

@@ -58,9 +58,8 @@ public final class Job {
   /** {@return why the job waits or failed, in the words of {@code squeue}, such as Priority} */
   public Optional<String> reason() {
     return WireValues.text(info.stateDescription())
-        .or(
-            () ->
-                Optional.of(info.stateReason()).filter(code -> code != 0).map(Vocabulary::reason));
+        .or(() ->
+            Optional.of(info.stateReason()).filter(code -> code != 0).map(Vocabulary::reason));
   }
 
   /**

@@ -73,11 +73,8 @@ final class JobDescriptions {
         .ifPresent(text -> out.nice(NICE_OFFSET + OptionValues.niceness(text)));
     job.option(SbatchOption.SIGNAL)
         .map(OptionValues::warning)
-        .ifPresent(
-            one ->
-                out.warnSignal(one.signal())
-                    .warnTime(one.seconds())
-                    .warnFlags(one.toScript() ? 1 : 0));
+        .ifPresent(one ->
+            out.warnSignal(one.signal()).warnTime(one.seconds()).warnFlags(one.toScript() ? 1 : 0));
     job.option(SbatchOption.HOLD).ifPresent(set -> out.priority(0));
     job.option(SbatchOption.REQUEUE).ifPresent(set -> out.requeue(1));
     job.option(SbatchOption.NO_REQUEUE).ifPresent(set -> out.requeue(0));

@@ -58,13 +58,12 @@ final class JobEnvironment {
 
   /** Hydra would pass srun's option to another launcher that the user has chosen, such as ssh. */
   private static void addForMpirun(Map<String, String> all, String siteLauncher) {
-    FOR_MPIRUN.forEach(
-        (name, value) -> {
-          String launcher = name.startsWith("I_MPI") ? "I_MPI_HYDRA_BOOTSTRAP" : "HYDRA_BOOTSTRAP";
-          if (!name.contains("HYDRA") || all.getOrDefault(launcher, siteLauncher).equals("slurm")) {
-            all.putIfAbsent(name, value);
-          }
-        });
+    FOR_MPIRUN.forEach((name, value) -> {
+      String launcher = name.startsWith("I_MPI") ? "I_MPI_HYDRA_BOOTSTRAP" : "HYDRA_BOOTSTRAP";
+      if (!name.contains("HYDRA") || all.getOrDefault(launcher, siteLauncher).equals("slurm")) {
+        all.putIfAbsent(name, value);
+      }
+    });
   }
 
   private static Map<String, String> ofThisProcess() {

@@ -116,15 +116,14 @@ enum SbatchOption {
     return Stream.of(values())
         .filter(option -> option.longForm.equals(form) || option.shortForm.equals(form))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "baton-client does not know the option "
-                        + form
-                        + ". It knows "
-                        + Stream.of(values())
-                            .map(one -> one.longForm)
-                            .collect(Collectors.joining(" "))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "baton-client does not know the option "
+                    + form
+                    + ". It knows "
+                    + Stream.of(values())
+                        .map(one -> one.longForm)
+                        .collect(Collectors.joining(" "))));
   }
 
   /** The option that this one replaces. */
@@ -141,7 +140,7 @@ enum SbatchOption {
   /** Throws if the text is no value of this option. The controller judges names. */
   void check(String text) {
     try {
-      Object unused =
+      var _ =
           switch (value) {
             case NONE -> OptionValues.nothing(text);
             case TEXT -> ScriptText.withoutNul(text);

@@ -100,12 +100,10 @@ public final class Slurm implements AutoCloseable {
   public JobId submit(BatchJob job) throws SlurmException, InterruptedException {
     AtomicReference<Deadline> firstForgotten = new AtomicReference<>();
     Replied reply =
-        controllers.submit(
-            facts -> {
-              firstForgotten.set(facts.firstForgotten());
-              return new Message(
-                  MessageType.REQUEST_SUBMIT_BATCH_JOB, JobDescriptions.of(job, facts));
-            });
+        controllers.submit(facts -> {
+          firstForgotten.set(facts.firstForgotten());
+          return new Message(MessageType.REQUEST_SUBMIT_BATCH_JOB, JobDescriptions.of(job, facts));
+        });
     Replies.requireSuccess(reply);
     if (!(reply.body() instanceof SubmitBatchJobResponse accepted)) {
       throw new OutcomeUnknownException("the controller answered with " + reply.type());
@@ -267,11 +265,9 @@ public final class Slurm implements AutoCloseable {
    */
   public void update(JobId id, JobUpdate update) throws SlurmException, InterruptedException {
     Replies.requireSuccess(
-        controllers.askOnce(
-            facts ->
-                new Message(
-                    MessageType.REQUEST_UPDATE_JOB,
-                    JobDescriptions.of(id, update, facts.release()))));
+        controllers.askOnce(facts ->
+            new Message(
+                MessageType.REQUEST_UPDATE_JOB, JobDescriptions.of(id, update, facts.release()))));
   }
 
   /**

@@ -89,12 +89,11 @@ class BatchJobTest {
     BatchJob job =
         BatchJob.command("true").variable("SLURM_TRES_PER_TASK", "cpu:2").cpusPerTask(8).build();
     Map.of(Release.V23_11, "cpu:8", Release.V24_05, "cpu=8")
-        .forEach(
-            (release, tres) -> {
-              JobDescription sent = described(job, release);
-              assertEquals(tres, sent.tresPerTask());
-              assertTrue(sent.environment().contains("SLURM_TRES_PER_TASK=" + tres));
-            });
+        .forEach((release, tres) -> {
+          JobDescription sent = described(job, release);
+          assertEquals(tres, sent.tresPerTask());
+          assertTrue(sent.environment().contains("SLURM_TRES_PER_TASK=" + tres));
+        });
   }
 
   @Test

@@ -103,7 +103,7 @@ final class AnswerComparison {
     } else if (isKeyed(theirs, ours)) {
       records(place, (List<?>) theirs, ours);
     } else if (!ours.contains(theirs) && !isSamePlaceByPlace(place, theirs, ours)) {
-      differ(place, text(place, ours.get(ours.size() - 1)), text(place, theirs), ours);
+      differ(place, text(place, ours.getLast()), text(place, theirs), ours);
     }
   }
 
@@ -186,7 +186,7 @@ final class AnswerComparison {
     Set<String> ownKeys = new HashSet<>();
     for (Object list : ours) {
       own.add(list instanceof List<?> records ? byKey(records) : Map.of());
-      ownKeys.addAll(own.get(own.size() - 1).keySet());
+      ownKeys.addAll(own.getLast().keySet());
     }
     told.forEach((key, record) -> record(key, record, own));
     ownKeys.removeAll(told.keySet());

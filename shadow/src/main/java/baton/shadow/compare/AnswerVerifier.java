@@ -77,7 +77,7 @@ public final class AnswerVerifier {
   boolean judge(ObservedRpc exchange, List<ClusterState> states, boolean isSaved)
       throws InterruptedException {
     if (SAY_NOTHING.contains(code(exchange.answer()))
-        || isAboutWhatIsGone(exchange, states.get(states.size() - 1))) {
+        || isAboutWhatIsGone(exchange, states.getLast())) {
       return true;
     }
     DifferenceGroups findings = exchange.origin() == ObservedRpc.Origin.CLIENT ? clients : state;
@@ -91,7 +91,7 @@ public final class AnswerVerifier {
       List<Object> ours = answers(exchange, states, asker, host);
       toAll.addAll(ours);
       AnswerComparison.Result found =
-          RaisedCpus.leftOut(compare(exchange, motion, ours), states.get(states.size() - 1));
+          RaisedCpus.leftOut(compare(exchange, motion, ours), states.getLast());
       long unexplained = findings.unexplained(exchange.release(), found);
       if (unexplained < fewest) {
         nearest = found;
@@ -193,10 +193,9 @@ public final class AnswerVerifier {
     Object theirs = exchange.answer() == null ? exchange.answerType() : exchange.answer();
     String name = exchange.type().name();
     return refusal(name, theirs, ours)
-        .orElseGet(
-            () ->
-                AnswerComparison.of(
-                    name, theirs, ours, motion::moves, motion.concerns(exchange.question())));
+        .orElseGet(() ->
+            AnswerComparison.of(
+                name, theirs, ours, motion::moves, motion.concerns(exchange.question())));
   }
 
   /**

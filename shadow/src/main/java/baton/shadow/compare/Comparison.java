@@ -40,11 +40,10 @@ public record Comparison(
   public Comparison accepting(Set<String> fields, String reason) {
     return with(
         findings.stream()
-            .map(
-                one ->
-                    one.verdict() == Classification.UNEXPLAINED && fields.contains(one.field())
-                        ? one.explained(reason)
-                        : one)
+            .map(one ->
+                one.verdict() == Classification.UNEXPLAINED && fields.contains(one.field())
+                    ? one.explained(reason)
+                    : one)
             .toList());
   }
 

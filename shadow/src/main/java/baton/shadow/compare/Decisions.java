@@ -208,12 +208,11 @@ public record Decisions(
       groups.stream()
           .filter(group -> group.kind() == kind)
           .forEach(group -> byName.put(group.name(), group.totals()));
-      more.forEach(
-          (member, totals) -> {
-            String name = kind == Kind.USER ? member.user() : member.partition();
-            boolean hasRoom = byName.size() < MOST_GROUPS || byName.containsKey(name);
-            byName.merge(hasRoom ? name : OTHERS, totals, Totals::plus);
-          });
+      more.forEach((member, totals) -> {
+        String name = kind == Kind.USER ? member.user() : member.partition();
+        boolean hasRoom = byName.size() < MOST_GROUPS || byName.containsKey(name);
+        byName.merge(hasRoom ? name : OTHERS, totals, Totals::plus);
+      });
       byName.forEach((name, totals) -> next.add(new Group(kind, name, totals)));
     }
     return next;

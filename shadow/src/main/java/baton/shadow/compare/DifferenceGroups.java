@@ -171,7 +171,7 @@ public final class DifferenceGroups {
     findings.sort(
         Comparator.comparing(DifferenceGroup::verdict)
             .reversed()
-            .thenComparing(Comparator.comparing(DifferenceGroup::records).reversed())
+            .thenComparing(Comparator.comparingLong(DifferenceGroup::records).reversed())
             .thenComparing(DifferenceGroup::field));
     return new Comparison(answers, submissions, records, moving, findings);
   }

@@ -2,6 +2,7 @@ package baton.shadow.compare;
 
 import baton.protocol.type.Release;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -105,7 +106,7 @@ record DifferenceRule(
           Release.ofLabel(word)
               .orElseThrow(() -> new IllegalArgumentException(word + " is not a known release")));
     }
-    return releases;
+    return Collections.unmodifiableSet(releases);
   }
 
   private static Where where(String text) {

@@ -173,11 +173,10 @@ final class EarlierStarts {
     Instant end = now.plusSeconds(Math.max(1, RuntimeEstimates.limit(job)));
     return job.request().reservation() == null
         && real.reservations().values().stream()
-            .filter(
-                one ->
-                    one.cores().isEmpty()
-                        && !Reservations.hasAny(
-                            one, ReservationFlag.MAGNETIC, ReservationFlag.FLOATING))
+            .filter(one ->
+                one.cores().isEmpty()
+                    && !Reservations.hasAny(
+                        one, ReservationFlag.MAGNETIC, ReservationFlag.FLOATING))
             .filter(one -> one.start().isBefore(end) && one.end().isAfter(now))
             .anyMatch(one -> Reservations.hasAny(one, nodes(job).toList()));
   }

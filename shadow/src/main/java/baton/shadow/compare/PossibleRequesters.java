@@ -110,7 +110,7 @@ final class PossibleRequesters {
 
   /** Only another job of his tells the user's group, which AllowGroups goes by. */
   private Optional<Caller> byName(String name) {
-    return states.get(states.size() - 1).jobs().values().stream()
+    return states.getLast().jobs().values().stream()
         .filter(job -> name.equals(job.request().userName()))
         .findFirst()
         .map(PossibleRequesters::ownerOf);

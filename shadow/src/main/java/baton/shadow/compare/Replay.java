@@ -252,27 +252,24 @@ public final class Replay {
 
   private void noteSuspensions(Map<JobId, Job> jobs, Instant now) {
     suspended.clear();
-    jobs.forEach(
-        (id, job) -> {
-          ReplayedJob track = tracks.get(id);
-          long seconds = track == null ? 0 : track.takeSuspendedSeconds(job, now);
-          if (seconds > 0) {
-            suspended.put(id, seconds);
-          }
-        });
+    jobs.forEach((id, job) -> {
+      ReplayedJob track = tracks.get(id);
+      long seconds = track == null ? 0 : track.takeSuspendedSeconds(job, now);
+      if (seconds > 0) {
+        suspended.put(id, seconds);
+      }
+    });
   }
 
   /** What jobs had of CPUs under slurmctld since the state before. */
   private void countTheirs(Map<JobId, Job> jobs, Instant now) {
-    jobs.forEach(
-        (id, job) -> {
-          long seconds =
-              job.allocation().isEmpty() ? 0 : track(id).ranWithin(last, now).toSeconds();
-          seconds -= suspended.getOrDefault(id, 0L);
-          if (seconds > 0) {
-            count(job, seconds, 0);
-          }
-        });
+    jobs.forEach((id, job) -> {
+      long seconds = job.allocation().isEmpty() ? 0 : track(id).ranWithin(last, now).toSeconds();
+      seconds -= suspended.getOrDefault(id, 0L);
+      if (seconds > 0) {
+        count(job, seconds, 0);
+      }
+    });
   }
 
   /** What a job has had of CPUs in the replay since the state before. */
@@ -300,19 +297,18 @@ public final class Replay {
 
   private Map<JobId, Job> atFirst(Map<JobId, Job> real, Instant now) {
     TreeMap<JobId, Job> jobs = new TreeMap<>();
-    real.forEach(
-        (id, job) -> {
-          if (JobLifecycle.isPending(job)) {
-            track(id).comes(owners.named(job), now, order.nextArrival());
-            jobs.put(id, waiting(job));
-          } else {
-            track(id).wasThere(job, now);
-            if (holds(job)) {
-              jobs.put(id, job);
-              endLater(id, now);
-            }
-          }
-        });
+    real.forEach((id, job) -> {
+      if (JobLifecycle.isPending(job)) {
+        track(id).comes(owners.named(job), now, order.nextArrival());
+        jobs.put(id, waiting(job));
+      } else {
+        track(id).wasThere(job, now);
+        if (holds(job)) {
+          jobs.put(id, job);
+          endLater(id, now);
+        }
+      }
+    });
     return jobs;
   }
 

@@ -246,9 +246,8 @@ public final class SameState {
       Placement ours = Placement.of(real, own);
       Placement theirs = Placement.of(real, job);
       ours.differenceTo(theirs)
-          .ifPresent(
-              what ->
-                  differences.add(difference(job, "place." + what, ours.text(), theirs.text())));
+          .ifPresent(what ->
+              differences.add(difference(job, "place." + what, ours.text(), theirs.text())));
     }
   }
 

@@ -227,12 +227,11 @@ public final class RecentStates implements History {
     return kept.stream()
         .filter(one -> one.from.isAfter(moment) && one.written.contains(part))
         .findFirst()
-        .or(
-            () ->
-                Optional.ofNullable(
-                    lookedAt.isAfter(moment.plus(ALL_SAVED_WITHIN)) && jobsReadAt.isAfter(moment)
-                        ? kept.peekLast()
-                        : null))
+        .or(() ->
+            Optional.ofNullable(
+                lookedAt.isAfter(moment.plus(ALL_SAVED_WITHIN)) && jobsReadAt.isAfter(moment)
+                    ? kept.peekLast()
+                    : null))
         .map(one -> one.state);
   }
 }

@@ -248,13 +248,12 @@ public final class SavedStates {
       StateDirectory from, ClusterConfig config, Set<History.Part> written) {
     return SavedCluster.read(
             from, config, Optional.ofNullable(last), SavedStates::blobs, accounting)
-        .map(
-            saved ->
-                new Found(
-                    from.release(),
-                    shared(heard(PartitionFacts.withUnsaved(saved.state(), toldPartitions))),
-                    saved.faults(),
-                    written));
+        .map(saved ->
+            new Found(
+                from.release(),
+                shared(heard(PartitionFacts.withUnsaved(saved.state(), toldPartitions))),
+                saved.faults(),
+                written));
   }
 
   private static JobImport.Blobs blobs(JobId owner) {

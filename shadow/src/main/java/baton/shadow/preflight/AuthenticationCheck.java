@@ -69,13 +69,12 @@ public final class AuthenticationCheck implements Check {
     return new MungeCheck(info)
         .look().stream()
             .filter(finding -> finding.verdict() != Verdict.GO)
-            .map(
-                broken ->
-                    Finding.warn(
-                        broken.check(),
-                        broken.found(),
-                        "Baton cannot talk to slurmdbd without the munged of AccountingStoragePass.",
-                        "Start that munged on each controller's host, or remove the setting."))
+            .map(broken ->
+                Finding.warn(
+                    broken.check(),
+                    broken.found(),
+                    "Baton cannot talk to slurmdbd without the munged of AccountingStoragePass.",
+                    "Start that munged on each controller's host, or remove the setting."))
             .toList();
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -56,7 +57,7 @@ public final class DiskSpaceCheck implements Check {
                 "A controller started there resumes from the existing data.",
                 "Name an empty directory, or one that does not exist."));
       }
-      return findings;
+      return Collections.unmodifiableList(findings);
     } catch (IOException e) {
       return List.of(
           Finding.noGo(

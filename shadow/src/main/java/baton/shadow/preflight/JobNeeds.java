@@ -50,12 +50,11 @@ public final class JobNeeds implements Consumer<SavedJob> {
   }
 
   private void look(SavedJob job) {
-    needs.forEach(
-        (need, count) -> {
-          if (need.isOf(job)) {
-            count.add(job);
-          }
-        });
+    needs.forEach((need, count) -> {
+      if (need.isOf(job)) {
+        count.add(job);
+      }
+    });
   }
 
   /** How many wait, run, and are suspended, in words. */
@@ -77,12 +76,11 @@ public final class JobNeeds implements Consumer<SavedJob> {
   /** One finding for each thing that some job wants and would not get; none if all is well. */
   public List<Finding> differences() {
     List<Finding> findings = new ArrayList<>();
-    needs.forEach(
-        (need, count) -> {
-          if (count.jobs > 0) {
-            findings.add(need.finding(NAME, count.jobs, count.example));
-          }
-        });
+    needs.forEach((need, count) -> {
+      if (count.jobs > 0) {
+        findings.add(need.finding(NAME, count.jobs, count.example));
+      }
+    });
     return findings;
   }
 }

@@ -46,10 +46,9 @@ public final class LuaCheck implements Check {
       return List.of(
           lua.load(ClusterState.builder().config(config).build())
               .map(LuaCheck::unloadable)
-              .orElseGet(
-                  () ->
-                      Finding.go(
-                          NAME, "job_submit.lua loads with Lua " + lua.version().orElseThrow())));
+              .orElseGet(() ->
+                  Finding.go(
+                      NAME, "job_submit.lua loads with Lua " + lua.version().orElseThrow())));
     }
   }
 

@@ -49,13 +49,11 @@ public final class NodesCheck implements Check {
   @Override
   public List<Finding> look() {
     List<Finding> findings = new ArrayList<>(List.of(names()));
-    answer.ifPresent(
-        told -> {
-          List<NodeInfo> nodes =
-              told.nodes().stream().filter(node -> node.nodeName() != null).toList();
-          findings.addAll(releases(nodes));
-          findings.addAll(states(nodes, told.lastUpdate()));
-        });
+    answer.ifPresent(told -> {
+      List<NodeInfo> nodes = told.nodes().stream().filter(node -> node.nodeName() != null).toList();
+      findings.addAll(releases(nodes));
+      findings.addAll(states(nodes, told.lastUpdate()));
+    });
     return findings;
   }
 
@@ -98,20 +96,19 @@ public final class NodesCheck implements Check {
       }
     }
     List<Finding> findings = new ArrayList<>();
-    byVersion.forEach(
-        (version, names) ->
-            findings.add(
-                ControllerOptions.releaseOf(version).isPresent()
-                    ? Finding.go(NAME, "slurmd " + version + " on " + list(names))
-                    : Finding.noGo(
-                        NAME,
-                        "slurmd " + version + " on " + list(names),
-                        "Baton supports only slurmd "
-                            + Release.OLDEST
-                            + " to "
-                            + Release.NEWEST
-                            + ". Jobs on these nodes would be lost.",
-                        "Install a supported slurmd release on these nodes first.")));
+    byVersion.forEach((version, names) ->
+        findings.add(
+            ControllerOptions.releaseOf(version).isPresent()
+                ? Finding.go(NAME, "slurmd " + version + " on " + list(names))
+                : Finding.noGo(
+                    NAME,
+                    "slurmd " + version + " on " + list(names),
+                    "Baton supports only slurmd "
+                        + Release.OLDEST
+                        + " to "
+                        + Release.NEWEST
+                        + ". Jobs on these nodes would be lost.",
+                    "Install a supported slurmd release on these nodes first.")));
     return findings;
   }
 
@@ -120,35 +117,32 @@ public final class NodesCheck implements Check {
         conf.nodes().stream().map(ConfiguredNode::name).collect(Collectors.toSet());
     List<Finding> findings = new ArrayList<>();
     named(nodes, node -> !configured.contains(node.nodeName()) && !isDynamic(node))
-        .ifPresent(
-            names ->
-                findings.add(
-                    Finding.noGo(
-                        NAME,
-                        "not in slurm.conf: " + names,
-                        "They were taken out of slurm.conf: jobs on these would be left behind.",
-                        "Give them NodeName lines first.")));
+        .ifPresent(names ->
+            findings.add(
+                Finding.noGo(
+                    NAME,
+                    "not in slurm.conf: " + names,
+                    "They were taken out of slurm.conf: jobs on these would be left behind.",
+                    "Give them NodeName lines first.")));
     named(nodes, NodesCheck::isSilent)
-        .ifPresent(
-            names ->
-                findings.add(
-                    Finding.warn(
-                        NAME,
-                        "down or not answering: " + names,
-                        "Baton keeps their state. No job starts on them, and it is"
-                            + " unknown which jobs still run there.",
-                        "Before the takeover, fix these nodes or make sure that no jobs"
-                            + " run on them.")));
+        .ifPresent(names ->
+            findings.add(
+                Finding.warn(
+                    NAME,
+                    "down or not answering: " + names,
+                    "Baton keeps their state. No job starts on them, and it is"
+                        + " unknown which jobs still run there.",
+                    "Before the takeover, fix these nodes or make sure that no jobs"
+                        + " run on them.")));
     named(nodes, node -> node.slurmdStartTime() > nowSeconds + MOST_SKEW_SECONDS)
-        .ifPresent(
-            names ->
-                findings.add(
-                    Finding.warn(
-                        NAME,
-                        "slurmd start time is in the future: " + names,
-                        "Munge rejects credentials dated in the future, so these nodes"
-                            + " cannot talk to Baton.",
-                        "Synchronize the clocks of all hosts with NTP.")));
+        .ifPresent(names ->
+            findings.add(
+                Finding.warn(
+                    NAME,
+                    "slurmd start time is in the future: " + names,
+                    "Munge rejects credentials dated in the future, so these nodes"
+                        + " cannot talk to Baton.",
+                    "Synchronize the clocks of all hosts with NTP.")));
     return findings;
   }
 

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -105,26 +106,25 @@ public final class StateCheck implements Check {
     findings.addAll(others(reading));
     findings.addAll(TakenState.losses(conf, reading.state(), reading.files()));
     findings.addAll(reading.needs().differences());
-    return findings;
+    return Collections.unmodifiableList(findings);
   }
 
   private Optional<Reading> read() {
     return StateDirectory.open(StateSource.of(directory))
-        .map(
-            state -> {
-              StateFiles files = StateFiles.read(state);
-              JobNeeds needs = new JobNeeds(conf);
-              ConsistencyCheck check = new ConsistencyCheck(files, state.release(), state.paths());
-              StateFile<JobStateHeader, SavedJob> jobs =
-                  state.scan(
-                      StateFormats.JOBS,
-                      job -> {
-                        needs.accept(job);
-                        check.accept(job);
-                      });
-              List<Fault> contradictions = check.end(jobs.header().orElse(JobStateHeader.DEFAULT));
-              return new Reading(state, files, needs, List.copyOf(state.faults()), contradictions);
-            });
+        .map(state -> {
+          StateFiles files = StateFiles.read(state);
+          JobNeeds needs = new JobNeeds(conf);
+          ConsistencyCheck check = new ConsistencyCheck(files, state.release(), state.paths());
+          StateFile<JobStateHeader, SavedJob> jobs =
+              state.scan(
+                  StateFormats.JOBS,
+                  job -> {
+                    needs.accept(job);
+                    check.accept(job);
+                  });
+          List<Fault> contradictions = check.end(jobs.header().orElse(JobStateHeader.DEFAULT));
+          return new Reading(state, files, needs, List.copyOf(state.faults()), contradictions);
+        });
   }
 
   private boolean isForbidden() {

@@ -4,6 +4,7 @@ import baton.controller.auth.JwtKeys;
 import baton.controller.auth.JwtSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ public final class TokenKeysCheck implements Check {
               "Baton takes only uid and gid from a token. It looks up a job's owner itself.",
               "Make users who submit with tokens known on the controllers."));
     }
-    return findings;
+    return Collections.unmodifiableList(findings);
   }
 
   private String files() {

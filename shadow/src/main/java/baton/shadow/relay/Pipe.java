@@ -39,14 +39,13 @@ final class Pipe extends ChannelInboundHandlerAdapter {
     copy.accept(bytes);
     other
         .writeAndFlush(bytes)
-        .addListener(
-            written -> {
-              if (written.isSuccess()) {
-                ctx.read();
-              } else {
-                ctx.close();
-              }
-            });
+        .addListener(written -> {
+          if (written.isSuccess()) {
+            ctx.read();
+          } else {
+            ctx.close();
+          }
+        });
   }
 
   /** One side has said all it has to say, and may still listen. */

@@ -149,14 +149,13 @@ public final class Relay implements AutoCloseable {
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
         .handler(new ChannelInboundHandlerAdapter())
         .connect(addresses.get(attempt))
-        .addListener(
-            (ChannelFuture connected) -> {
-              if (connected.isSuccess()) {
-                join(waiting, connected.channel());
-              } else {
-                connect(waiting, attempt + 1);
-              }
-            });
+        .addListener((ChannelFuture connected) -> {
+          if (connected.isSuccess()) {
+            join(waiting, connected.channel());
+          } else {
+            connect(waiting, attempt + 1);
+          }
+        });
   }
 
   private void join(Waiting waiting, Channel controller) {

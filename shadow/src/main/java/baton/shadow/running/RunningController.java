@@ -35,6 +35,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -128,11 +129,10 @@ public record RunningController(
   /** Whether every host says that nothing listens there: one that is only busy listens. */
   public boolean isNobodyThere() {
     return answers.stream()
-        .allMatch(
-            one ->
-                one.silence()
-                    .filter(silence -> silence.reason() == SendFailure.Reason.REFUSED)
-                    .isPresent());
+        .allMatch(one ->
+            one.silence()
+                .filter(silence -> silence.reason() == SendFailure.Reason.REFUSED)
+                .isPresent());
   }
 
   /** Where slurmctld stands by: it would take the cluster when the others are gone. */
@@ -225,7 +225,7 @@ public record RunningController(
         for (InetAddress address : InetAddress.getAllByName(host)) {
           all.add(new InetSocketAddress(address, port));
         }
-        return all;
+        return Collections.unmodifiableList(all);
       } catch (UnknownHostException e) {
         return List.of(InetSocketAddress.createUnresolved(host, port));
       }
@@ -248,13 +248,12 @@ public record RunningController(
       Release release = releases.get(next);
       return send(
               place.address(), release, MessageType.REQUEST_BUILD_INFO, BuildInfoRequest.DEFAULT)
-          .thenCompose(
-              outcome -> {
-                Response answer = answer(place, release, outcome);
-                return isOtherwiseAsked(answer) && next + 1 < releases.size()
-                    ? one(place, next + 1)
-                    : CompletableFuture.completedStage(answer);
-              });
+          .thenCompose(outcome -> {
+            Response answer = answer(place, release, outcome);
+            return isOtherwiseAsked(answer) && next + 1 < releases.size()
+                ? one(place, next + 1)
+                : CompletableFuture.completedStage(answer);
+          });
     }
 
     /** Who has no time for one question has none for the next. */

@@ -88,15 +88,13 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
     Set<String> configured = configured(conf);
     Set<String> names = new TreeSet<>();
     List<String> jobs = new ArrayList<>();
-    named.forEach(
-        (job, partitions) -> {
-          List<String> made =
-              partitions.stream().filter(name -> !configured.contains(name)).toList();
-          if (!made.isEmpty()) {
-            names.addAll(made);
-            jobs.add(job.toString());
-          }
-        });
+    named.forEach((job, partitions) -> {
+      List<String> made = partitions.stream().filter(name -> !configured.contains(name)).toList();
+      if (!made.isEmpty()) {
+        names.addAll(made);
+        jobs.add(job.toString());
+      }
+    });
     return new HandMadePartitions(List.copyOf(names), jobs, List.of());
   }
 

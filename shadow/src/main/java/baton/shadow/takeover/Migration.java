@@ -134,6 +134,7 @@ public final class Migration {
     return post.equals(Optional.of(place));
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // that annotation is not a dependency
   void say(String format, Object... arguments) {
     steps.accept(String.format(Locale.ROOT, format, arguments));
   }

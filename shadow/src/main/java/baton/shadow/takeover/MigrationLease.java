@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -32,12 +31,11 @@ final class MigrationLease implements ClusterAccess {
   private final HoldMove own;
   private final LongSupplier nanos;
   private final ScheduledExecutorService saying =
-      Executors.newSingleThreadScheduledExecutor(
-          work -> {
-            Thread thread = new Thread(work, "hold-move");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "hold-move");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private volatile Optional<String> lost = Optional.empty();
 
@@ -103,8 +101,7 @@ final class MigrationLease implements ClusterAccess {
   }
 
   private void goOn() {
-    ScheduledFuture<?> unused =
-        saying.scheduleWithFixedDelay(this::say, SAY_SECONDS, SAY_SECONDS, TimeUnit.SECONDS);
+    var _ = saying.scheduleWithFixedDelay(this::say, SAY_SECONDS, SAY_SECONDS, TimeUnit.SECONDS);
   }
 
   private void say() {
@@ -163,7 +160,7 @@ final class MigrationLease implements ClusterAccess {
       Thread.currentThread().interrupt();
     }
     try {
-      Optional<String> unused = controllers.carryOut(own.toBuilder().ends(true).build());
+      var _ = controllers.carryOut(own.toBuilder().ends(true).build());
     } catch (IOException silent) {
       // it is forgotten after a while
     }

@@ -215,9 +215,8 @@ public final class Rehearsal {
     outlook.strange().forEach((job, what) -> say("  job " + job + " " + what));
     outlook
         .left()
-        .forEach(
-            (reason, jobs) ->
-                say("  would not start (" + reason + "): " + Samples.withCommas(jobs, MOST_NAMED)));
+        .forEach((reason, jobs) ->
+            say("  would not start (" + reason + "): " + Samples.withCommas(jobs, MOST_NAMED)));
     List<JobId> suspended =
         cluster.state().jobs().values().stream()
             .filter(job -> JobLifecycle.isSuspended(job) && !GangRole.isWaiting(job))

@@ -323,7 +323,7 @@ final class Slurmctld {
 
   private static void run(ProcessBuilder command, Check check)
       throws IOException, InterruptedException {
-    String line = command.command().get(command.command().size() - 1);
+    String line = command.command().getLast();
     Process process = command.command(deafToTerminal(command.command())).inheritIO().start();
     long end = System.nanoTime() + COMMAND_WITHIN.toNanos();
     while (!process.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {

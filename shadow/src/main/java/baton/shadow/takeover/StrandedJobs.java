@@ -89,13 +89,12 @@ public final class StrandedJobs {
     List<Danger> all = new ArrayList<>();
     new StrandedJobs(state, conf)
         .jobsByLack()
-        .forEach(
-            (lack, jobs) ->
-                all.add(
-                    new Danger(
-                        jobs,
-                        "slurmctld would end them: slurm.conf does not have " + lack + " any more",
-                        "put that back into slurm.conf")));
+        .forEach((lack, jobs) ->
+            all.add(
+                new Danger(
+                    jobs,
+                    "slurmctld would end them: slurm.conf does not have " + lack + " any more",
+                    "put that back into slurm.conf")));
     HandMadePartitions made = HandMadePartitions.of(state, conf);
     if (!made.jobs().isEmpty() && !HandMadePartitions.areKeptBy(conf)) {
       all.add(

@@ -285,16 +285,13 @@ public final class Takeover {
   private void prepare(ClusterState configured) throws MigrationRefused, InterruptedException {
     ahead =
         lastSaved()
-            .read(
-                saved -> {
-                  if (configured.facts().ownership() == Ownership.HANDED_BACK) {
-                    LastSaved.whole(saved);
-                    move.own(
-                        Ownership.STANDBY); // what they have is older: slurmctld was given it all
-                  }
-                  return ClusterImport.ahead(
-                      move.controllers(), configured, saved, manner, review());
-                });
+            .read(saved -> {
+              if (configured.facts().ownership() == Ownership.HANDED_BACK) {
+                LastSaved.whole(saved);
+                move.own(Ownership.STANDBY); // what they have is older: slurmctld was given it all
+              }
+              return ClusterImport.ahead(move.controllers(), configured, saved, manner, review());
+            });
     move.say(
         "copied slurmctld's last saved state to the controllers: %d jobs", ahead.jobs().size());
   }

@@ -17,14 +17,13 @@ class ArrayTasksTest {
     List<Job> arrays =
         IntStream.rangeClosed(1, 500)
             .mapToObj(JobId::of)
-            .map(
-                id ->
-                    Job.builder()
-                        .id(id)
-                        .arrayJobId(id)
-                        .state(JobState.PENDING)
-                        .arrayPendingTasks(tasks)
-                        .build())
+            .map(id ->
+                Job.builder()
+                    .id(id)
+                    .arrayJobId(id)
+                    .state(JobState.PENDING)
+                    .arrayPendingTasks(tasks)
+                    .build())
             .toList();
     assertEquals(400, new ArrayTasks().apart(arrays.subList(0, 2)).size());
     assertEquals(50_000, new ArrayTasks().apart(arrays).size());

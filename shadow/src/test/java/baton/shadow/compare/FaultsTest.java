@@ -99,11 +99,8 @@ class FaultsTest {
             .users("bob")
             .build();
     cluster.waits(1, 1, 0);
-    cluster.jobs.replaceAll(
-        (id, job) ->
-            job.toBuilder()
-                .request(job.request().toBuilder().reservation("course").build())
-                .build());
+    cluster.jobs.replaceAll((id, job) ->
+        job.toBuilder().request(job.request().toBuilder().reservation("course").build()).build());
     look(cluster.state().with(course), 1);
     cluster.runs(1, 2);
     look(cluster.state().with(course), 3);
@@ -115,9 +112,8 @@ class FaultsTest {
   void aSchedulerThatPassesAJobOver() throws IOException {
     OneNode cluster = new OneNode(directory, "");
     cluster.waits(1, 1, 0);
-    cluster.jobs.replaceAll(
-        (id, job) ->
-            job.toBuilder().request(job.request().toBuilder().features("red").build()).build());
+    cluster.jobs.replaceAll((id, job) ->
+        job.toBuilder().request(job.request().toBuilder().features("red").build()).build());
     look(cluster.state(), 1);
     cluster.runs(1, 2);
     look(cluster.state(), 3);
@@ -194,12 +190,11 @@ class FaultsTest {
 
   private static void toAll(OneNode cluster) {
     PartitionName all = PartitionName.of("all");
-    cluster.jobs.replaceAll(
-        (id, job) ->
-            job.toBuilder()
-                .partition(all)
-                .request(job.request().toBuilder().partitions(List.of(all)).build())
-                .build());
+    cluster.jobs.replaceAll((id, job) ->
+        job.toBuilder()
+            .partition(all)
+            .request(job.request().toBuilder().partitions(List.of(all)).build())
+            .build());
   }
 
   @Test
@@ -235,15 +230,13 @@ class FaultsTest {
     cluster.waits(1, 1, 0);
     cluster.waits(2, 1, 0);
     toAll(cluster);
-    cluster.jobs.replaceAll(
-        (id, job) ->
-            job.toBuilder()
-                .hetJobId(JobId.of(1))
-                .hetOffset(id.value() - 1)
-                .hetJobIds("1-2")
-                .request(
-                    job.request().toBuilder().features(id.value() == 2 ? feature : null).build())
-                .build());
+    cluster.jobs.replaceAll((id, job) ->
+        job.toBuilder()
+            .hetJobId(JobId.of(1))
+            .hetOffset(id.value() - 1)
+            .hetJobIds("1-2")
+            .request(job.request().toBuilder().features(id.value() == 2 ? feature : null).build())
+            .build());
     look(cluster.state(), 1);
     cluster.runs(1, 2);
     cluster.runs(2, 2);

@@ -55,11 +55,8 @@ class PossibleRequestersTest {
   /** Judged as localhost's, each submission to a partition with AllocNodes looked refused. */
   @Test
   void theSubmitHostIsTheOneThatSlurmctldSavedOrElseTheClientsOwnName() {
-    cluster.jobs.replaceAll(
-        (id, job) ->
-            job.toBuilder()
-                .request(job.request().toBuilder().submitHost("login1-ib").build())
-                .build());
+    cluster.jobs.replaceAll((id, job) ->
+        job.toBuilder().request(job.request().toBuilder().submitHost("login1-ib").build()).build());
     JobDescription sent = ANONYMOUS.toBuilder().allocNode("login1").build();
     Object accepted = SubmitBatchJobResponse.builder().jobId(JobId.of(7)).build();
     List<ClusterState> states = List.of(cluster.state());

@@ -406,9 +406,8 @@ class ReplayTest {
   void aJobThatHasMissedItsReservationIsNotCompared() {
     observe(0);
     cluster.waits(1, 2, 1);
-    cluster.jobs.replaceAll(
-        (id, job) ->
-            job.toBuilder().request(job.request().toBuilder().reservation("gone").build()).build());
+    cluster.jobs.replaceAll((id, job) ->
+        job.toBuilder().request(job.request().toBuilder().reservation("gone").build()).build());
     cluster.runs(1, 2);
     observe(5);
     cluster.ends(1, 10);
@@ -450,9 +449,8 @@ class ReplayTest {
             .with(user.id(AssociationId.of(2)).user("alice").build())
             .with(user.id(AssociationId.of(3)).user("bob").build());
     LongStream.of(1, 2, 3).forEach(id -> cluster.waits(id, 2, 0));
-    cluster.jobs.replaceAll(
-        (id, job) ->
-            job.toBuilder().associationId(AssociationId.of(Math.max(2, id.value()))).build());
+    cluster.jobs.replaceAll((id, job) ->
+        job.toBuilder().associationId(AssociationId.of(Math.max(2, id.value()))).build());
     LongStream.of(0, 200, 400).forEach(this::observe);
     cluster.ends(1, 410);
     cluster.runs(3, 410);
@@ -545,13 +543,12 @@ class ReplayTest {
     cluster.waits(1, 2, 0);
     cluster.runs(1, 0);
     observe(0);
-    cluster.jobs.replaceAll(
-        (id, job) ->
-            job.toBuilder()
-                .state(JobState.SUSPENDED)
-                .suspendTime(at(5))
-                .beforeSuspendSeconds(5)
-                .build());
+    cluster.jobs.replaceAll((id, job) ->
+        job.toBuilder()
+            .state(JobState.SUSPENDED)
+            .suspendTime(at(5))
+            .beforeSuspendSeconds(5)
+            .build());
     cluster.waits(2, 2, 5);
     cluster.runs(2, 5);
     observe(10);

@@ -36,7 +36,7 @@ final class StartOrderTest {
     List<Integer> asBothHaveStarted =
         IntStream.range(0, JOBS)
             .boxed()
-            .sorted(Comparator.comparing(job -> Math.max(theirs.get(job), ours.get(job))))
+            .sorted(Comparator.comparingInt(job -> Math.max(theirs.get(job), ours.get(job))))
             .toList();
     for (int job : asBothHaveStarted) {
       Decisions.Decision both =

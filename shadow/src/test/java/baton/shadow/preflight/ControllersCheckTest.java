@@ -111,8 +111,8 @@ final class ControllersCheckTest {
     SendFailure failure = new SendFailure(SendFailure.Reason.MALFORMED, "it stands by");
     String backup = "SlurmctldHost=ctl2(127.0.0.1)";
     List<Finding> findings = look(answer(Optional.empty(), Optional.of(failure), true), 0, backup);
-    says(Verdict.WARN, "a backup is running at ctl:6817", findings.get(findings.size() - 1));
+    says(Verdict.WARN, "a backup is running at ctl:6817", findings.getLast());
     List<Finding> none = look(runs("24.11.5", NoVal.NO_VAL), 0, backup);
-    says(Verdict.GO, "no backup is running on ctl2", none.get(none.size() - 1));
+    says(Verdict.GO, "no backup is running on ctl2", none.getLast());
   }
 }

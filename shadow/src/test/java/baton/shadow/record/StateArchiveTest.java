@@ -146,6 +146,6 @@ class StateArchiveTest {
     byte[] cut = Arrays.copyOf(Files.readAllBytes(second), (int) Files.size(second) - 10);
     Files.write(second, Arrays.copyOf(cut, cut.length + 4096));
     List<byte[]> read = read();
-    assertArrayEquals(written.get(written.size() - 1), read.get(read.size() - 1));
+    assertArrayEquals(written.getLast(), read.getLast());
   }
 }

@@ -155,16 +155,15 @@ class RelayTest {
       Socket accepted = controller.accept();
       assertEquals(1, accepted.getInputStream().read()); // what is not read resets the connection
       Thread answering =
-          new Thread(
-              () -> {
-                try (accepted) {
-                  for (long sent = 0; sent < length; sent += part.length) {
-                    accepted.getOutputStream().write(part);
-                  }
-                } catch (IOException e) {
-                  throw new AssertionError(e);
-                }
-              });
+          new Thread(() -> {
+            try (accepted) {
+              for (long sent = 0; sent < length; sent += part.length) {
+                accepted.getOutputStream().write(part);
+              }
+            } catch (IOException e) {
+              throw new AssertionError(e);
+            }
+          });
       answering.start();
       for (long got = 0; got < length; got += part.length) {
         assertArrayEquals(part, client.getInputStream().readNBytes(part.length));

@@ -33,11 +33,10 @@ final class LaunchBurstTest {
   @Test
   void launchesOfJobsThatHaveStartedAreWaitedFor() throws InterruptedException {
     assertTrue(
-        await(
-            look ->
-                SchedulingStatistics.builder()
-                    .jobsStarted(128)
-                    .agentQueueSize(Math.max(0, 100 - 20 * look))));
+        await(look ->
+            SchedulingStatistics.builder()
+                .jobsStarted(128)
+                .agentQueueSize(Math.max(0, 100 - 20 * look))));
     assertEquals(7, looks);
     assertEquals(1, told);
   }

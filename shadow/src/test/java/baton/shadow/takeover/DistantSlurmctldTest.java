@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -51,8 +50,7 @@ final class DistantSlurmctldTest {
     Path queue = Files.writeString(directory.resolve("dbd.messages"), "old");
     ScheduledExecutorService slurmctld = Executors.newSingleThreadScheduledExecutor();
     try {
-      Future<Path> unused =
-          slurmctld.schedule(() -> Files.writeString(queue, "the last"), 6, TimeUnit.SECONDS);
+      var _ = slurmctld.schedule(() -> Files.writeString(queue, "the last"), 6, TimeUnit.SECONDS);
       assertTrue(end(LONG, true, this::save));
       assertEquals("the last", Files.readString(queue));
     } finally {

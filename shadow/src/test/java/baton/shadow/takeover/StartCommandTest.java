@@ -64,11 +64,11 @@ class StartCommandTest {
         TestProgram.write(
             directory.resolve("systemctl"),
             """
-        #!/bin/sh
-        [ "$1" != cat ] || exec cat '%s'
-        echo "$*" >>'%s/asked'
-        [ "$1" = daemon-reload ] || cat '%2$s/'*.service.d/* >>'%2$s/asked'
-        """
+            #!/bin/sh
+            [ "$1" != cat ] || exec cat '%s'
+            echo "$*" >>'%s/asked'
+            [ "$1" = daemon-reload ] || cat '%2$s/'*.service.d/* >>'%2$s/asked'
+            """
                 .formatted(unit, directory));
     return SlurmctldUnit.of(command, systemctl.toString(), directory);
   }

@@ -331,9 +331,8 @@ final class RunRecords {
   private boolean listsDeletedPartition(Job job) {
     return change.follows(ClusterRule.DELETED_PARTITIONS_LEAVE_LISTS)
         && job.request().partitions().stream()
-            .anyMatch(
-                name ->
-                    change.partition(name) == null && change.before().partitions().contains(name));
+            .anyMatch(name ->
+                change.partition(name) == null && change.before().partitions().contains(name));
   }
 
   private static boolean waitsForItsArray(Job job) {

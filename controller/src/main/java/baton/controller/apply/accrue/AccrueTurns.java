@@ -14,6 +14,7 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class AccrueTurns {
         Line.of(state, line.rest(), now).ifPresent(lines::add);
       }
     }
-    return due;
+    return Collections.unmodifiableList(due);
   }
 
   /** Lets the due jobs age, as far as they still have room. */

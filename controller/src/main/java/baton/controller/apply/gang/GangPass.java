@@ -136,10 +136,9 @@ final class GangPass {
   /** The other jobs whose turn may depend on this one, once for each node in common. */
   Stream<Job> rivalsOf(Job job) {
     return job.allocation().get(0).nodes().stream()
-        .flatMap(
-            share ->
-                change.holdingsOn(share.node()).stream()
-                    .filter(held -> !held.jobId().equals(job.id()) && mayConflict(held, share)))
+        .flatMap(share ->
+            change.holdingsOn(share.node()).stream()
+                .filter(held -> !held.jobId().equals(job.id()) && mayConflict(held, share)))
         .map(held -> change.job(held.jobId()))
         .filter(Gang::manages);
   }

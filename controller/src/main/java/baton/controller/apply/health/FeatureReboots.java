@@ -43,9 +43,8 @@ public final class FeatureReboots {
     }
     FeatureRequest features = request(change, job, start);
     return nodes(change, start).stream()
-        .allMatch(
-            node ->
-                features.accepts(node) && (!features.needsReboot(node) || isFree(change, node)));
+        .allMatch(node ->
+            features.accepts(node) && (!features.needsReboot(node) || isFree(change, node)));
   }
 
   private static boolean isFree(Change change, Node node) {

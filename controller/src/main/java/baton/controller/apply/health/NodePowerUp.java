@@ -59,10 +59,9 @@ public final class NodePowerUp {
             && change.follows(NodeRule.FENCED_NODES_ARE_WOKEN);
     return job.allocation().get(0).nodes().stream()
         .map(share -> change.node(share.node()))
-        .noneMatch(
-            node ->
-                NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit())
-                    || (awaitsFences && change.isFenced(node.name())));
+        .noneMatch(node ->
+            NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit())
+                || (awaitsFences && change.isFenced(node.name())));
   }
 
   /**

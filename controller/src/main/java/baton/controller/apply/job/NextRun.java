@@ -297,10 +297,9 @@ public final class NextRun {
     }
     return SchedulerParameters.REQUEUE_DELAY_SECONDS
         .in(change.config())
-        .filter(
-            given ->
-                change.follows(JobRule.REQUEUE_DELAY_IS_HONOURED)
-                    && Behaviour.KNOWS_REQUEUE_DELAY.in(EmulatedRelease.of(change.config())));
+        .filter(given ->
+            change.follows(JobRule.REQUEUE_DELAY_IS_HONOURED)
+                && Behaviour.KNOWS_REQUEUE_DELAY.in(EmulatedRelease.of(change.config())));
   }
 
   static long lifetimeSeconds(Change change) {

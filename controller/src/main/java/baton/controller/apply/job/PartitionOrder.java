@@ -27,8 +27,7 @@ public final class PartitionOrder {
     }
     if (Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
       List<PartitionName> tried = TierOrder.tried(job.build());
-      job.partition(tried.get(tried.size() - 1))
-          .request(job.request().toBuilder().partitions(tried).build());
+      job.partition(tried.getLast()).request(job.request().toBuilder().partitions(tried).build());
     } else {
       showCurrentFirst(change, job);
     }
@@ -46,7 +45,7 @@ public final class PartitionOrder {
     }
     PartitionName current = job.partition();
     List<PartitionName> tried = TierOrder.tried(job.build());
-    showCurrentFirst(change, job.partition(tried.get(tried.size() - 1)));
+    showCurrentFirst(change, job.partition(tried.getLast()));
     // The leader also comes here before it looks for a start, and judges the job by this one.
     job.partition(current);
   }

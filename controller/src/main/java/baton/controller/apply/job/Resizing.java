@@ -89,7 +89,7 @@ public final class Resizing {
 
   /** Nodes failed under a job that goes on without them. */
   public static void lost(Change change, Job job, List<NodeName> nodes) {
-    Job.Builder next = job.toBuilder().failedNode(nodes.get(nodes.size() - 1));
+    Job.Builder next = job.toBuilder().failedNode(nodes.getLast());
     giveBack(change, job, nodes, true, next);
     change.put(next);
   }

@@ -109,11 +109,10 @@ public final class MachineRules {
   private static List<GroupSecret> sealedAnew(List<GroupSecret> kept, List<GroupSecret> anew) {
     List<GroupSecret> all = new ArrayList<>(kept);
     for (GroupSecret secret : anew) {
-      all.replaceAll(
-          old ->
-              Objects.equals(old.name(), secret.name()) && old.generation() == secret.generation()
-                  ? secret
-                  : old);
+      all.replaceAll(old ->
+          Objects.equals(old.name(), secret.name()) && old.generation() == secret.generation()
+              ? secret
+              : old);
     }
     return all;
   }
@@ -122,11 +121,10 @@ public final class MachineRules {
   private static List<GroupSecret> with(List<GroupSecret> old, List<GroupSecret> added) {
     List<GroupSecret> all = new ArrayList<>(old);
     for (GroupSecret secret : added) {
-      all.removeIf(
-          other ->
-              Objects.equals(other.name(), secret.name())
-                  && (other.generation() >= secret.generation()
-                      || other.generation() <= secret.generation() - GENERATIONS));
+      all.removeIf(other ->
+          Objects.equals(other.name(), secret.name())
+              && (other.generation() >= secret.generation()
+                  || other.generation() <= secret.generation() - GENERATIONS));
       all.add(secret);
     }
     return all;

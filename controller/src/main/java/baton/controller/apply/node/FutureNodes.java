@@ -47,11 +47,10 @@ public final class FutureNodes {
     return state
         .nodes()
         .get(host.node())
-        .or(
-            () ->
-                inOrder(state)
-                    .filter(node -> Objects.equals(node.definition().hostName(), host.hostName()))
-                    .findFirst());
+        .or(() ->
+            inOrder(state)
+                .filter(node -> Objects.equals(node.definition().hostName(), host.hostName()))
+                .findFirst());
   }
 
   private static Stream<Node> inOrder(ClusterState state) {

@@ -131,11 +131,10 @@ public final class NodeUpdates {
             && PowerSaving.of(change.state()).isPresent();
     return command.nodes().stream()
         .map(change::node)
-        .filter(
-            node ->
-                drains
-                    ? NodeLifecycle.isOff(node) && isAnother(wanted, node)
-                    : forces && !NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
+        .filter(node ->
+            drains
+                ? NodeLifecycle.isOff(node) && isAnother(wanted, node)
+                : forces && !NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
         .map(Node::name)
         .toList();
   }

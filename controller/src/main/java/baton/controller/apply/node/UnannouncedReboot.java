@@ -22,10 +22,9 @@ final class UnannouncedReboot {
   /** The boot time is computed from the uptime, so it also moves with the controller's clock. */
   static boolean isShownBy(Node before, NodeRegistration said) {
     return before.registration().stream()
-        .anyMatch(
-            last ->
-                ReportedWork.isAfter(said.bootTime(), last.bootTime())
-                    && ReportedWork.isAfter(said.slurmdStartTime(), last.slurmdStartTime()));
+        .anyMatch(last ->
+            ReportedWork.isAfter(said.bootTime(), last.bootTime())
+                && ReportedWork.isAfter(said.slurmdStartTime(), last.slurmdStartTime()));
   }
 
   /** Requeues or repairs the jobs that the reboot has harmed. */

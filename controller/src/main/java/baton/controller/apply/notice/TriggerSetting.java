@@ -51,10 +51,8 @@ public final class TriggerSetting {
       return SlurmError.ESLURM_INVALID_NODE_NAME;
     }
     return change.triggers().values().stream()
-            .filter(
-                other ->
-                    other.due() == null
-                        || !change.follows(NodeRule.FIRED_TRIGGERS_ARE_NO_DUPLICATES))
+            .filter(other ->
+                other.due() == null || !change.follows(NodeRule.FIRED_TRIGGERS_ARE_NO_DUPLICATES))
             .anyMatch(other -> isSame(other, asked))
         ? SlurmError.ESLURM_TRIGGER_DUP
         : null;

@@ -169,13 +169,12 @@ public final class Triggers {
     Collection<String> known =
         events.size() < FEW ? trigger.happened() : new HashSet<>(trigger.happened());
     List<String> happened = new ArrayList<>(trigger.happened());
-    events.forEach(
-        (name, event) -> {
-          boolean meant = (trigger.events() & event) != 0 && watched.test(name);
-          if (meant && !known.contains(name.value())) {
-            happened.add(name.value());
-          }
-        });
+    events.forEach((name, event) -> {
+      boolean meant = (trigger.events() & event) != 0 && watched.test(name);
+      if (meant && !known.contains(name.value())) {
+        happened.add(name.value());
+      }
+    });
     return trigger.toBuilder().happened(happened).build();
   }
 

@@ -64,10 +64,8 @@ final class StepChecks {
   private static boolean isTaken(Change change, Job job, StepRequest request) {
     return change.stepsOf(job.id()).stream()
         .filter(step -> step.stepId() == request.stepId())
-        .anyMatch(
-            step ->
-                step.hetComponent() == request.hetComponent()
-                    || step.hetComponent() == NoVal.NO_VAL);
+        .anyMatch(step ->
+            step.hetComponent() == request.hetComponent() || step.hetComponent() == NoVal.NO_VAL);
   }
 
   static SlurmError requestIsWrong(Change change, Job job, StepRequest request) {

@@ -165,9 +165,8 @@ final class RunnableCheck {
       Change change, JobRequest request, CountedFor whose) {
     boolean hasUsableQos =
         JobQos.choices(change.state(), request).stream()
-            .anyMatch(
-                qos ->
-                    denialWith(change, request, new CountedFor(whose.association(), qos)) == null);
+            .anyMatch(qos ->
+                denialWith(change, request, new CountedFor(whose.association(), qos)) == null);
     return hasUsableQos ? null : denialWith(change, request, whose);
   }
 

@@ -162,11 +162,10 @@ public final class ArrayCommands {
     if (!command.screened()) {
       return update(change, command, screened);
     }
-    return change.undoneIfRefused(
-        () -> {
-          Reply reply = update(change, command, screened);
-          return screened.isOutdated() ? ScreenedUpdate.OUTDATED : reply;
-        });
+    return change.undoneIfRefused(() -> {
+      Reply reply = update(change, command, screened);
+      return screened.isOutdated() ? ScreenedUpdate.OUTDATED : reply;
+    });
   }
 
   private static Reply update(Change change, UpdateJob command, ScreenedUpdate screened) {

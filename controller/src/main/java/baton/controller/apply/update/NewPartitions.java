@@ -187,7 +187,7 @@ final class NewPartitions {
     return names.stream()
         .filter(name -> visitsAll || isQueuedIn(change, before, name))
         .reduce((earlier, later) -> later)
-        .orElse(names.get(names.size() - 1));
+        .orElse(names.getLast());
   }
 
   private static boolean isQueuedIn(Change change, Job job, PartitionName name) {

@@ -59,15 +59,13 @@ public final class ScreenedUpdate {
     if (verdict.refusal() != 0) {
       return Reply.rejected(errorOf(verdict.refusal(), change.config()));
     }
-    return change.undoneIfRefused(
-        () -> {
-          change.put(
-              job.toBuilder()
-                  .request(withPluginFields(job.request(), verdict))
-                  .screenedUpdates(job.screenedUpdates() + 1));
-          return PbsJobs.update(
-              change, command.toBuilder().changes(verdict.changes()).build(), update);
-        });
+    return change.undoneIfRefused(() -> {
+      change.put(
+          job.toBuilder()
+              .request(withPluginFields(job.request(), verdict))
+              .screenedUpdates(job.screenedUpdates() + 1));
+      return PbsJobs.update(change, command.toBuilder().changes(verdict.changes()).build(), update);
+    });
   }
 
   private static JobRequest withPluginFields(JobRequest request, UpdateVerdict verdict) {

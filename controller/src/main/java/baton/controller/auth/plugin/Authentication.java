@@ -159,10 +159,8 @@ public final class Authentication {
 
   private Authenticator withGlobalKey(Authenticator cluster) {
     return globalMungeInfo()
-        .map(
-            info ->
-                new MungeAuthenticator(
-                    new MungePool(MungePool.Settings.of(info)), DigestPolicy.STRICT))
+        .map(info ->
+            new MungeAuthenticator(new MungePool(MungePool.Settings.of(info)), DigestPolicy.STRICT))
         .<Authenticator>map(global -> new TwoKeyAuthenticator(cluster, global))
         .orElse(cluster);
   }

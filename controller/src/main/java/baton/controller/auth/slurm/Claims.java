@@ -111,11 +111,10 @@ public final class Claims {
     List<String> names = new ArrayList<>();
     List<Long> ids = new ArrayList<>();
     if (id.get("groups") instanceof Map<?, ?> groups) {
-      groups.forEach(
-          (group, gid) -> {
-            names.add(group.toString());
-            ids.add(Gid.of(number(gid, "groups")).value());
-          });
+      groups.forEach((group, gid) -> {
+        names.add(group.toString());
+        ids.add(Gid.of(number(gid, "groups")).value());
+      });
     } else if (id.get("gids") instanceof List<?> gids) {
       gids.forEach(gid -> ids.add(Gid.of(number(gid, "gids")).value()));
     }

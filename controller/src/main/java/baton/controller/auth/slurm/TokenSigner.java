@@ -91,19 +91,15 @@ public final class TokenSigner implements CredentialSigner {
 
   @Override
   public Message packed(Message message) {
-    Object body = message.body();
-    if (body instanceof BatchJobLaunch launch) {
-      return withJobToken(message, launch.credential());
-    } else if (body instanceof PrologLaunch prolog) {
-      return withJobToken(message, prolog.credential());
-    } else if (body instanceof KillJob kill && kill.hasCredential()) {
-      return withJobToken(message, kill.credential());
-    } else if (body instanceof JobStepCreateResponse step) {
-      return withJobToken(message, step.credential());
-    } else if (body instanceof SbcastCredentialResponse broadcast) {
-      return withBroadcastToken(message, broadcast.credential());
-    }
-    return message;
+    return switch (message.body()) {
+      case BatchJobLaunch launch -> withJobToken(message, launch.credential());
+      case PrologLaunch prolog -> withJobToken(message, prolog.credential());
+      case KillJob kill when kill.hasCredential() -> withJobToken(message, kill.credential());
+      case JobStepCreateResponse step -> withJobToken(message, step.credential());
+      case SbcastCredentialResponse broadcast ->
+          withBroadcastToken(message, broadcast.credential());
+      case null, default -> message;
+    };
   }
 
   private Message withJobToken(Message message, JobCredential credential) {

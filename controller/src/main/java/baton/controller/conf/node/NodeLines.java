@@ -140,11 +140,10 @@ public final class NodeLines {
       return ConfiguredNodeState.UNKNOWN;
     }
     return ConfiguredNodeState.parse(text)
-        .orElseGet(
-            () -> {
-              problems.error(entry.line(), "State=" + text + " is not a node state");
-              return ConfiguredNodeState.UNKNOWN;
-            });
+        .orElseGet(() -> {
+          problems.error(entry.line(), "State=" + text + " is not a node state");
+          return ConfiguredNodeState.UNKNOWN;
+        });
   }
 
   private int coreSpecCount(ConfEntry entry, int cores, String cpuSpecList) {

@@ -31,10 +31,8 @@ public final class ConfValues {
   /** All keys that a file sets, as Slurm spells those that it knows. */
   public Map<String, String> all() {
     Map<String, String> all = new TreeMap<>();
-    values.forEach(
-        (key, value) ->
-            all.put(
-                ConfKeys.get().find(ConfSection.TOP, key).map(ConfKey::name).orElse(key), value));
+    values.forEach((key, value) ->
+        all.put(ConfKeys.get().find(ConfSection.TOP, key).map(ConfKey::name).orElse(key), value));
     return all;
   }
 

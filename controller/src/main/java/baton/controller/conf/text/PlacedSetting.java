@@ -49,7 +49,7 @@ public record PlacedSetting(ConfSection section, String key, String value, Path 
     sorted.sort(
         Comparator.comparing((PlacedSetting setting) -> !setting.file().equals(slurmConf))
             .thenComparing(PlacedSetting::file)
-            .thenComparing(PlacedSetting::line)
+            .thenComparingInt(PlacedSetting::line)
             .thenComparing(PlacedSetting::key));
     return sorted;
   }

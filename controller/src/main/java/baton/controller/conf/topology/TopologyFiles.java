@@ -114,10 +114,9 @@ public final class TopologyFiles {
           List.of(
               one.name(), one.plugin(), one.blockSizes(), one.blockLevels(), one.alphaStepRank()));
       one.units()
-          .forEach(
-              unit ->
-                  parts.add(
-                      Arrays.asList(unit.name(), unit.nodes(), unit.children(), unit.linkSpeed())));
+          .forEach(unit ->
+              parts.add(
+                  Arrays.asList(unit.name(), unit.nodes(), unit.children(), unit.linkSpeed())));
       one.units().stream()
           .filter(unit -> !unit.dims().isEmpty())
           .forEach(torus -> addTorus(parts, torus));

@@ -137,14 +137,11 @@ final class TopologySource {
     }
     if (is(Topology.TORUS)) {
       TorusCheck check = new TorusCheck();
-      units.forEach(
-          unit ->
-              check
-                  .faultOf(unit)
-                  .ifPresent(
-                      fault ->
-                          problems.error(
-                              lines.get(unit.name()), "torus " + unit.name() + ": " + fault)));
+      units.forEach(unit ->
+          check
+              .faultOf(unit)
+              .ifPresent(fault ->
+                  problems.error(lines.get(unit.name()), "torus " + unit.name() + ": " + fault)));
     }
     if (units.isEmpty() && Behaviour.TOPOLOGIES_NEED_UNITS.in(release)) {
       problems.error(start, "no " + kind() + " is defined; add one, or use a flat topology");

@@ -143,16 +143,15 @@ public final class ClientWatch implements Worker {
   private boolean ping(Job job) {
     JobRequest request = job.request();
     Optional<Release> release = Release.of(request.submitProtocolVersion());
-    release.ifPresent(
-        spoken ->
-            channel.send(
-                request.responseHost(),
-                request.otherPort(),
-                spoken,
-                Message.empty(MessageType.SRUN_PING),
-                request.userId(),
-                true,
-                outcome -> submitter.post(() -> told(job.id(), outcome))));
+    release.ifPresent(spoken ->
+        channel.send(
+            request.responseHost(),
+            request.otherPort(),
+            spoken,
+            Message.empty(MessageType.SRUN_PING),
+            request.userId(),
+            true,
+            outcome -> submitter.post(() -> told(job.id(), outcome))));
     return release.isPresent();
   }
 

@@ -200,18 +200,17 @@ final class LostClients {
     long patience =
         Duration.ofSeconds(state.config().messageTimeoutSeconds()).toNanos() + ROUND_NANOS;
     List<JobId> gone = new ArrayList<>();
-    suspects.forEach(
-        (id, suspect) -> {
-          Job job = state.jobs().get(id).orElse(null);
-          if (job == null || !JobLifecycle.isRunning(job) || !state.stepsOf(id).isEmpty()) {
-            suspect.refuses = false;
-          } else if (suspect.refuses
-              && now - suspect.refusedSinceNanos >= patience
-              && reached.contains(job.request().responseHost())
-              && !quarantine.holds(TASK, id, id)) {
-            gone.add(id);
-          }
-        });
+    suspects.forEach((id, suspect) -> {
+      Job job = state.jobs().get(id).orElse(null);
+      if (job == null || !JobLifecycle.isRunning(job) || !state.stepsOf(id).isEmpty()) {
+        suspect.refuses = false;
+      } else if (suspect.refuses
+          && now - suspect.refusedSinceNanos >= patience
+          && reached.contains(job.request().responseHost())
+          && !quarantine.holds(TASK, id, id)) {
+        gone.add(id);
+      }
+    });
     if (!gone.isEmpty()) {
       // if it is not committed, the next round says the same
       submitter.submitAll(

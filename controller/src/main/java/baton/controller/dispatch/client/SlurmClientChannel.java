@@ -14,7 +14,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -54,7 +53,7 @@ public final class SlurmClientChannel implements ClientChannel {
     }
     SendOptions options =
         new SendOptions(timeout.get(), Audience.only(reader), DigestType.K12, replyExpected, false);
-    CompletionStage<Void> unused =
+    var _ =
         client
             .send(new InetSocketAddress(address.get(), port), release, message, options)
             .handle((outcome, fault) -> outcome == null ? failed(fault) : outcome)

@@ -235,12 +235,7 @@ public final class Credentials {
         .get(share.node())
         .map(node -> node.definition())
         .filter(found -> NodeResources.coreCount(found) == held)
-        .orElseGet(
-            () ->
-                NodeDefinition.builder()
-                    .name(share.node())
-                    .sockets(1)
-                    .coresPerSocket(held)
-                    .build());
+        .orElseGet(() ->
+            NodeDefinition.builder().name(share.node()).sockets(1).coresPerSocket(held).build());
   }
 }

@@ -46,9 +46,8 @@ public final class PromptIdentities implements JobOwners {
   Identity identity(Uid user, Gid group) {
     return known
         .of(new Owner(user, group))
-        .orElseThrow(
-            () ->
-                new NameServiceFailure("the name service has not resolved user " + user + " yet"));
+        .orElseThrow(() ->
+            new NameServiceFailure("the name service has not resolved user " + user + " yet"));
   }
 
   /**

@@ -50,20 +50,18 @@ public final class StepCredentials {
   public CompletionStage<Optional<JobCredential>> ofStep(
       ClusterState state, Job job, Step step, List<Address> addresses, Release release) {
     return identity(job)
-        .thenCompose(
-            identity -> {
-              JobCredentialBody body =
-                  Credentials.step(state, job, step, identity, release).toBuilder()
-                      .nodeAddresses(addresses)
-                      .build();
-              Bytes bytes = bytes(out -> JobCredentialBodyCodec.encode(body, out, release));
-              return signer
-                  .sign(bytes)
-                  .thenApply(
-                      signature ->
-                          signature.map(
-                              text -> JobCredential.builder().body(body).signature(text).build()));
-            });
+        .thenCompose(identity -> {
+          JobCredentialBody body =
+              Credentials.step(state, job, step, identity, release).toBuilder()
+                  .nodeAddresses(addresses)
+                  .build();
+          Bytes bytes = bytes(out -> JobCredentialBodyCodec.encode(body, out, release));
+          return signer
+              .sign(bytes)
+              .thenApply(signature ->
+                  signature.map(
+                      text -> JobCredential.builder().body(body).signature(text).build()));
+        });
   }
 
   /**
@@ -75,32 +73,30 @@ public final class StepCredentials {
   public CompletionStage<Optional<SbcastCredential>> ofBroadcast(
       Job job, long stepId, String nodes, Instant now, Release release) {
     return identity(job)
-        .thenCompose(
-            identity -> {
-              SbcastCredential unsigned =
-                  SbcastCredential.builder()
-                      .stepId(Credentials.step(job, stepId))
-                      .identity(identity)
-                      .creationTime(now.getEpochSecond())
-                      .expirationTime(WireTimes.seconds(job.endTime()))
-                      .jobId(job.id())
-                      .hetJobId(HetGroups.leaderOf(job))
-                      .stepNumber(stepId)
-                      .userId(identity.userId())
-                      .groupId(identity.groupId())
-                      .userName(identity.userName())
-                      .groupIds(identity.groupIds())
-                      .nodeList(nodes)
-                      .build();
-              Bytes all = bytes(out -> SbcastCredentialCodec.encode(unsigned, out, release));
-              byte[] certified = new byte[all.length() - EMPTY_STRING_BYTES];
-              System.arraycopy(all.toByteArray(), 0, certified, 0, certified.length);
-              return signer
-                  .sign(Bytes.owning(certified))
-                  .thenApply(
-                      signature ->
-                          signature.map(text -> unsigned.toBuilder().signature(text).build()));
-            });
+        .thenCompose(identity -> {
+          SbcastCredential unsigned =
+              SbcastCredential.builder()
+                  .stepId(Credentials.step(job, stepId))
+                  .identity(identity)
+                  .creationTime(now.getEpochSecond())
+                  .expirationTime(WireTimes.seconds(job.endTime()))
+                  .jobId(job.id())
+                  .hetJobId(HetGroups.leaderOf(job))
+                  .stepNumber(stepId)
+                  .userId(identity.userId())
+                  .groupId(identity.groupId())
+                  .userName(identity.userName())
+                  .groupIds(identity.groupIds())
+                  .nodeList(nodes)
+                  .build();
+          Bytes all = bytes(out -> SbcastCredentialCodec.encode(unsigned, out, release));
+          byte[] certified = new byte[all.length() - EMPTY_STRING_BYTES];
+          System.arraycopy(all.toByteArray(), 0, certified, 0, certified.length);
+          return signer
+              .sign(Bytes.owning(certified))
+              .thenApply(
+                  signature -> signature.map(text -> unsigned.toBuilder().signature(text).build()));
+        });
   }
 
   /** The answer that carries one of these credentials, as it is sent. */

@@ -101,13 +101,12 @@ record ChangedRecords(
     Set<String> below = withSubaccounts(accounts, known);
     Set<String> ids = new HashSet<>();
     Set<String> users = new HashSet<>();
-    ofUsers.forEach(
-        (id, owner) -> {
-          if (told.type() != ASSOCIATION_MODIFIED || !below.contains(owner.account())) {
-            ids.add(Long.toString(id.value()));
-            users.add(owner.user());
-          }
-        });
+    ofUsers.forEach((id, owner) -> {
+      if (told.type() != ASSOCIATION_MODIFIED || !below.contains(owner.account())) {
+        ids.add(Long.toString(id.value()));
+        users.add(owner.user());
+      }
+    });
     return Optional.of(new ChangedRecords(below, ids, users, Set.of()));
   }
 

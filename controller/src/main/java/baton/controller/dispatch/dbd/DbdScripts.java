@@ -98,11 +98,10 @@ final class DbdScripts {
     }
     if (environmentDigest != null) {
       content(job.request().environment())
-          .ifPresent(
-              bytes ->
-                  content
-                      .environment(String.join("\n", JobText.toEnvironment(bytes)) + "\n")
-                      .environmentHash(environmentDigest));
+          .ifPresent(bytes ->
+              content
+                  .environment(String.join("\n", JobText.toEnvironment(bytes)) + "\n")
+                  .environmentHash(environmentDigest));
     }
     return new Message(MessageType.DBD_JOB_HEAVY, content.build());
   }

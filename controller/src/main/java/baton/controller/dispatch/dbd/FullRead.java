@@ -20,14 +20,13 @@ final class FullRead implements AutoCloseable {
    */
   FullRead(DbdSession session, String cluster, Executor thread) {
     this.session = session;
-    thread.execute(
-        () -> {
-          try (session) {
-            listed.complete(new DbdQueries(session, cluster).all());
-          } catch (IOException | RuntimeException | Error failed) {
-            listed.completeExceptionally(failed);
-          }
-        });
+    thread.execute(() -> {
+      try (session) {
+        listed.complete(new DbdQueries(session, cluster).all());
+      } catch (IOException | RuntimeException | Error failed) {
+        listed.completeExceptionally(failed);
+      }
+    });
   }
 
   /** These were read on their own meanwhile: this read may have older versions of them. */

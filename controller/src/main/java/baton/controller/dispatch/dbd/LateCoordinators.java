@@ -6,6 +6,7 @@ import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
 import baton.protocol.message.AccountingUpdate;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +90,7 @@ final class LateCoordinators {
       accounts.clear();
       anyAccount = false;
     }
-    return due;
+    return Collections.unmodifiableSet(due);
   }
 
   /**
@@ -105,10 +106,8 @@ final class LateCoordinators {
       }
     }
     return known.users().values().stream()
-        .filter(
-            user ->
-                user.coordinates().stream()
-                    .anyMatch(led -> anyAccount || near.contains(led.account())))
+        .filter(user ->
+            user.coordinates().stream().anyMatch(led -> anyAccount || near.contains(led.account())))
         .map(AccountingUser::name)
         .toList();
   }

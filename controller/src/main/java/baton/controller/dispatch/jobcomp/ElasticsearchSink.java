@@ -117,9 +117,8 @@ final class ElasticsearchSink implements JobCompSink {
     Future<HttpResponse<Void>> answer =
         client.sendAsync(
             request.build(),
-            HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                part ->
-                    part.filter(any -> body.size() < ANSWER_BYTES).ifPresent(body::writeBytes)));
+            HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
+                part.filter(any -> body.size() < ANSWER_BYTES).ifPresent(body::writeBytes)));
     try {
       return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).statusCode();
     } catch (ExecutionException failed) {

@@ -69,10 +69,8 @@ final class ElasticsearchUrl {
   Optional<String> authorization() {
     return Optional.ofNullable(credentials)
         .map(given -> given.contains(":") ? given : given + ":")
-        .map(
-            both ->
-                "Basic "
-                    + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8)));
+        .map(both ->
+            "Basic " + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8)));
   }
 
   @Override

@@ -115,9 +115,8 @@ public final class EnergyPoll implements Worker {
         && !response.sensors().isEmpty()) {
       // slurmd sends the sum of its sensors as the only one
       EnergyReadings.of(response.sensors().get(0))
-          .filter(
-              energy ->
-                  !log.state().nodes().get(name).map(Node::energy).equals(Optional.of(energy)))
+          .filter(energy ->
+              !log.state().nodes().get(name).map(Node::energy).equals(Optional.of(energy)))
           .map(energy -> NodeResponse.builder().node(name).energy(energy).build())
           .ifPresent(readings::add);
     }

@@ -236,12 +236,11 @@ public final class NodeWatch implements Worker {
   }
 
   private void takeUpLater(long now) {
-    later.forEach(
-        (node, due) -> {
-          if (due - now <= 0 && later.remove(node, due)) {
-            asked.add(node);
-          }
-        });
+    later.forEach((node, due) -> {
+      if (due - now <= 0 && later.remove(node, due)) {
+        asked.add(node);
+      }
+    });
   }
 
   /** Who was told something here of a node may ask it, wherever it then registers. */
@@ -408,20 +407,18 @@ public final class NodeWatch implements Worker {
           if (alive && isChecked(check.nodes(), state, node)) {
             targets
                 .target(state, node.name())
-                .ifPresent(
-                    target ->
-                        receivers
-                            .computeIfAbsent(
-                                messages.to(node, target.release()), any -> new ArrayList<>())
-                            .add(target));
+                .ifPresent(target ->
+                    receivers
+                        .computeIfAbsent(
+                            messages.to(node, target.release()), any -> new ArrayList<>())
+                        .add(target));
           }
         });
-    receivers.forEach(
-        (message, nodes) ->
-            channel.sendToAll(
-                nodes,
-                message,
-                (node, outcome) -> LOG.debug("health check of {}: {}", node.name(), outcome)));
+    receivers.forEach((message, nodes) ->
+        channel.sendToAll(
+            nodes,
+            message,
+            (node, outcome) -> LOG.debug("health check of {}: {}", node.name(), outcome)));
   }
 
   private static boolean isChecked(Set<HealthCheck.Word> words, ClusterState state, Node node) {
@@ -583,13 +580,12 @@ public final class NodeWatch implements Worker {
       responded.clear();
     }
     ClusterState state = log.state();
-    silent.removeIf(
-        silence ->
-            state
-                .nodes()
-                .get(silence.node())
-                .filter(node -> isNews(state.config(), silence, node))
-                .isEmpty());
+    silent.removeIf(silence ->
+        state
+            .nodes()
+            .get(silence.node())
+            .filter(node -> isNews(state.config(), silence, node))
+            .isEmpty());
     if (!silent.isEmpty()) {
       submitter.submitAll(
           List.copyOf(silent),

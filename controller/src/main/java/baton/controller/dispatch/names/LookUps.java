@@ -107,16 +107,15 @@ public final class LookUps<K, V> {
   }
 
   private CompletableFuture<V> begin(K key, long now) {
-    return start(
-        () -> {
-          Kept<V> before = kept.get(key);
-          V answer = question.ask(key, before == null ? null : before.answer());
-          if (kept.size() >= MAX_KEPT) {
-            kept.clear();
-          }
-          kept.put(key, new Kept<>(answer, now));
-          return answer;
-        });
+    return start(() -> {
+      Kept<V> before = kept.get(key);
+      V answer = question.ask(key, before == null ? null : before.answer());
+      if (kept.size() >= MAX_KEPT) {
+        kept.clear();
+      }
+      kept.put(key, new Kept<>(answer, now));
+      return answer;
+    });
   }
 
   private <T> CompletableFuture<T> start(Supplier<T> asked) {

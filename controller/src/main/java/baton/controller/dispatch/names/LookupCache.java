@@ -139,7 +139,7 @@ public final class LookupCache<K, V> {
       return false;
     }
     if (isDue(key)) {
-      CompletableFuture<Void> unused = begin(key);
+      var _ = begin(key);
     }
     return true;
   }

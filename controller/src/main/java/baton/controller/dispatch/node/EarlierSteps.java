@@ -45,9 +45,8 @@ final class EarlierSteps {
     }
     return last.runningSteps().stream()
         .filter(step -> step.jobId().equals(job.id()) && step.stepId() < StepId.INTERACTIVE.value())
-        .filter(
-            step ->
-                state.stepsOf(job.id()).stream().noneMatch(own -> own.stepId() == step.stepId()))
+        .filter(step ->
+            state.stepsOf(job.id()).stream().noneMatch(own -> own.stepId() == step.stepId()))
         .collect(Collectors.toSet());
   }
 

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Which processes of controllers are known to have ended. What one of them was sending is over
@@ -42,14 +41,13 @@ final class EndedControllers {
     Long again = asked.get(sender);
     if (again == null || again - now <= 0) {
       asked.put(sender, now + AGAIN_NANOS);
-      CompletionStage<Void> unused =
+      var _ =
           log.hasEnded(sender)
-              .thenAccept(
-                  known -> {
-                    if (known) {
-                      submitter.post(() -> ended.add(sender));
-                    }
-                  });
+              .thenAccept(known -> {
+                if (known) {
+                  submitter.post(() -> ended.add(sender));
+                }
+              });
     }
     return false;
   }

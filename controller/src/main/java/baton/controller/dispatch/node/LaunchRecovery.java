@@ -158,9 +158,8 @@ final class LaunchRecovery {
     NodeRegistration last = JobGoneCheck.lastWord(state, launch.node);
     return last != null
         && last.runningSteps().stream()
-            .anyMatch(
-                step ->
-                    step.jobId().equals(launch.jobId) && step.stepId() == Credentials.BATCH_STEP);
+            .anyMatch(step ->
+                step.jobId().equals(launch.jobId) && step.stepId() == Credentials.BATCH_STEP);
   }
 
   /**

@@ -182,12 +182,11 @@ public final class NodeEffects {
 
   private void pay(ClusterState state, Effect effect, NodeEffect debt, long now) {
     List<NodeName> due = new ArrayList<>();
-    debt.shares.forEach(
-        (node, share) -> {
-          if (!share.underWay && share.dueNanos - now <= 0) {
-            due.add(node);
-          }
-        });
+    debt.shares.forEach((node, share) -> {
+      if (!share.underWay && share.dueNanos - now <= 0) {
+        due.add(node);
+      }
+    });
     Job job = state.jobs().get(effect.jobId()).orElse(null);
     if (NodeOrders.isVoid(effect, job)) {
       due.forEach(node -> answered(debt, node, 0));
@@ -381,20 +380,19 @@ public final class NodeEffects {
 
   private int tellAnswers() {
     int count = answers.size();
-    answers.forEach(
-        (answer, nodes) -> {
-          EffectAnswered command =
-              EffectAnswered.builder()
-                  .time(log.now())
-                  .effectId(answer.id())
-                  .nodes(nodes)
-                  .returnCode(answer.code())
-                  .build();
-          submitter.submit(
-              command,
-              committed -> told(answer, nodes, committed),
-              why -> guard.failed(answer.id(), why));
-        });
+    answers.forEach((answer, nodes) -> {
+      EffectAnswered command =
+          EffectAnswered.builder()
+              .time(log.now())
+              .effectId(answer.id())
+              .nodes(nodes)
+              .returnCode(answer.code())
+              .build();
+      submitter.submit(
+          command,
+          committed -> told(answer, nodes, committed),
+          why -> guard.failed(answer.id(), why));
+    });
     answers.clear();
     return count;
   }

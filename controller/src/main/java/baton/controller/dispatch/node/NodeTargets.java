@@ -41,13 +41,12 @@ public final class NodeTargets {
     }
     return addresses
         .of(node.definition().address())
-        .map(
-            address ->
-                new NodeTarget(
-                    name.value(),
-                    new InetSocketAddress(address, node.definition().port()),
-                    release,
-                    !NodeAliases.isNotInFiles(node)));
+        .map(address ->
+            new NodeTarget(
+                name.value(),
+                new InetSocketAddress(address, node.definition().port()),
+                release,
+                !NodeAliases.isNotInFiles(node)));
   }
 
   /** Looks a node's address up in the background; false if that must be tried again later. */
@@ -75,11 +74,10 @@ public final class NodeTargets {
             .map(share -> address(state, share.node()))
             .toList();
     return CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              List<Address> found = each.stream().flatMap(one -> one.join().stream()).toList();
-              return found.size() == each.size() ? found : List.of();
-            });
+        .thenApply(done -> {
+          List<Address> found = each.stream().flatMap(one -> one.join().stream()).toList();
+          return found.size() == each.size() ? found : List.of();
+        });
   }
 
   private CompletableFuture<Optional<Address>> address(ClusterState state, NodeName name) {
@@ -89,10 +87,9 @@ public final class NodeTargets {
     }
     return addresses
         .soon(node.address())
-        .thenApply(
-            found ->
-                found.map(
-                    host -> AddressCredentials.address(new InetSocketAddress(host, node.port()))));
+        .thenApply(found ->
+            found.map(
+                host -> AddressCredentials.address(new InetSocketAddress(host, node.port()))));
   }
 
   /**

@@ -10,7 +10,6 @@ import baton.protocol.net.client.SlurmClient;
 import baton.protocol.net.client.TreeOptions;
 import baton.protocol.net.frame.Message;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -38,7 +37,7 @@ public final class SlurmNodeChannel implements NodeChannel {
     boolean answered = !NodeOrders.isUnanswered(message);
     SendOptions direct =
         new SendOptions(now.timeout(), now.audience(), now.digest(), answered, answered);
-    CompletionStage<Void> unused =
+    var _ =
         client
             .send(node.address(), node.release(), signer.packed(message), direct)
             .handle((outcome, fault) -> outcome == null ? failed(fault) : outcome)
@@ -53,7 +52,7 @@ public final class SlurmNodeChannel implements NodeChannel {
       nodes.forEach(node -> send(node, message, each));
       return;
     }
-    CompletionStage<Void> unused = tree.send(nodes, signer.packed(message), options.get(), each);
+    var _ = tree.send(nodes, signer.packed(message), options.get(), each);
   }
 
   private static SendOutcome failed(Throwable fault) {

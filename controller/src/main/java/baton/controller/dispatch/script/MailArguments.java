@@ -11,7 +11,7 @@ final class MailArguments {
 
   /** False where the program would take the address for an option. */
   static boolean haveAddress(List<String> owed) {
-    return !owed.isEmpty() && !owed.get(owed.size() - 1).startsWith("-");
+    return !owed.isEmpty() && !owed.getLast().startsWith("-");
   }
 
   /** The same without line breaks and their like, with which a subject could bring headers. */

@@ -64,9 +64,8 @@ final class PowerCall {
     }
     String all = HostList.of(hosts.stream().distinct().toList()).ranged();
     List<String> environment = new ArrayList<>(owed.get(0).environment());
-    environment.replaceAll(
-        variable ->
-            variable.startsWith(RESUME_FILE) ? RESUME_FILE + file(state, owed, all) : variable);
+    environment.replaceAll(variable ->
+        variable.startsWith(RESUME_FILE) ? RESUME_FILE + file(state, owed, all) : variable);
     List<String> arguments = new ArrayList<>(owed.get(0).arguments());
     arguments.set(0, all);
     arguments.removeIf(String::isEmpty); // a reboot that changes no features
@@ -107,11 +106,8 @@ final class PowerCall {
   /** True if a repeated run has a node that it must not reboot or power down any more. */
   static boolean isOvertaken(ClusterState state, Effect call) {
     return hosts(call).stream()
-        .anyMatch(
-            host ->
-                powersDown(call)
-                    ? isInUseAgain(state, NodeName.of(host))
-                    : !awaitsBoot(state, host));
+        .anyMatch(host ->
+            powersDown(call) ? isInUseAgain(state, NodeName.of(host)) : !awaitsBoot(state, host));
   }
 
   private static boolean awaitsBoot(ClusterState state, String host) {

@@ -75,11 +75,10 @@ public record LongDependency(String text) {
       return Optional.empty();
     }
     return Optional.ofNullable(DependencyExpression.parse(text.substring(from, to)))
-        .map(
-            part ->
-                part.waitsFor().stream()
-                    .filter(id -> other.find(id, 0) < 0)
-                    .collect(Collectors.toSet()));
+        .map(part ->
+            part.waitsFor().stream()
+                .filter(id -> other.find(id, 0) < 0)
+                .collect(Collectors.toSet()));
   }
 
   private int endOfCondition(int within) {

@@ -5,6 +5,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -56,7 +57,7 @@ public record TaskDependents(SortedTable<Key, JobId> jobs) {
           keys.add(new Key(term.jobId(), term.arrayTask(), id));
         }
       }
-      return keys;
+      return Collections.unmodifiableList(keys);
     }
   }
 

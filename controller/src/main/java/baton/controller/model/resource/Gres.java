@@ -84,12 +84,11 @@ public record Gres(Map<GresKind, GresAmount> amounts) {
     Set<String> names = new HashSet<>();
     other.amounts.keySet().forEach(kind -> names.add(kind.name()));
     Map<GresKind, GresAmount> rest = new LinkedHashMap<>();
-    amounts.forEach(
-        (kind, amount) -> {
-          if (names.contains(kind.name())) {
-            rest.put(kind, amount.minus(other.of(kind)));
-          }
-        });
+    amounts.forEach((kind, amount) -> {
+      if (names.contains(kind.name())) {
+        rest.put(kind, amount.minus(other.of(kind)));
+      }
+    });
     return new Gres(rest);
   }
 
@@ -99,18 +98,17 @@ public record Gres(Map<GresKind, GresAmount> amounts) {
    */
   public Gres barredBy(Gres held) {
     Map<GresKind, GresAmount> barred = new LinkedHashMap<>();
-    amounts.forEach(
-        (kind, amount) -> {
-          BitString used = BitString.EMPTY;
-          for (GresKind other : held.amounts.keySet()) {
-            if (other.devicesOf().equals(kind.devicesOf()) && !other.name().equals(kind.name())) {
-              used = used.or(held.of(other).devices());
-            }
-          }
-          if (amount.devices().intersects(used)) {
-            barred.put(kind, amount.on(used));
-          }
-        });
+    amounts.forEach((kind, amount) -> {
+      BitString used = BitString.EMPTY;
+      for (GresKind other : held.amounts.keySet()) {
+        if (other.devicesOf().equals(kind.devicesOf()) && !other.name().equals(kind.name())) {
+          used = used.or(held.of(other).devices());
+        }
+      }
+      if (amount.devices().intersects(used)) {
+        barred.put(kind, amount.on(used));
+      }
+    });
     return new Gres(barred);
   }
 

@@ -43,12 +43,8 @@ public record TorusGrid(Longs dims) {
     TorusGrid box = new TorusGrid(size);
     return IntStream.range(0, (int) volume(size))
         .mapToObj(box::coordinates)
-        .mapToInt(
-            at ->
-                cell(
-                    anchor.get(0) + at.get(0),
-                    anchor.get(1) + at.get(1),
-                    anchor.get(2) + at.get(2)));
+        .mapToInt(at ->
+            cell(anchor.get(0) + at.get(0), anchor.get(1) + at.get(1), anchor.get(2) + at.get(2)));
   }
 
   public long anchorCount(TorusShape shape) {

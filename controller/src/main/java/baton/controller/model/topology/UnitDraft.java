@@ -76,7 +76,7 @@ final class UnitDraft implements TopologyDraft {
       return false;
     }
     if (!path.isEmpty()) {
-      int unit = indices.get(path.get(path.size() - 1));
+      int unit = indices.get(path.getLast());
       if (units.get(unit).children() != null) {
         return false;
       }

@@ -27,7 +27,7 @@ final class MissingMajority {
     for (String address : members) {
       try {
         Map<String, String> probe = Map.of(ControlField.OPERATION, ControlField.PROBE);
-        ControlMessage unused = ControlClient.ask(address, probe, trust, ANSWER_WITHIN);
+        var _ = ControlClient.ask(address, probe, trust, ANSWER_WITHIN);
       } catch (IOException e) {
         silent.add(address + " (" + FailureText.of(e) + ")");
       }

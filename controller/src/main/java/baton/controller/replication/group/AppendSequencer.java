@@ -151,11 +151,10 @@ public final class AppendSequencer {
   private static boolean isForgotten(RaftLog log, AppendEntriesRequestProto request) {
     return request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)
         && request.getEntriesList().stream()
-            .anyMatch(
-                entry -> {
-                  TermIndex present = log.getTermIndex(entry.getIndex());
-                  return present != null && present.getTerm() != entry.getTerm();
-                });
+            .anyMatch(entry -> {
+              TermIndex present = log.getTermIndex(entry.getIndex());
+              return present != null && present.getTerm() != entry.getTerm();
+            });
   }
 
   /**

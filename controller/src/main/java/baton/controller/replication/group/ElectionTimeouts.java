@@ -58,13 +58,12 @@ public final class ElectionTimeouts implements DivisionProperties {
       throw new IllegalStateException("this version of Ratis keeps its timeouts elsewhere", e);
     }
     VoteCounter.of(member)
-        .onAnswer(
-            time -> {
-              timeouts.voteTook(time);
-              // the first election after a start reads its bound from here
-              RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
-                  member.getRaftServer().getProperties(), timeouts.maxRpcTimeout());
-            });
+        .onAnswer(time -> {
+          timeouts.voteTook(time);
+          // the first election after a start reads its bound from here
+          RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
+              member.getRaftServer().getProperties(), timeouts.maxRpcTimeout());
+        });
   }
 
   /**

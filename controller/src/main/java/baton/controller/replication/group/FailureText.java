@@ -33,27 +33,19 @@ public final class FailureText {
   }
 
   private static String known(Throwable cause) {
-    if (cause instanceof TimeoutException) {
-      return "the request timed out";
-    } else if (cause instanceof AccessDeniedException denied) {
-      return denied.getFile() + ": permission denied";
-    } else if (cause instanceof NoSuchFileException missing) {
-      return missing.getFile() + ": no such file or directory";
-    } else if (cause instanceof FileSystemException file && file.getReason() == null) {
-      return file.getFile() + ": cannot be used (" + file.getClass().getSimpleName() + ")";
-    } else if (cause instanceof UnknownHostException unknown) {
-      return "unknown host " + unknown.getMessage();
-    } else if (cause instanceof ClosedChannelException || cause instanceof EOFException) {
-      return "the connection was closed";
-    } else if (cause instanceof NotLeaderException) {
-      return "this controller is no longer the leader";
-    } else if (cause instanceof LeaderNotReadyException) {
-      return "this controller has just become leader and is not ready";
-    } else if (cause instanceof ReconfigurationInProgressException) {
-      return "another membership change is in progress";
-    } else if (cause instanceof ReconfigurationTimeoutException) {
-      return "the new member has not caught up in time";
-    }
-    return null;
+    return switch (cause) {
+      case TimeoutException _ -> "the request timed out";
+      case AccessDeniedException denied -> denied.getFile() + ": permission denied";
+      case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
+      case FileSystemException file when file.getReason() == null ->
+          file.getFile() + ": cannot be used (" + file.getClass().getSimpleName() + ")";
+      case UnknownHostException unknown -> "unknown host " + unknown.getMessage();
+      case ClosedChannelException _, EOFException _ -> "the connection was closed";
+      case NotLeaderException _ -> "this controller is no longer the leader";
+      case LeaderNotReadyException _ -> "this controller has just become leader and is not ready";
+      case ReconfigurationInProgressException _ -> "another membership change is in progress";
+      case ReconfigurationTimeoutException _ -> "the new member has not caught up in time";
+      case null, default -> null;
+    };
   }
 }

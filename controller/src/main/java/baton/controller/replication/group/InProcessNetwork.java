@@ -41,7 +41,7 @@ public final class InProcessNetwork implements GroupNetwork {
 
   void remove(RaftServer server) {
     servers.computeIfPresent(
-        server.getId(), (id, reached) -> reached.server() == server ? null : reached);
+        server.getId(), (id, reached) -> reached.server().equals(server) ? null : reached);
   }
 
   @Override

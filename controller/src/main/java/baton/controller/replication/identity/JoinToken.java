@@ -127,9 +127,8 @@ public record JoinToken(
       }
       long expires = Long.parseLong(parts[4]);
       return PeerAddress.parseList(parts[2])
-          .map(
-              peers ->
-                  new JoinToken(version, parts[0], parts[1], peers, parts[3], expires, parts[5]));
+          .map(peers ->
+              new JoinToken(version, parts[0], parts[1], peers, parts[3], expires, parts[5]));
     } catch (IllegalArgumentException notOne) {
       return Optional.empty();
     }

@@ -77,15 +77,14 @@ public final class LeadershipProof {
     }
     boolean fresh = provenLead.isFresh(now.term());
     if (provenLead.isAgeing(now.term()) && refreshing.compareAndSet(false, true)) {
-      CompletableFuture<Long> unused =
+      var _ =
           committedIndex()
-              .whenComplete(
-                  (index, failure) -> {
-                    refreshing.set(false);
-                    if (failure == null && !fresh) {
-                      then.run();
-                    }
-                  });
+              .whenComplete((index, failure) -> {
+                refreshing.set(false);
+                if (failure == null && !fresh) {
+                  then.run();
+                }
+              });
     }
     return fresh;
   }
@@ -105,24 +104,22 @@ public final class LeadershipProof {
       return CompletableFuture.completedFuture(committed);
     }
     return proven(now.term(), division.getRaftConf())
-        .thenApply(
-            unused -> {
-              provenLead.proven(now.term(), asked);
-              return committed;
-            });
+        .thenApply(_ -> {
+          provenLead.proven(now.term(), asked);
+          return committed;
+        });
   }
 
   private CompletableFuture<Void> proven(long term, RaftConfiguration conf) {
     Tally tally = new Tally(conf, division.getId());
     for (RaftPeerId member : tally.asked()) {
-      CompletableFuture<Void> unused =
+      var _ =
           termOf(member)
-              .thenAccept(
-                  theirs -> {
-                    if (theirs <= term) {
-                      tally.agrees(member);
-                    }
-                  });
+              .thenAccept(theirs -> {
+                if (theirs <= term) {
+                  tally.agrees(member);
+                }
+              });
     }
     return tally.outcome.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -89,17 +88,16 @@ public final class ReadBarrier implements AutoCloseable {
     } else {
       index = CompletableFuture.failedFuture(new IllegalStateException("no leader is known"));
     }
-    CompletableFuture<Long> unused =
-        index.whenComplete(
-            (committed, failure) -> {
-              if (failure == null) {
-                asking.forEach(reader -> follow(reader, committed));
-                next(false);
-              } else {
-                keep(asking);
-                next(true);
-              }
-            });
+    var _ =
+        index.whenComplete((committed, failure) -> {
+          if (failure == null) {
+            asking.forEach(reader -> follow(reader, committed));
+            next(false);
+          } else {
+            keep(asking);
+            next(true);
+          }
+        });
   }
 
   /** Lets the reader through once that much is applied. */
@@ -114,8 +112,7 @@ public final class ReadBarrier implements AutoCloseable {
           },
           reader.deadlineNanos() - System.nanoTime());
     }
-    CompletableFuture<Void> unused =
-        reached.whenComplete((nothing, failure) -> reader.told().complete(failure == null));
+    var _ = reached.whenComplete((nothing, failure) -> reader.told().complete(failure == null));
   }
 
   private void keep(List<Reader> readers) {
@@ -140,7 +137,7 @@ public final class ReadBarrier implements AutoCloseable {
 
   private void later(Runnable work, long nanos) {
     try {
-      ScheduledFuture<?> unused = timer.schedule(work, Math.max(0, nanos), TimeUnit.NANOSECONDS);
+      var _ = timer.schedule(work, Math.max(0, nanos), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException stopped) {
       keep(List.of());
     }

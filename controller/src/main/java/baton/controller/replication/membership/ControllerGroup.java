@@ -185,8 +185,7 @@ public final class ControllerGroup implements AutoCloseable {
     }
     replicator.follow(new LeadWatch<>());
     running = new Running(replicator, new GroupOperations(replicator.group(), () -> identity));
-    ScheduledFuture<?> unused =
-        timer.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     ScheduledFuture<?> unusedToo =
         authorityTimer.scheduleWithFixedDelay(
             authority::goOn, AUTHORITY_SECONDS, AUTHORITY_SECONDS, TimeUnit.SECONDS);
@@ -359,8 +358,7 @@ public final class ControllerGroup implements AutoCloseable {
     if (identity.authority().isChanging()) {
       change(MemberIdentity::settled);
       // not at once: who asked for the change through another member is answered on such a one
-      ScheduledFuture<?> unused =
-          authorityTimer.schedule(network::endOutdated, OUTDATED_SECONDS, TimeUnit.SECONDS);
+      var _ = authorityTimer.schedule(network::endOutdated, OUTDATED_SECONDS, TimeUnit.SECONDS);
       LOG.info("the old certificate authority is no longer trusted");
     }
     return true;
@@ -482,11 +480,10 @@ public final class ControllerGroup implements AutoCloseable {
   public void answerMembers(Function<byte[], CompletionStage<byte[]>> questions) {
     network
         .requests()
-        .answer(
-            (member, question) ->
-                running.replicator().group().view().member(member).isEmpty()
-                    ? CompletableFuture.failedStage(new IOException(member + " is not a member"))
-                    : questions.apply(question));
+        .answer((member, question) ->
+            running.replicator().group().view().member(member).isEmpty()
+                ? CompletableFuture.failedStage(new IOException(member + " is not a member"))
+                : questions.apply(question));
   }
 
   /**

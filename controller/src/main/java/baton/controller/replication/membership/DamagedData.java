@@ -31,7 +31,7 @@ final class DamagedData {
     Path all = data.resolve(DIRECTORY);
     Files.createDirectories(all);
     List<Path> before = oldestFirst(all);
-    long number = before.isEmpty() ? 1 : 1 + number(before.get(before.size() - 1));
+    long number = before.isEmpty() ? 1 : 1 + number(before.getLast());
     Path aside = all.resolve(Long.toString(number));
     Files.createDirectory(aside);
     Files.writeString(aside.resolve(WHY), why + "\n");

@@ -212,20 +212,20 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
 
   private Optional<MemberIdentity> taken(ControlMessage answer, KeyPair keys)
       throws GroupRefused, IOException {
-    switch (answer.get(ControlField.OUTCOME)) {
+    return switch (answer.get(ControlField.OUTCOME)) {
       case ControlField.DONE -> {
         MemberIdentity joined = joined(answer, id, options.peers().get(id), keys);
         // left by an attempt to join that came to nothing
         DurableFile.deleteTree(options.data().resolve(joined.group().toString()));
         say.accept("joining the group as " + joined.name());
-        return Optional.of(joined);
+        yield Optional.of(joined);
       }
       case ControlField.REFUSED -> throw new GroupRefused(answer.get(ControlField.WHY));
       default -> {
         tell(answer.get(ControlField.WHY));
-        return Optional.empty();
+        yield Optional.empty();
       }
-    }
+    };
   }
 
   /** Joins with a token. */

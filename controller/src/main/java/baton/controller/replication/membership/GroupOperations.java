@@ -431,15 +431,14 @@ final class GroupOperations {
       return;
     }
     furthest(view)
-        .ifPresent(
-            to -> {
-              try {
-                control.transfer(to.name(), HAND_OVER_WITHIN);
-                LOG.info("transferred leadership to {}", MemberName.id(to.name()));
-              } catch (IOException e) {
-                LOG.info("the leadership transfer failed: {}", e.getMessage());
-              }
-            });
+        .ifPresent(to -> {
+          try {
+            control.transfer(to.name(), HAND_OVER_WITHIN);
+            LOG.info("transferred leadership to {}", MemberName.id(to.name()));
+          } catch (IOException e) {
+            LOG.info("the leadership transfer failed: {}", e.getMessage());
+          }
+        });
   }
 
   private static Optional<GroupMember> furthest(GroupView view) {

@@ -205,18 +205,17 @@ final class MemberReplacement {
       tell("waiting for " + address + " (" + FailureText.of(e) + ")");
       return Optional.empty();
     }
-    switch (answer.get(ControlField.OUTCOME)) {
-      case ControlField.DONE -> {
-        return Optional.of(become(GroupBootstrap.joined(answer, id, own, keys), answer));
-      }
+    return switch (answer.get(ControlField.OUTCOME)) {
+      case ControlField.DONE ->
+          Optional.of(become(GroupBootstrap.joined(answer, id, own, keys), answer));
       case ControlField.REFUSED ->
           throw new GroupRefused(
               "the data is damaged: " + damage.getMessage() + "\n" + answer.get(ControlField.WHY));
       default -> {
         tell("waiting to be replaced: " + answer.get(ControlField.WHY));
-        return Optional.empty();
+        yield Optional.empty();
       }
-    }
+    };
   }
 
   private MemberIdentity become(MemberIdentity joined, ControlMessage answer)
@@ -238,11 +237,10 @@ final class MemberReplacement {
   /** Any of its names may be the one that the group has by the time it asks. */
   private List<String> formers(ControlMessage answer) throws GroupRefused {
     Set<String> names = new LinkedHashSet<>();
-    known.ifPresent(
-        record -> {
-          names.addAll(record.formers());
-          names.add(record.name());
-        });
+    known.ifPresent(record -> {
+      names.addAll(record.formers());
+      names.add(record.name());
+    });
     String present = answer.get(ControlField.FORMERS);
     if (!present.isEmpty()) {
       names.add(present);

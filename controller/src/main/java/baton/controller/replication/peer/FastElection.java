@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -68,7 +67,7 @@ final class FastElection implements AutoCloseable {
 
   /** From now on there is a connection to each member, so that no vote waits for a handshake. */
   void begin() {
-    ScheduledFuture<?> unused =
+    var _ =
         timer.scheduleWithFixedDelay(this::keepReady, 0, KEEP_READY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -120,25 +119,24 @@ final class FastElection implements AutoCloseable {
    * @param before how often this has been looked at
    */
   private void look(Loss loss, CompletableFuture<Long> turn, long sinceNanos, int before) {
-    CompletableFuture<Void> unused =
+    var _ =
         network
             .refuses(loss.leader().toString())
-            .thenAccept(
-                refused -> {
-                  boolean heard = network.requests().leaderHeardNanos() - sinceNanos > 0;
-                  boolean lives = !refused && heard && before > 0;
-                  if (refused && !heard) {
-                    looking.set(false);
-                    LOG.info("the process of leader {} has exited", loss.leader());
-                    CompletableFuture<Void> unusedElection =
-                        turn.thenAccept(number -> later(number * turnMillis, () -> elect(loss)));
-                  } else if (!lives && before < LOOK_AGAIN_MILLIS.size()) {
-                    long now = System.nanoTime();
-                    later(LOOK_AGAIN_MILLIS.get(before), () -> look(loss, turn, now, before + 1));
-                  } else {
-                    looking.set(false);
-                  }
-                });
+            .thenAccept(refused -> {
+              boolean heard = network.requests().leaderHeardNanos() - sinceNanos > 0;
+              boolean lives = !refused && heard && before > 0;
+              if (refused && !heard) {
+                looking.set(false);
+                LOG.info("the process of leader {} has exited", loss.leader());
+                CompletableFuture<Void> unusedElection =
+                    turn.thenAccept(number -> later(number * turnMillis, () -> elect(loss)));
+              } else if (!lives && before < LOOK_AGAIN_MILLIS.size()) {
+                long now = System.nanoTime();
+                later(LOOK_AGAIN_MILLIS.get(before), () -> look(loss, turn, now, before + 1));
+              } else {
+                looking.set(false);
+              }
+            });
   }
 
   /**
@@ -160,17 +158,16 @@ final class FastElection implements AutoCloseable {
             .filter(member -> !member.equals(server.getId()) && !member.equals(loss.leader()))
             .map(member -> ask(member, loss, own))
             .toList();
-    CompletableFuture<Void> unused =
+    var _ =
         CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-            .thenRun(
-                () -> {
-                  List<LogEnd> others =
-                      asked.stream().map(CompletableFuture::join).filter(LogEnd::isKnown).toList();
-                  if (1 + others.size() > members.size() / 2) {
-                    LogEnd self = new LogEnd(server.getId(), own);
-                    turn.complete(others.stream().filter(other -> other.isBefore(self)).count());
-                  }
-                });
+            .thenRun(() -> {
+              List<LogEnd> others =
+                  asked.stream().map(CompletableFuture::join).filter(LogEnd::isKnown).toList();
+              if (1 + others.size() > members.size() / 2) {
+                LogEnd self = new LogEnd(server.getId(), own);
+                turn.complete(others.stream().filter(other -> other.isBefore(self)).count());
+              }
+            });
     return turn;
   }
 
@@ -198,15 +195,14 @@ final class FastElection implements AutoCloseable {
             .build();
     return network
         .call(member.toString(), Frame.Kind.VOTE, question.toByteArray(), ASK_WITHIN)
-        .thenApply(
-            body -> {
-              try {
-                RequestVoteReplyProto reply = RequestVoteReplyProto.parseFrom(body);
-                return new LogEnd(member, TermIndex.valueOf(reply.getLastEntry()));
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            })
+        .thenApply(body -> {
+          try {
+            RequestVoteReplyProto reply = RequestVoteReplyProto.parseFrom(body);
+            return new LogEnd(member, TermIndex.valueOf(reply.getLastEntry()));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        })
         .exceptionally(silent -> new LogEnd(member, null));
   }
 
@@ -243,7 +239,7 @@ final class FastElection implements AutoCloseable {
 
   private void later(long millis, Step step) {
     try {
-      ScheduledFuture<?> unused = timer.schedule(() -> take(step), millis, TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(() -> take(step), millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
       LOG.debug("no election: this controller is stopping");
     }

@@ -176,14 +176,13 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     try {
       context
           .executor()
-          .execute(
-              () -> {
-                outstanding--;
-                if (asked == Frame.Kind.ENTER && answer.kind() == Frame.Kind.ANSWER) {
-                  letIn();
-                }
-                ChannelFuture unusedWrite = context.writeAndFlush(answer.encode());
-              });
+          .execute(() -> {
+            outstanding--;
+            if (asked == Frame.Kind.ENTER && answer.kind() == Frame.Kind.ANSWER) {
+              letIn();
+            }
+            ChannelFuture unusedWrite = context.writeAndFlush(answer.encode());
+          });
     } catch (RejectedExecutionException closed) {
       LOG.debug("the network is closed, and {} not answered", context.channel().remoteAddress());
     }

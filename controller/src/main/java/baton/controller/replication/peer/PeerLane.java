@@ -15,7 +15,6 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -97,22 +96,21 @@ final class PeerLane implements AutoCloseable {
   CompletableFuture<byte[]> call(Frame.Kind kind, byte[] body, Duration atMost) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     CompletableFuture<Link> connected = connected();
-    CompletableFuture<Void> unused =
-        connected.handle(
-            (to, failure) -> {
-              if (failure != null) {
-                answer.completeExceptionally(failure);
-              } else if (!answer.isDone()) {
-                to.send(kind, body, answer);
-              }
-              return null;
-            });
+    var _ =
+        connected.handle((to, failure) -> {
+          if (failure != null) {
+            answer.completeExceptionally(failure);
+          } else if (!answer.isDone()) {
+            to.send(kind, body, answer);
+          }
+          return null;
+        });
     return answer.orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Sees to it that there is a connection when one is needed. */
   void keepReady() {
-    CompletableFuture<Link> unused = connected();
+    var _ = connected();
   }
 
   private synchronized CompletableFuture<Link> connected() {
@@ -135,15 +133,14 @@ final class PeerLane implements AutoCloseable {
 
   private CompletableFuture<Link> connect() {
     CompletableFuture<Link> result = new CompletableFuture<>();
-    CompletableFuture<Void> unused =
+    var _ =
         address
             .get()
             .thenAccept(to -> connect(to, result))
-            .exceptionally(
-                fault -> {
-                  failed(result, new IOException(member + " cannot be looked up", fault));
-                  return null;
-                });
+            .exceptionally(fault -> {
+              failed(result, new IOException(member + " cannot be looked up", fault));
+              return null;
+            });
     return result;
   }
 
@@ -175,13 +172,11 @@ final class PeerLane implements AutoCloseable {
                 });
     bootstrap
         .connect(to)
-        .addListener(
-            done -> {
-              if (!done.isSuccess()) {
-                failed(
-                    result, new IOException(member + " cannot be reached at " + to, done.cause()));
-              }
-            });
+        .addListener(done -> {
+          if (!done.isSuccess()) {
+            failed(result, new IOException(member + " cannot be reached at " + to, done.cause()));
+          }
+        });
   }
 
   private String unknown(TlsIdentity own, InetSocketAddress to) {
@@ -226,7 +221,7 @@ final class PeerLane implements AutoCloseable {
     if (link != null) {
       CompletableFuture<Link> old = link;
       link = null;
-      CompletableFuture<Void> unused = old.thenAccept(Link::retire);
+      var _ = old.thenAccept(Link::retire);
     }
   }
 
@@ -234,7 +229,7 @@ final class PeerLane implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     if (link != null) {
-      CompletableFuture<Void> unused = link.thenAccept(Link::end);
+      var _ = link.thenAccept(Link::end);
     }
   }
 
@@ -270,23 +265,21 @@ final class PeerLane implements AutoCloseable {
       }
       long number = numbers.incrementAndGet();
       outstanding.put(number, answer);
-      CompletableFuture<byte[]> unused =
-          answer.whenComplete(
-              (done, failure) -> {
-                outstanding.remove(number);
-                if (retired && outstanding.isEmpty()) {
-                  ChannelFuture unusedEnd = channel.close();
-                }
-              });
+      var _ =
+          answer.whenComplete((done, failure) -> {
+            outstanding.remove(number);
+            if (retired && outstanding.isEmpty()) {
+              ChannelFuture unusedEnd = channel.close();
+            }
+          });
       channel
           .writeAndFlush(new Frame(kind, number, body).encode())
-          .addListener(
-              written -> {
-                if (!written.isSuccess()) {
-                  answer.completeExceptionally(
-                      new IOException("not sent to " + member, written.cause()));
-                }
-              });
+          .addListener(written -> {
+            if (!written.isSuccess()) {
+              answer.completeExceptionally(
+                  new IOException("not sent to " + member, written.cause()));
+            }
+          });
       if (!channel.isActive()) {
         answer.completeExceptionally(new IOException("the connection to " + member + " is lost"));
       }
@@ -300,8 +293,7 @@ final class PeerLane implements AutoCloseable {
     }
 
     private void lookLater() {
-      Future<?> unused =
-          channel.eventLoop().schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = channel.eventLoop().schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Looks whether the other end says anything, for as long as it owes an answer. */
@@ -339,11 +331,10 @@ final class PeerLane implements AutoCloseable {
       Frame noRequest = new Frame(Frame.Kind.ANSWER, numbers.incrementAndGet(), new byte[0]);
       channel
           .writeAndFlush(noRequest.encode())
-          .addListener(
-              written -> {
-                sent = true;
-                silentSinceNanos = System.nanoTime();
-              });
+          .addListener(written -> {
+            sent = true;
+            silentSinceNanos = System.nanoTime();
+          });
     }
 
     void end() {

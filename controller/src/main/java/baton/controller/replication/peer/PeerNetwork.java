@@ -119,11 +119,10 @@ public final class PeerNetwork implements GroupNetwork, AutoCloseable {
     addresses.putIfAbsent(member.name(), member.address());
     lanes
         .values()
-        .forEach(
-            both -> {
-              both.quick().renew();
-              both.bulk().renew();
-            });
+        .forEach(both -> {
+          both.quick().renew();
+          both.bulk().renew();
+        });
   }
 
   /** Ends connections of those whose certificates do not count any more. */
@@ -214,15 +213,14 @@ public final class PeerNetwork implements GroupNetwork, AutoCloseable {
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, KNOCK_MILLIS)
         .handler(new ChannelInboundHandlerAdapter())
         .connect(address)
-        .addListener(
-            (ChannelFuture done) -> {
-              refused.complete(
-                  done.cause() instanceof ConnectException
-                      && !(done.cause() instanceof ConnectTimeoutException));
-              if (done.isSuccess()) {
-                ChannelFuture unusedEnd = done.channel().close();
-              }
-            });
+        .addListener((ChannelFuture done) -> {
+          refused.complete(
+              done.cause() instanceof ConnectException
+                  && !(done.cause() instanceof ConnectTimeoutException));
+          if (done.isSuccess()) {
+            ChannelFuture unusedEnd = done.channel().close();
+          }
+        });
     return refused;
   }
 
@@ -296,14 +294,13 @@ public final class PeerNetwork implements GroupNetwork, AutoCloseable {
             Frame.Kind.CLIENT,
             ClientWire.encode(request),
             CLIENT_PATIENCE)
-        .thenApply(
-            body -> {
-              try {
-                return ClientWire.reply(body, request);
-              } catch (IOException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        .thenApply(body -> {
+          try {
+            return ClientWire.reply(body, request);
+          } catch (IOException e) {
+            throw new IllegalStateException(e);
+          }
+        });
   }
 
   @Override
@@ -311,11 +308,10 @@ public final class PeerNetwork implements GroupNetwork, AutoCloseable {
     server.close();
     lanes
         .values()
-        .forEach(
-            both -> {
-              both.quick().close();
-              both.bulk().close();
-            });
+        .forEach(both -> {
+          both.quick().close();
+          both.bulk().close();
+        });
     requests.close();
     names.close();
     loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).syncUninterruptibly();

@@ -168,15 +168,14 @@ public final class PeerRequests implements AutoCloseable {
   /** Carries a request out; the answer comes once, on any thread. */
   void handle(ControlEndpoint.Visitor visitor, Frame frame, Consumer<Frame> answer) {
     try {
-      threads.execute(
-          () -> {
-            try {
-              carryOut(visitor, frame, answer);
-            } catch (IOException | RuntimeException e) {
-              LOG.debug("{} of {} failed", frame.kind(), visitor.member(), e);
-              answer.accept(Frame.failure(frame.number(), sentence(e)));
-            }
-          });
+      threads.execute(() -> {
+        try {
+          carryOut(visitor, frame, answer);
+        } catch (IOException | RuntimeException e) {
+          LOG.debug("{} of {} failed", frame.kind(), visitor.member(), e);
+          answer.accept(Frame.failure(frame.number(), sentence(e)));
+        }
+      });
     } catch (RejectedExecutionException busy) {
       answer.accept(Frame.failure(frame.number(), "busy"));
     }
@@ -206,13 +205,12 @@ public final class PeerRequests implements AutoCloseable {
   }
 
   private static void reply(CompletionStage<byte[]> stage, Frame frame, Consumer<Frame> answer) {
-    CompletionStage<byte[]> unused =
-        stage.whenComplete(
-            (body, failure) ->
-                answer.accept(
-                    failure == null
-                        ? new Frame(Frame.Kind.ANSWER, frame.number(), body)
-                        : Frame.failure(frame.number(), sentence(failure))));
+    var _ =
+        stage.whenComplete((body, failure) ->
+            answer.accept(
+                failure == null
+                    ? new Frame(Frame.Kind.ANSWER, frame.number(), body)
+                    : Frame.failure(frame.number(), sentence(failure))));
   }
 
   private RaftServer serving() throws IOException {
@@ -227,7 +225,7 @@ public final class PeerRequests implements AutoCloseable {
       String member, Frame frame) throws IOException {
     RaftServer serving = serving();
     CodedInputStream in = CodedInputStream.newInstance(frame.body());
-    switch (frame.kind()) {
+    return switch (frame.kind()) {
       case VOTE -> {
         RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(in);
         check(member, serving, request.getServerRequest());
@@ -237,13 +235,13 @@ public final class PeerRequests implements AutoCloseable {
         if (!request.getPreVote()) {
           durable.voted(); // who only asks whether he would be elected is promised nothing
         }
-        return reply;
+        yield reply;
       }
       case APPEND -> {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(in);
         check(member, serving, request.getServerRequest());
         leaderHeardNanos = System.nanoTime();
-        return appends.append(serving, request, promises());
+        yield appends.append(serving, request, promises());
       }
       case SNAPSHOT -> {
         InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(in);
@@ -252,17 +250,16 @@ public final class PeerRequests implements AutoCloseable {
         Promises durable = promises();
         InstallSnapshotReplyProto reply = appends.install(serving, request);
         durable.received(request);
-        return reply;
+        yield reply;
       }
       case ELECTION -> {
         StartLeaderElectionRequestProto request = StartLeaderElectionRequestProto.parseFrom(in);
         check(member, serving, request.getServerRequest());
-        return serving.startLeaderElection(request);
+        yield serving.startLeaderElection(request);
       }
       case CLIENT, CONTROL, ENTER, QUESTION, ANSWER, FAILURE ->
           throw new IllegalArgumentException("no such request");
-    }
-    throw new IllegalArgumentException("no such request");
+    };
   }
 
   private static void check(String member, RaftServer serving, RaftRpcRequestProto request)

@@ -4,6 +4,7 @@ import baton.controller.replication.group.ReplicationSettings;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
@@ -121,7 +122,7 @@ public final class LogFrame {
       in.get(command);
       commands.add(command);
     }
-    return commands;
+    return Collections.unmodifiableList(commands);
   }
 
   public Kind kind() {

@@ -4,7 +4,6 @@ import baton.controller.clock.Background;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The clock and the timer of what waits for the log; a simulation brings its own. Thread-safe. */
@@ -30,7 +29,7 @@ public interface ProposalTimer extends AutoCloseable {
       @Override
       public void after(Duration wait, Runnable work) {
         try {
-          ScheduledFuture<?> unused = timer.schedule(work, wait.toNanos(), TimeUnit.NANOSECONDS);
+          var _ = timer.schedule(work, wait.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
           // what would have been looked at is refused by who closes
         }

@@ -135,22 +135,21 @@ public final class Proposals<R> implements AutoCloseable {
             .setType(RaftClientRequest.writeRequestType())
             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.frame().encode())))
             .build();
-    CompletableFuture<RaftClientReply> unused =
+    var _ =
         (to.own() ? self : others)
             .send(request)
-            .whenComplete(
-                (reply, failure) -> {
-                  boolean taken = answered(entry, to.own(), reply, failure);
-                  if (first) {
-                    pending
-                        .arrived(entry)
-                        .ifPresent(gathering -> pace.after(gathering, this::sendNext));
-                  }
-                  // after a refusal not at once: who does not lead now will not in a microsecond
-                  if (first && taken) {
-                    sendNext();
-                  }
-                });
+            .whenComplete((reply, failure) -> {
+              boolean taken = answered(entry, to.own(), reply, failure);
+              if (first) {
+                pending
+                    .arrived(entry)
+                    .ifPresent(gathering -> pace.after(gathering, this::sendNext));
+              }
+              // after a refusal not at once: who does not lead now will not in a microsecond
+              if (first && taken) {
+                sendNext();
+              }
+            });
   }
 
   /**

@@ -74,45 +74,41 @@ public final class ChangeFeed<S, D> implements AutoCloseable {
 
   /** Adds a follower, which is given the whole state first when there is one. */
   public void add(StateFollower<S, D> follower) {
-    inLock(
-        () -> {
-          sealDeltas();
-          StateAt<S> current = latest;
-          events.add(
-              () -> {
-                Reader<S, D> reader = new Reader<>(follower);
-                readers.add(reader);
-                if (current != null) {
-                  deliver(reader, f -> f.loaded(current));
-                }
-              });
-        });
+    inLock(() -> {
+      sealDeltas();
+      StateAt<S> current = latest;
+      events.add(() -> {
+        Reader<S, D> reader = new Reader<>(follower);
+        readers.add(reader);
+        if (current != null) {
+          deliver(reader, f -> f.loaded(current));
+        }
+      });
+    });
   }
 
   /** The state came about other than by a command. */
   public void loaded(StateAt<S> current) {
-    inLock(
-        () -> {
-          deltas = new ArrayList<>();
-          latest = current;
-          if (!loadWaiting) {
-            loadWaiting = true;
-            events.add(this::deliverLoad);
-          }
-        });
+    inLock(() -> {
+      deltas = new ArrayList<>();
+      latest = current;
+      if (!loadWaiting) {
+        loadWaiting = true;
+        events.add(this::deliverLoad);
+      }
+    });
   }
 
   /** Commands were applied. Never waits for a follower. */
   public void changed(StateAt<S> current, List<D> news) {
-    inLock(
-        () -> {
-          latest = current;
-          if (deltas.size() + news.size() > MAX_WAITING) {
-            loaded(current);
-          } else {
-            deltas.addAll(news);
-          }
-        });
+    inLock(() -> {
+      latest = current;
+      if (deltas.size() + news.size() > MAX_WAITING) {
+        loaded(current);
+      } else {
+        deltas.addAll(news);
+      }
+    });
   }
 
   public void leading(long term) {
@@ -124,15 +120,13 @@ public final class ChangeFeed<S, D> implements AutoCloseable {
   }
 
   private void tellOfLead(Consumer<StateFollower<S, D>> lead) {
-    inLock(
-        () -> {
-          sealDeltas();
-          events.add(
-              () -> {
-                readers.forEach(reader -> reader.lead = lead);
-                readers.forEach(this::tellOfLead);
-              });
-        });
+    inLock(() -> {
+      sealDeltas();
+      events.add(() -> {
+        readers.forEach(reader -> reader.lead = lead);
+        readers.forEach(this::tellOfLead);
+      });
+    });
   }
 
   private void tellOfLead(Reader<S, D> reader) {

@@ -49,14 +49,13 @@ public final class DigestChecks<S> {
     while (marks.size() > MARKS_KEPT) {
       marks.pollFirstEntry();
     }
-    executor.execute(
-        () -> {
-          try {
-            digest.complete(codec.digest(at));
-          } catch (IOException | RuntimeException e) {
-            digest.completeExceptionally(e);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        digest.complete(codec.digest(at));
+      } catch (IOException | RuntimeException e) {
+        digest.completeExceptionally(e);
+      }
+    });
   }
 
   /** Returns the digest at a mark of this replica, failed when the mark is not known here. */
@@ -78,8 +77,7 @@ public final class DigestChecks<S> {
     if (digest == null) {
       return;
     }
-    CompletableFuture<StateDigest> unused =
-        digest.whenComplete((own, failure) -> compare(majoritys, own, failure));
+    var _ = digest.whenComplete((own, failure) -> compare(majoritys, own, failure));
   }
 
   private void compare(StateDigest majoritys, StateDigest own, Throwable failure) {

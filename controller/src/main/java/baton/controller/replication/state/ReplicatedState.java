@@ -25,7 +25,7 @@ public interface ReplicatedState<S, R, D> {
 
   /**
    * Applies a committed command. What a client did wrong is a reply. A bug costs the command: it is
-   * refused, and {@link Applied#failure} says why. Whatever is thrown stops this replica, so it
+   * refused, and {@link Applied#refusal} says why. Whatever is thrown stops this replica, so it
    * must be what other replicas may not run into: a command of a later version, or no memory.
    *
    * @param command what was submitted, not to be changed

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -52,7 +51,7 @@ public final class LogMarkWriter implements Promises, AutoCloseable {
     this.faults = faults;
     this.written = LogMark.read(root).orElse(LogMark.NONE);
     this.file = new RandomAccessFile(root.resolve(LogMark.FILE).toFile(), "rw");
-    ScheduledFuture<?> unused =
+    var _ =
         timer.scheduleWithFixedDelay(this::all, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -158,7 +157,7 @@ public final class LogMarkWriter implements Promises, AutoCloseable {
   private void restoreConfiguration() throws IOException {
     Path current = current();
     try {
-      StoredMetadata unused = StoredMetadata.read(current);
+      var _ = StoredMetadata.read(current);
     } catch (DamagedDataException e) {
       LogEntryProto latest = latestConfiguration();
       if (latest == null) {

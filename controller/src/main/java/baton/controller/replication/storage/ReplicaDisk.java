@@ -122,7 +122,7 @@ public final class ReplicaDisk<S> implements AutoCloseable {
       contents.contents(
           limits.maxBlobBytes(),
           content -> disk.blobs.put(BlobStore.idOf(content), content, at.position().index()));
-      List<Failure> unused = disk.write(at);
+      var _ = disk.write(at);
     }
     StoredLog.drop(group);
   }
@@ -170,7 +170,7 @@ public final class ReplicaDisk<S> implements AutoCloseable {
     boolean held = sent != null && sent.isBeingSent() && space.room() == DiskSpace.Room.ENOUGH;
     snapshots.keepNewest(count, held ? sent.position() : newest.position());
     List<LogPosition> kept = snapshots.positions();
-    blobs.collect(kept.get(kept.size() - 1).index());
+    blobs.collect(kept.getLast().index());
     if (!held) {
       offer(newest);
     }

@@ -82,7 +82,7 @@ public final class SnapshotTaker<S> {
    */
   public synchronized long poll() {
     if (running == null && appliedSince >= dueAfter && !stopped) {
-      CompletableFuture<LogPosition> unused = begin();
+      var _ = begin();
     }
     if (toReport <= reported) {
       return NOTHING;
@@ -162,7 +162,7 @@ public final class SnapshotTaker<S> {
     failures = 0;
     dueAfter = settings.snapshotCommands();
     if (kept.size() >= settings.snapshotsKept()) {
-      toReport = kept.get(kept.size() - 1).index();
+      toReport = kept.getLast().index();
     }
   }
 

@@ -264,8 +264,7 @@ public final class StoredLog {
 
   private void checkEnd(List<SegmentFile> run, long snapshot, LogMark mark)
       throws DamagedDataException {
-    Optional<SegmentFile> last =
-        run.isEmpty() ? Optional.empty() : Optional.of(run.get(run.size() - 1));
+    Optional<SegmentFile> last = run.isEmpty() ? Optional.empty() : Optional.of(run.getLast());
     long end = Math.max(snapshot, last.map(SegmentFile::last).orElse(-1L));
     if (end < mark.index()) {
       String reason = "it ends at entry " + end + ", but entry " + mark.index() + " was on disk";

@@ -88,7 +88,7 @@ final class StoredMembers {
 
   /** Whether it came with a snapshot, and the log does not go as far. */
   private boolean isAhead(StoredMetadata metadata) {
-    return metadata.configuration() > run.get(run.size() - 1).last()
+    return metadata.configuration() > run.getLast().last()
         && parse(metadata.bytes()).getTerm() == 0;
   }
 

@@ -79,14 +79,11 @@ public final class NodeAddressHandlers {
     }
     return credentials
         .of(nodes, release)
-        .thenApply(
-            signed ->
-                signed.isEmpty()
-                    ? Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_CREDENTIAL)
-                    : Answer.of(
-                        MessageType.RESPONSE_NODE_ALIAS_ADDRS,
-                        NodeAliasAddressesResponse.builder()
-                            .networkCredential(signed.get())
-                            .build()));
+        .thenApply(signed ->
+            signed.isEmpty()
+                ? Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_CREDENTIAL)
+                : Answer.of(
+                    MessageType.RESPONSE_NODE_ALIAS_ADDRS,
+                    NodeAliasAddressesResponse.builder().networkCredential(signed.get()).build()));
   }
 }

@@ -52,17 +52,16 @@ public final class PartitionHandlers {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_PARTITION_NAME);
     }
     return withGroups(asked, state)
-        .thenCompose(
-            changes -> {
-              UpdatePartition command =
-                  UpdatePartition.builder()
-                      .time(context.now())
-                      .caller(RequestAuthorization.caller(request, state))
-                      .create(create)
-                      .changes(changes.build())
-                      .build();
-              return context.commands().submit(command);
-            })
+        .thenCompose(changes -> {
+          UpdatePartition command =
+              UpdatePartition.builder()
+                  .time(context.now())
+                  .caller(RequestAuthorization.caller(request, state))
+                  .create(create)
+                  .changes(changes.build())
+                  .build();
+          return context.commands().submit(command);
+        })
         .thenApply(Replies::done);
   }
 

@@ -92,11 +92,10 @@ public final class ReservationHandlers {
     return context
         .identities()
         .strangers(NameList.names(asked.users()))
-        .thenCompose(
-            strangers ->
-                strangers.isEmpty()
-                    ? change(request, state, asked, create)
-                    : Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING));
+        .thenCompose(strangers ->
+            strangers.isEmpty()
+                ? change(request, state, asked, create)
+                : Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING));
   }
 
   private CompletionStage<Answer> change(
@@ -113,15 +112,11 @@ public final class ReservationHandlers {
     Longs coreCounts = asked.coreCounts();
     return CompletableFuture.supplyAsync(
             () -> PartSearch.of(state, read.changes(), coreCounts, now))
-        .thenCompose(
-            found ->
-                found.refusal() == null
-                    ? submit(
-                        request,
-                        state,
-                        read.changes().toBuilder().parts(found.parts()).build(),
-                        true)
-                    : Replies.refusedNow(found.refusal()));
+        .thenCompose(found ->
+            found.refusal() == null
+                ? submit(
+                    request, state, read.changes().toBuilder().parts(found.parts()).build(), true)
+                : Replies.refusedNow(found.refusal()));
   }
 
   private CompletionStage<Answer> submit(
@@ -136,22 +131,20 @@ public final class ReservationHandlers {
             ? CompletableFuture.completedStage(List.of())
             : context.identities().members(groups);
     return members
-        .thenApply(
-            ids ->
-                UpdateReservation.builder()
-                    .time(context.now())
-                    .caller(RequestAuthorization.caller(request, state))
-                    .create(create)
-                    .changes(changes.toBuilder().memberIds(members(state, ids)).build())
-                    .build())
+        .thenApply(ids ->
+            UpdateReservation.builder()
+                .time(context.now())
+                .caller(RequestAuthorization.caller(request, state))
+                .create(create)
+                .changes(changes.toBuilder().memberIds(members(state, ids)).build())
+                .build())
         .thenCompose(command -> unlessInTheWay(state, command))
-        .thenApply(
-            reply ->
-                reply instanceof Reply.ReservationMade made
-                    ? Answer.of(
-                        MessageType.RESPONSE_CREATE_RESERVATION,
-                        ReservationName.builder().name(made.name()).build())
-                    : Replies.done(reply));
+        .thenApply(reply ->
+            reply instanceof Reply.ReservationMade made
+                ? Answer.of(
+                    MessageType.RESPONSE_CREATE_RESERVATION,
+                    ReservationName.builder().name(made.name()).build())
+                : Replies.done(reply));
   }
 
   private CompletionStage<Reply> unlessInTheWay(ClusterState state, UpdateReservation command) {
@@ -160,12 +153,11 @@ public final class ReservationHandlers {
     }
     return CompletableFuture.supplyAsync(
             () -> LocalDays.overlap(state, command, ZoneId.systemDefault()))
-        .thenCompose(
-            overlap ->
-                overlap
-                    ? CompletableFuture.completedStage(
-                        Reply.rejected(SlurmError.ESLURM_RESERVATION_OVERLAP))
-                    : context.commands().submit(command));
+        .thenCompose(overlap ->
+            overlap
+                ? CompletableFuture.completedStage(
+                    Reply.rejected(SlurmError.ESLURM_RESERVATION_OVERLAP))
+                : context.commands().submit(command));
   }
 
   /**
@@ -262,23 +254,22 @@ public final class ReservationHandlers {
   private CompletionStage<Answer> asItsUser(
       Request request, String name, Function<Caller, Command> command) {
     return callerName(request)
-        .thenCompose(
-            userName -> {
-              ClusterState state = context.snapshots().current();
-              Caller caller = RequestAuthorization.caller(request, state);
-              boolean may =
-                  caller.operator()
-                      || Reservations.find(state.reservations(), name)
-                          .filter(one -> Reservations.isTheirs(one, state.config()))
-                          .filter(one -> isFor(one, caller, userName, state))
-                          .isPresent();
-              return may
-                  ? context
-                      .commands()
-                      .submit(command.apply(caller.toBuilder().operator(true).build()))
-                      .thenApply(Replies::done)
-                  : Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
-            });
+        .thenCompose(userName -> {
+          ClusterState state = context.snapshots().current();
+          Caller caller = RequestAuthorization.caller(request, state);
+          boolean may =
+              caller.operator()
+                  || Reservations.find(state.reservations(), name)
+                      .filter(one -> Reservations.isTheirs(one, state.config()))
+                      .filter(one -> isFor(one, caller, userName, state))
+                      .isPresent();
+          return may
+              ? context
+                  .commands()
+                  .submit(command.apply(caller.toBuilder().operator(true).build()))
+                  .thenApply(Replies::done)
+              : Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
+        });
   }
 
   private static boolean isFor(

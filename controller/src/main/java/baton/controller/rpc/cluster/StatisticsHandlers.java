@@ -83,11 +83,10 @@ public final class StatisticsHandlers {
     return context
         .administration()
         .askLeader(question.encode())
-        .map(
-            answer ->
-                answer
-                    .thenApply(StatisticsHandlers::passedOn)
-                    .exceptionally(silent -> passedOn(own(question))))
+        .map(answer ->
+            answer
+                .thenApply(StatisticsHandlers::passedOn)
+                .exceptionally(silent -> passedOn(own(question))))
         .orElseGet(() -> CompletableFuture.completedStage(passedOn(own(question))));
   }
 
@@ -97,9 +96,8 @@ public final class StatisticsHandlers {
     return context
         .administration()
         .askLeader(new StatisticsQuestion(release, Uid.ROOT, READ).encode())
-        .map(
-            answer ->
-                answer.thenApply(bytes -> decoded(bytes, release)).exceptionally(any -> own.get()))
+        .map(answer ->
+            answer.thenApply(bytes -> decoded(bytes, release)).exceptionally(any -> own.get()))
         .orElseGet(() -> CompletableFuture.completedStage(own.get()));
   }
 
@@ -156,25 +154,23 @@ public final class StatisticsHandlers {
     List<Long> typeTimes = new ArrayList<>();
     reading
         .types()
-        .forEach(
-            (type, count) -> {
-              if (type.isSpoken(release)) {
-                types.add(type.number(release));
-                typeCounts.add(count.messages());
-                typeTimes.add(count.micros());
-              }
-            });
+        .forEach((type, count) -> {
+          if (type.isSpoken(release)) {
+            types.add(type.number(release));
+            typeCounts.add(count.messages());
+            typeTimes.add(count.micros());
+          }
+        });
     List<Long> users = new ArrayList<>();
     List<Long> userCounts = new ArrayList<>();
     List<Long> userTimes = new ArrayList<>();
     reading
         .users()
-        .forEach(
-            (user, count) -> {
-              users.add(user.value());
-              userCounts.add(count.messages());
-              userTimes.add(count.micros());
-            });
+        .forEach((user, count) -> {
+          users.add(user.value());
+          userCounts.add(count.messages());
+          userTimes.add(count.micros());
+        });
     return StatisticsResponse.builder()
         .scheduling(jobs(state, reading.since()))
         .rpcTypeCount(types.size())

@@ -57,13 +57,12 @@ public final class TokenHandlers {
     return context
         .identities()
         .of(request.caller().uid(), request.caller().gid())
-        .thenCompose(
-            caller ->
-                caller
-                    .map(Identities.Identity::name)
-                    .filter(own -> named == null || named.equals(own))
-                    .map(own -> issue(request, own, settings, privileged))
-                    .orElseGet(() -> refuse(SlurmError.ESLURM_USER_ID_MISSING)));
+        .thenCompose(caller ->
+            caller
+                .map(Identities.Identity::name)
+                .filter(own -> named == null || named.equals(own))
+                .map(own -> issue(request, own, settings, privileged))
+                .orElseGet(() -> refuse(SlurmError.ESLURM_USER_ID_MISSING)));
   }
 
   private CompletionStage<Answer> issue(
@@ -86,18 +85,17 @@ public final class TokenHandlers {
     }
     return tokens
         .issue(user, lifespan)
-        .thenApply(
-            token -> {
-              if (token.isEmpty()) {
-                return noToken(request);
-              }
-              LOG.info(
-                  "uid {} got a token for {}, valid for {} s",
-                  request.caller().uid(),
-                  user,
-                  lifespan.toSeconds());
-              return answer(token.get());
-            });
+        .thenApply(token -> {
+          if (token.isEmpty()) {
+            return noToken(request);
+          }
+          LOG.info(
+              "uid {} got a token for {}, valid for {} s",
+              request.caller().uid(),
+              user,
+              lifespan.toSeconds());
+          return answer(token.get());
+        });
   }
 
   private static Answer noToken(Request request) {

@@ -32,9 +32,8 @@ public final class TopologyHandlers {
         .groups()
         .topologies()
         .named(name)
-        .map(
-            topology ->
-                Answer.of(MessageType.RESPONSE_TOPO_INFO, TopologyAnswers.of(state, topology)))
+        .map(topology ->
+            Answer.of(MessageType.RESPONSE_TOPO_INFO, TopologyAnswers.of(state, topology)))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE));
   }
 

@@ -103,12 +103,11 @@ public final class ManyCommands {
     } catch (RuntimeException | StackOverflowError unsayable) {
       reply = CompletableFuture.failedStage(unsayable);
     }
-    CompletionStage<Reply> unused =
-        reply.whenComplete(
-            (told, failure) -> {
-              answered(errand, index, told, failure);
-              submitNext();
-            });
+    var _ =
+        reply.whenComplete((told, failure) -> {
+          answered(errand, index, told, failure);
+          submitNext();
+        });
   }
 
   private void answered(Errand<?> errand, int index, Reply told, Throwable failure) {

@@ -192,9 +192,8 @@ public final class AllocationHandlers {
         ResourceAllocationList.builder()
             .allocations(
                 HetGroups.of(state, job).stream()
-                    .map(
-                        component ->
-                            AllocationAnswers.described(state, component, request.release()))
+                    .map(component ->
+                        AllocationAnswers.described(state, component, request.release()))
                     .toList())
             .build());
   }

@@ -133,10 +133,9 @@ public final class CrontabHandlers {
     }
     return screening
         .ofCrontab(request, asked.userId(), lines)
-        .thenCompose(
-            verdicts ->
-                update(request, asked, lines, verdicts)
-                    .thenApply(answer -> UserMessages.addedToCrontab(answer, verdicts.all())));
+        .thenCompose(verdicts ->
+            update(request, asked, lines, verdicts)
+                .thenApply(answer -> UserMessages.addedToCrontab(answer, verdicts.all())));
   }
 
   private CompletionStage<Answer> update(

@@ -63,11 +63,10 @@ public final class HetJobHandlers {
     List<JobDescription> sent =
         ((JobDescriptionList) request.body())
             .jobs().stream()
-                .map(
-                    one ->
-                        batch
-                            ? DescriptionCheck.owned(request, one)
-                            : DescriptionCheck.allocated(request, one, config))
+                .map(one ->
+                    batch
+                        ? DescriptionCheck.owned(request, one)
+                        : DescriptionCheck.allocated(request, one, config))
                 .toList();
     SlurmError refusal = refusal(sent, config, batch);
     return refusal != null

@@ -130,15 +130,13 @@ public final class JobDetailHandlers {
       return Replies.refusedNow(SlurmError.ESLURM_JOB_SCRIPT_MISSING);
     }
     return CompletableFuture.supplyAsync(() -> read(job))
-        .thenApply(
-            found ->
-                found
-                    .map(
-                        text ->
-                            Answer.of(
-                                MessageType.RESPONSE_BATCH_SCRIPT,
-                                BatchScript.builder().script(JobText.toScript(text)).build()))
-                    .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_JOB_SCRIPT_MISSING)));
+        .thenApply(found ->
+            found
+                .map(text ->
+                    Answer.of(
+                        MessageType.RESPONSE_BATCH_SCRIPT,
+                        BatchScript.builder().script(JobText.toScript(text)).build()))
+                .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_JOB_SCRIPT_MISSING)));
   }
 
   private Optional<byte[]> read(Job job) {

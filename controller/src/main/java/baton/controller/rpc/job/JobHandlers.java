@@ -158,15 +158,14 @@ public final class JobHandlers {
     return context
         .commands()
         .submit(command)
-        .thenApply(
-            reply -> {
-              if (command.ofNode() && reply.equals(TOO_EARLY)) {
-                refusedKills.add(command.jobId(), command.time());
-                // if it is this start after all that has failed, the node does not have the job
-                doubtLaunch(command.jobId());
-              }
-              return Replies.done(reply);
-            });
+        .thenApply(reply -> {
+          if (command.ofNode() && reply.equals(TOO_EARLY)) {
+            refusedKills.add(command.jobId(), command.time());
+            // if it is this start after all that has failed, the node does not have the job
+            doubtLaunch(command.jobId());
+          }
+          return Replies.done(reply);
+        });
   }
 
   private void doubtLaunch(JobId jobId) {
@@ -217,9 +216,8 @@ public final class JobHandlers {
     if (asked.minNodes() == NoVal.NO_VAL && asked.requiredNodes() == null) {
       return answered;
     }
-    return answered.thenCompose(
-        answer ->
-            freedNodes.confirmed(state, target.get().records(state)).thenApply(free -> answer));
+    return answered.thenCompose(answer ->
+        freedNodes.confirmed(state, target.get().records(state)).thenApply(free -> answer));
   }
 
   /** The label is checked before the log, because mcs/group needs the name service. */
@@ -251,17 +249,16 @@ public final class JobHandlers {
     }
     JobRequest first = pending.get(0);
     return McsLabels.of(context, first.userId(), first.groupId())
-        .thenCompose(
-            labels -> {
-              // The command carries one label, so it must suit every record.
-              String label = labels.updated(first, wanted);
-              if (label == null
-                  || !pending.stream().allMatch(job -> label.equals(labels.updated(job, wanted)))) {
-                return McsLabels.refuse(state, command, SlurmError.ESLURM_INVALID_MCS_LABEL);
-              }
-              JobChanges changes = command.changes().toBuilder().mcsLabel(label).build();
-              return submit.apply(command.toBuilder().changes(changes).build());
-            });
+        .thenCompose(labels -> {
+          // The command carries one label, so it must suit every record.
+          String label = labels.updated(first, wanted);
+          if (label == null
+              || !pending.stream().allMatch(job -> label.equals(labels.updated(job, wanted)))) {
+            return McsLabels.refuse(state, command, SlurmError.ESLURM_INVALID_MCS_LABEL);
+          }
+          JobChanges changes = command.changes().toBuilder().mcsLabel(label).build();
+          return submit.apply(command.toBuilder().changes(changes).build());
+        });
   }
 
   private CompletionStage<Answer> requeue(Request request) {

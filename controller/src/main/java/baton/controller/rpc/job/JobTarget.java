@@ -9,6 +9,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -74,7 +75,7 @@ record JobTarget(JobId jobId, String arrayTasks, boolean alone) {
       state.arrays().tasksOf(jobId).stream()
           .filter(id -> !id.equals(jobId))
           .forEach(id -> records.add(state.jobs().require(id)));
-      return records;
+      return Collections.unmodifiableList(records);
     }
     BitSet tasks = JobArrays.tasks(arrayTasks, state.config().maxArraySize());
     if (tasks != null) {
@@ -83,7 +84,7 @@ record JobTarget(JobId jobId, String arrayTasks, boolean alone) {
           .ifPresent(records::add);
       state.arrays().tasksOf(jobId, tasks).forEach(id -> records.add(state.jobs().require(id)));
     }
-    return records;
+    return Collections.unmodifiableList(records);
   }
 
   private static Optional<Job> bySluid(ClusterState state, Sluid sluid) {

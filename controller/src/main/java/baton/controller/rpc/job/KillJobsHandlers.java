@@ -118,9 +118,8 @@ public final class KillJobsHandlers {
         .submit(targets, signal)
         .thenApply(
             replies -> answer(verdicts, targets, replies, KillFlag.VERBOSE.isIn(asked.flags())))
-        .thenCompose(
-            answer ->
-                commands.submit(escaped(asked, targets), signal).thenApply(replies -> answer));
+        .thenCompose(answer ->
+            commands.submit(escaped(asked, targets), signal).thenApply(replies -> answer));
   }
 
   /**
@@ -140,11 +139,10 @@ public final class KillJobsHandlers {
         signalled.add(one.target().job().id());
       }
     }
-    verdicts.removeIf(
-        one ->
-            one.unfit() == null
-                && HetGroups.isFollower(one.target().job())
-                && signalled.contains(one.target().job().hetJobId()));
+    verdicts.removeIf(one ->
+        one.unfit() == null
+            && HetGroups.isFollower(one.target().job())
+            && signalled.contains(one.target().job().hetJobId()));
   }
 
   /**

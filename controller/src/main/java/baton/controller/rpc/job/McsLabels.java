@@ -121,12 +121,10 @@ final class McsLabels {
     JobRequest job = submission.request().toBuilder().dependency("malformed").build();
     SubmitJob trial = submission.toBuilder().request(job).build();
     return CompletableFuture.supplyAsync(() -> StateMachine.apply(state, trial).reply())
-        .thenApply(
-            reply ->
-                reply instanceof Reply.Rejected first
-                        && first.error() != SlurmError.ESLURM_DEPENDENCY
-                    ? first
-                    : Reply.rejected(SlurmError.ESLURM_INVALID_MCS_LABEL))
+        .thenApply(reply ->
+            reply instanceof Reply.Rejected first && first.error() != SlurmError.ESLURM_DEPENDENCY
+                ? first
+                : Reply.rejected(SlurmError.ESLURM_INVALID_MCS_LABEL))
         .thenApply(reply -> Replies.submitted(reply, job, state));
   }
 
@@ -137,12 +135,11 @@ final class McsLabels {
   static CompletionStage<Answer> refuse(ClusterState state, UpdateJob update, SlurmError error) {
     UpdateJob trial = update.toBuilder().changes(JobChanges.builder().mcsLabel("").build()).build();
     return CompletableFuture.supplyAsync(() -> StateMachine.apply(state, trial).reply())
-        .<Reply>thenApply(
-            reply ->
-                reply instanceof Reply.ByTask tasks
-                    ? new Reply.ByTask(
-                        tasks.outcomes().stream().map(one -> refused(one, error)).toList())
-                    : Reply.rejected(error))
+        .<Reply>thenApply(reply ->
+            reply instanceof Reply.ByTask tasks
+                ? new Reply.ByTask(
+                    tasks.outcomes().stream().map(one -> refused(one, error)).toList())
+                : Reply.rejected(error))
         .thenApply(Replies::done);
   }
 

@@ -93,24 +93,22 @@ public final class StepHandlers {
     return context
         .commands()
         .submit(command)
-        .thenApply(
-            reply ->
-                reply instanceof Reply.StepCreated made
-                    ? created(request, made.step())
-                    : Replies.now(Replies.done(reply)))
+        .thenApply(reply ->
+            reply instanceof Reply.StepCreated made
+                ? created(request, made.step())
+                : Replies.now(Replies.done(reply)))
         .thenCompose(Function.identity());
   }
 
   /** Sends the client to the job's step manager, if it has one: that numbers the steps. */
   private static Optional<Answer> rerouted(Request request, Job job) {
     return StepManagers.of(job)
-        .map(
-            node ->
-                Behaviour.NODES_MAY_MAKE_STEPS.in(request.release())
-                    ? Answer.of(
-                        MessageType.RESPONSE_SLURM_REROUTE_MSG,
-                        Reroute.builder().stepManager(node.value()).build())
-                    : Answer.returnCode(SlurmError.ESLURM_NOT_SUPPORTED));
+        .map(node ->
+            Behaviour.NODES_MAY_MAKE_STEPS.in(request.release())
+                ? Answer.of(
+                    MessageType.RESPONSE_SLURM_REROUTE_MSG,
+                    Reroute.builder().stepManager(node.value()).build())
+                : Answer.returnCode(SlurmError.ESLURM_NOT_SUPPORTED));
   }
 
   /** A task of an array may be named by its number in the array. */
@@ -129,24 +127,23 @@ public final class StepHandlers {
     }
     Release release = Release.of(step.protocolVersion()).orElse(request.release());
     if (!isUnderstood(state, request, step, release)) {
-      CompletionStage<Reply> unused = context.commands().submit(gone(step));
+      var _ = context.commands().submit(gone(step));
       return Replies.refusedNow(SlurmError.SLURM_PROTOCOL_VERSION_ERROR);
     }
     return targets
         .ofJob(state, job, release)
         .thenCompose(addresses -> credentials.ofStep(state, job, step, addresses, release))
-        .thenApply(
-            credential -> {
-              if (credential.isEmpty()) {
-                CompletionStage<Reply> unused = context.commands().submit(gone(step));
-                return Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_CREDENTIAL);
-              }
-              return Answer.of(
-                      credentials.packed(
-                          MessageType.RESPONSE_JOB_STEP_CREATE,
-                          response(state, job, step, credential.get())))
-                  .in(release);
-            });
+        .thenApply(credential -> {
+          if (credential.isEmpty()) {
+            var _ = context.commands().submit(gone(step));
+            return Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_CREDENTIAL);
+          }
+          return Answer.of(
+                  credentials.packed(
+                      MessageType.RESPONSE_JOB_STEP_CREATE,
+                      response(state, job, step, credential.get())))
+              .in(release);
+        });
   }
 
   /** srun and slurmd talk to each other: too far apart, they would only fail without a word. */
@@ -247,19 +244,17 @@ public final class StepHandlers {
             nodes.get(),
             context.now(),
             request.release())
-        .thenApply(
-            made ->
-                made.map(
-                        credential ->
-                            Answer.of(
-                                credentials.packed(
-                                    MessageType.RESPONSE_JOB_SBCAST_CRED,
-                                    SbcastCredentialResponse.builder()
-                                        .jobId(job.id())
-                                        .nodeList(nodes.get())
-                                        .credential(credential)
-                                        .build())))
-                    .orElseGet(() -> Answer.returnCode(SlurmError.SLURM_ERROR)));
+        .thenApply(made ->
+            made.map(credential ->
+                    Answer.of(
+                        credentials.packed(
+                            MessageType.RESPONSE_JOB_SBCAST_CRED,
+                            SbcastCredentialResponse.builder()
+                                .jobId(job.id())
+                                .nodeList(nodes.get())
+                                .credential(credential)
+                                .build())))
+                .orElseGet(() -> Answer.returnCode(SlurmError.SLURM_ERROR)));
   }
 
   /**

@@ -74,15 +74,14 @@ public final class SubmissionScreening {
   CompletionStage<Answer> handle(
       Request request, JobDescription owned, Function<Screened, CompletionStage<Answer>> handler) {
     return screen(request, request.caller().uid(), List.of(owned), false)
-        .thenCompose(
-            verdicts -> {
-              Verdict only = verdicts.all().get(0);
-              return only.isRefusal()
-                  ? Replies.now(UserMessages.returnCode(only.wireCode(), only.message()))
-                  : handler
-                      .apply(verdicts.get(0))
-                      .thenApply(answer -> UserMessages.added(answer, only.message()));
-            });
+        .thenCompose(verdicts -> {
+          Verdict only = verdicts.all().get(0);
+          return only.isRefusal()
+              ? Replies.now(UserMessages.returnCode(only.wireCode(), only.message()))
+              : handler
+                  .apply(verdicts.get(0))
+                  .thenApply(answer -> UserMessages.added(answer, only.message()));
+        });
   }
 
   /** The same for the components of a heterogeneous job. */
@@ -91,12 +90,11 @@ public final class SubmissionScreening {
       List<JobDescription> owned,
       Function<Verdicts, CompletionStage<Answer>> handler) {
     return screen(request, request.caller().uid(), owned, true)
-        .thenCompose(
-            verdicts ->
-                (verdicts.refusal() == null
-                        ? handler.apply(verdicts)
-                        : Replies.now(UserMessages.returnCode(verdicts.refusal().wireCode(), null)))
-                    .thenApply(answer -> UserMessages.added(answer, verdicts.all())));
+        .thenCompose(verdicts ->
+            (verdicts.refusal() == null
+                    ? handler.apply(verdicts)
+                    : Replies.now(UserMessages.returnCode(verdicts.refusal().wireCode(), null)))
+                .thenApply(answer -> UserMessages.added(answer, verdicts.all())));
   }
 
   /** The verdicts on the entries of a crontab, which its owner submits, whoever sent it. */
@@ -117,22 +115,20 @@ public final class SubmissionScreening {
     long beganNanos = context.time().monotonicNanos() - request.age().get().toNanos();
     return hosts
         .of(request)
-        .thenCompose(
-            host ->
-                untilRefused(
-                    jobs.size(),
-                    index -> {
-                      JobDescription job = jobs.get(index);
-                      JobDescription shown =
-                          job.toBuilder()
-                              .allocNode(host)
-                              .selinuxContext(runsLua ? job.selinuxContext() : null)
-                              .build();
-                      long offset = areComponents ? index : PluginCall.NO_COMPONENT;
-                      Duration spent =
-                          Duration.ofNanos(context.time().monotonicNanos() - beganNanos);
-                      return judge(request, new PluginCall(shown, caller, state, offset, spent));
-                    }))
+        .thenCompose(host ->
+            untilRefused(
+                jobs.size(),
+                index -> {
+                  JobDescription job = jobs.get(index);
+                  JobDescription shown =
+                      job.toBuilder()
+                          .allocNode(host)
+                          .selinuxContext(runsLua ? job.selinuxContext() : null)
+                          .build();
+                  long offset = areComponents ? index : PluginCall.NO_COMPONENT;
+                  Duration spent = Duration.ofNanos(context.time().monotonicNanos() - beganNanos);
+                  return judge(request, new PluginCall(shown, caller, state, offset, spent));
+                }))
         .thenApply(all -> new Verdicts(all, true));
   }
 
@@ -142,13 +138,10 @@ public final class SubmissionScreening {
     CompletionStage<Boolean> goesOn = CompletableFuture.completedStage(true);
     for (int i = 0; i < count; i++) {
       goesOn =
-          goesOn.thenCompose(
-              accepted ->
-                  accepted
-                      ? judge
-                          .apply(all.size())
-                          .thenApply(next -> all.add(next) && !next.isRefusal())
-                      : CompletableFuture.completedStage(false));
+          goesOn.thenCompose(accepted ->
+              accepted
+                  ? judge.apply(all.size()).thenApply(next -> all.add(next) && !next.isRefusal())
+                  : CompletableFuture.completedStage(false));
     }
     return goesOn.thenApply(done -> all);
   }

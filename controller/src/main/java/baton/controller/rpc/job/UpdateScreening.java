@@ -59,17 +59,15 @@ public final class UpdateScreening {
     }
     return hosts
         .of(request)
-        .thenCompose(
-            host -> {
-              JobDescription shown =
-                  asked.toBuilder()
-                      .allocNode(host)
-                      .account(JobDescriptions.lower(asked.account()))
-                      .wckey(JobDescriptions.lower(asked.wckey()))
-                      .build();
-              return new Update(shown, DescriptionCheck.namesUser(request, asked), command)
-                  .attempt(1);
-            });
+        .thenCompose(host -> {
+          JobDescription shown =
+              asked.toBuilder()
+                  .allocNode(host)
+                  .account(JobDescriptions.lower(asked.account()))
+                  .wckey(JobDescriptions.lower(asked.wckey()))
+                  .build();
+          return new Update(shown, DescriptionCheck.namesUser(request, asked), command).attempt(1);
+        });
   }
 
   /**
@@ -100,11 +98,10 @@ public final class UpdateScreening {
       return CompletableFuture.supplyAsync(this::judgeAll)
           .thenCompose(Function.identity())
           .thenCompose(judged -> context.commands().submit(screened()))
-          .thenCompose(
-              reply ->
-                  reply.equals(ScreenedUpdate.OUTDATED) && number < MOST_ATTEMPTS
-                      ? attempt(number + 1)
-                      : Replies.now(answer(reply)));
+          .thenCompose(reply ->
+              reply.equals(ScreenedUpdate.OUTDATED) && number < MOST_ATTEMPTS
+                  ? attempt(number + 1)
+                  : Replies.now(answer(reply)));
     }
 
     /** A verdict of an earlier attempt stands unless its record was updated. */
@@ -113,10 +110,9 @@ public final class UpdateScreening {
       JobTarget target = new JobTarget(command.jobId(), command.arrayTasks(), command.alone());
       CompletionStage<Void> all = CompletableFuture.completedStage(null);
       List<Job> open = new ArrayList<>(target.records(state));
-      open.removeIf(
-          job ->
-              records.containsKey(job.id())
-                  && records.get(job.id()).stored().screenedUpdates() == job.screenedUpdates());
+      open.removeIf(job ->
+          records.containsKey(job.id())
+              && records.get(job.id()).stored().screenedUpdates() == job.screenedUpdates());
       for (Job job : open) {
         all =
             all.thenCompose(earlier -> judge(state, job))
@@ -192,9 +188,8 @@ public final class UpdateScreening {
       List<Judged> refused =
           records.values().stream()
               .filter(one -> one.stored().refusal() != 0)
-              .filter(
-                  one ->
-                      ScreenedUpdate.errorOf(one.stored().refusal(), config).wireNumber() == code)
+              .filter(one ->
+                  ScreenedUpdate.errorOf(one.stored().refusal(), config).wireNumber() == code)
               .toList();
       Judged first =
           refused.isEmpty()

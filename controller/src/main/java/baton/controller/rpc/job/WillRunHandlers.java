@@ -101,12 +101,11 @@ public final class WillRunHandlers {
     return recorded(outcome.reply())
         .flatMap(outcome.next().jobs()::get)
         .map(job -> inFirstOf(asked, job))
-        .map(
-            job ->
-                WillRun.of(open, job, free.time())
-                    .map(start -> WillRunAnswers.of(state, start, release))
-                    .map(start -> Answer.of(MessageType.RESPONSE_JOB_WILL_RUN, start))
-                    .orElseGet(() -> Answer.returnCode(WillRun.refusal(open, job, free.time()))))
+        .map(job ->
+            WillRun.of(open, job, free.time())
+                .map(start -> WillRunAnswers.of(state, start, release))
+                .map(start -> Answer.of(MessageType.RESPONSE_JOB_WILL_RUN, start))
+                .orElseGet(() -> Answer.returnCode(WillRun.refusal(open, job, free.time()))))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
   }
 
@@ -188,10 +187,9 @@ public final class WillRunHandlers {
         Reservations.namedBy(state.reservations(), submission.request()).toList();
     return !named.isEmpty()
         && named.stream()
-            .allMatch(
-                one ->
-                    !Reservations.has(one, ReservationFlag.FLEXIBLE)
-                        && (Reservations.isEmpty(one)
-                            || Reservations.span(one, now).start().isAfter(begin)));
+            .allMatch(one ->
+                !Reservations.has(one, ReservationFlag.FLEXIBLE)
+                    && (Reservations.isEmpty(one)
+                        || Reservations.span(one, now).start().isAfter(begin)));
   }
 }

@@ -57,17 +57,16 @@ final class GatheredReports<T> {
       }
       next.put(job, new Batch<>());
     }
-    CompletionStage<T> unused =
+    var _ =
         CompletableFuture.completedStage(batch.nodes)
             .thenCompose(nodes -> submit.apply(job, nodes))
-            .whenComplete(
-                (outcome, failure) -> {
-                  submitNext(job);
-                  if (failure == null) {
-                    batch.outcome.complete(outcome);
-                  } else {
-                    batch.outcome.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((outcome, failure) -> {
+              submitNext(job);
+              if (failure == null) {
+                batch.outcome.complete(outcome);
+              } else {
+                batch.outcome.completeExceptionally(failure);
+              }
+            });
   }
 }

@@ -405,12 +405,11 @@ public final class SlurmdHandlers {
 
   private static CompletionStage<Answer> answer(
       CompletionStage<CommitOutcome<Reply>> outcome, Function<Reply, Answer> answer) {
-    return outcome.thenApply(
-        submission ->
-            submission instanceof CommitOutcome.Committed<Reply> committed
-                    && !isForLater(committed.reply())
-                ? answer.apply(committed.reply())
-                : Answer.none());
+    return outcome.thenApply(submission ->
+        submission instanceof CommitOutcome.Committed<Reply> committed
+                && !isForLater(committed.reply())
+            ? answer.apply(committed.reply())
+            : Answer.none());
   }
 
   /**

@@ -72,12 +72,11 @@ public final class JobSubmitChain {
       JobSubmitPlugin plugin = plugins.get(name);
       if (plugin != null) {
         verdict =
-            verdict.thenCompose(
-                before ->
-                    before.isRefusal()
-                        ? before.now()
-                        : ask.apply(plugin, call.about(before.job()))
-                            .thenApply(next -> after(before, next)));
+            verdict.thenCompose(before ->
+                before.isRefusal()
+                    ? before.now()
+                    : ask.apply(plugin, call.about(before.job()))
+                        .thenApply(next -> after(before, next)));
       }
     }
     return verdict;

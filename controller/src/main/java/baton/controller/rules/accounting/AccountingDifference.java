@@ -4,6 +4,7 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.model.Accounting;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -49,7 +50,7 @@ public final class AccountingDifference {
       AccountingChanged part = changes.get(i);
       changes.set(i, part.toBuilder().moreFollow(!part.associations().isEmpty()).build());
     }
-    return changes;
+    return Collections.unmodifiableList(changes);
   }
 
   /**
@@ -126,23 +127,21 @@ public final class AccountingDifference {
 
   private static <K> List<K> gone(Iterable<K> known, Function<K, Boolean> isKept) {
     List<K> gone = new ArrayList<>();
-    known.forEach(
-        key -> {
-          if (!isKept.apply(key)) {
-            gone.add(key);
-          }
-        });
+    known.forEach(key -> {
+      if (!isKept.apply(key)) {
+        gone.add(key);
+      }
+    });
     return gone;
   }
 
   private static <T> List<T> other(Iterable<T> kept, Function<T, T> known) {
     List<T> other = new ArrayList<>();
-    kept.forEach(
-        one -> {
-          if (!one.equals(known.apply(one))) {
-            other.add(one);
-          }
-        });
+    kept.forEach(one -> {
+      if (!one.equals(known.apply(one))) {
+        other.add(one);
+      }
+    });
     return other;
   }
 }

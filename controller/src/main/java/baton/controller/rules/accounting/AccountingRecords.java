@@ -148,12 +148,11 @@ public final class AccountingRecords {
         record.coordinatedAccounts() == null
             ? List.of()
             : record.coordinatedAccounts().stream()
-                .map(
-                    one ->
-                        CoordinatedAccount.builder()
-                            .account(one.name())
-                            .direct(one.direct() == 1)
-                            .build())
+                .map(one ->
+                    CoordinatedAccount.builder()
+                        .account(one.name())
+                        .direct(one.direct() == 1)
+                        .build())
                 .toList();
     return AccountingUser.builder()
         .name(record.name())

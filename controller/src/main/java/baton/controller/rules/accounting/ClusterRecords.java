@@ -73,14 +73,13 @@ public final class ClusterRecords {
     Tres all = ConfiguredTres.ofCluster(state);
     OtherTres others = OtherTres.all(state);
     return state.accounting().tres().stream()
-        .map(
-            kind ->
-                TresRecord.builder()
-                    .id(kind.id())
-                    .type(kind.type())
-                    .name(kind.name())
-                    .count(count(all, others, kind))
-                    .build())
+        .map(kind ->
+            TresRecord.builder()
+                .id(kind.id())
+                .type(kind.type())
+                .name(kind.name())
+                .count(count(all, others, kind))
+                .build())
         .toList();
   }
 

@@ -29,10 +29,9 @@ public final class PackedMessages {
     }
     Release packedFor =
         Release.of(message.protocolVersion())
-            .orElseThrow(
-                () ->
-                    new WireException(
-                        "DbdMessage", "protocolVersion", 0, "" + message.protocolVersion()));
+            .orElseThrow(() ->
+                new WireException(
+                    "DbdMessage", "protocolVersion", 0, "" + message.protocolVersion()));
     return PersistentMessage.encode(
         PersistentMessage.decode(message.message(), packedFor), release);
   }

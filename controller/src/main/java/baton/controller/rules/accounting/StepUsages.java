@@ -168,7 +168,7 @@ public final class StepUsages {
         isOther.set(
             i,
             its != NoVal.INFINITE64
-                && (mine == NoVal.INFINITE64 || sign * Long.compare(its, mine) > 0));
+                && (mine == NoVal.INFINITE64 || Integer.signum(Long.compare(its, mine)) == sign));
       }
     }
 

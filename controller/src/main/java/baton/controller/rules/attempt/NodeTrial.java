@@ -109,10 +109,9 @@ public final class NodeTrial {
   public static boolean namesWrongNode(
       ClusterState state, JobRequest request, Partition partition) {
     return RequiredNodes.needed(state, request).stream()
-        .anyMatch(
-            node ->
-                !state.has(partition.name(), node)
-                    || !anySuits(state, request, partition, List.of(node)));
+        .anyMatch(node ->
+            !state.has(partition.name(), node)
+                || !anySuits(state, request, partition, List.of(node)));
   }
 
   private static boolean anySuits(

@@ -9,6 +9,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -53,7 +54,7 @@ public final class Constraints {
   /** A name or a group in parentheses. */
   record Part(List<Term> members) {
     Term last() {
-      return members.get(members.size() - 1);
+      return members.getLast();
     }
 
     boolean accepts(Set<String> features) {
@@ -244,7 +245,7 @@ public final class Constraints {
       right.forEach(
           other -> product.add(Stream.concat(one.stream(), other.stream()).distinct().toList()));
     }
-    return product;
+    return Collections.unmodifiableList(product);
   }
 
   /** The features that are named, whatever joins them. */

@@ -428,11 +428,10 @@ public record Feasibility(ClusterState state) {
     NodeOrder order = state.order();
     int first =
         named.hosts().stream().mapToInt(host -> order.indexOf(NodeName.of(host))).min().orElse(0);
-    return Comparator.comparingInt(
-        node -> {
-          int distance = order.indexOf(node.name()) - first;
-          return distance >= 0 ? distance : order.size() - distance;
-        });
+    return Comparator.comparingInt(node -> {
+      int distance = order.indexOf(node.name()) - first;
+      return distance >= 0 ? distance : order.size() - distance;
+    });
   }
 
   private static long gpusOf(Node node) {

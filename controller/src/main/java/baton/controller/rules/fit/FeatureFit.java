@@ -77,9 +77,7 @@ final class FeatureFit {
    * @param order the node's place in the cluster
    */
   void add(Node node, int cpus, int order) {
-    if (contiguous
-        && !candidates.isEmpty()
-        && candidates.get(candidates.size() - 1).order() != order - 1) {
+    if (contiguous && !candidates.isEmpty() && candidates.getLast().order() != order - 1) {
       runStart = candidates.size();
       cpusSoFar = new LargestSum(mostCounted);
     }
@@ -158,7 +156,8 @@ final class FeatureFit {
   }
 
   private static List<List<Candidate>> runs(List<Candidate> some) {
-    List<Candidate> sorted = some.stream().sorted(Comparator.comparing(Candidate::order)).toList();
+    List<Candidate> sorted =
+        some.stream().sorted(Comparator.comparingInt(Candidate::order)).toList();
     List<List<Candidate>> runs = new ArrayList<>();
     int start = 0;
     for (int end = 1; end <= sorted.size(); end++) {
@@ -220,7 +219,7 @@ final class FeatureFit {
     Set<String> all = new HashSet<>();
     Set<String> needed = new HashSet<>();
     List<Candidate> order = new ArrayList<>(candidates);
-    order.sort(Comparator.comparingLong(Candidate::weight).thenComparing(Candidate::order));
+    order.sort(Comparator.comparingLong(Candidate::weight).thenComparingInt(Candidate::order));
     for (Constraints.Count count : wanted.counts()) {
       Set<String> taken = new HashSet<>();
       Set<String> missing = new HashSet<>(needed);

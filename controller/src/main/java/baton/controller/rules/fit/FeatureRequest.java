@@ -72,9 +72,8 @@ public final class FeatureRequest {
     boolean isOutOfReach =
         !ChangeableFeatures.mayChange(config, user)
             && request.wanted.names().stream()
-                .anyMatch(
-                    name ->
-                        ChangeableFeatures.isChangeable(config, name) && !isActive(state, name));
+                .anyMatch(name ->
+                    ChangeableFeatures.isChangeable(config, name) && !isActive(state, name));
     return request.namesChangeable() && (!request.mayReboot() || isOutOfReach);
   }
 

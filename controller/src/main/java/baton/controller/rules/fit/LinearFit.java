@@ -44,13 +44,12 @@ public final class LinearFit {
   /** True if the request only counts generic resources per node. */
   public static boolean supports(GresRequest gres) {
     return gres.needs().stream()
-        .allMatch(
-            need ->
-                need.perJob() == 0
-                    && need.perSocket() == 0
-                    && need.perTask() == 0
-                    && need.cpusEach() == 0
-                    && need.memoryMiBEach() == 0);
+        .allMatch(need ->
+            need.perJob() == 0
+                && need.perSocket() == 0
+                && need.perTask() == 0
+                && need.cpusEach() == 0
+                && need.memoryMiBEach() == 0);
   }
 
   /** How many jobs may run on each of the job's nodes. FORCE overrides {@code --exclusive}. */

@@ -93,11 +93,10 @@ public final class MemoryLimits {
           request.memoryPerCpu() ? Optional.of(limits.fewerForEach()) : limits.moreCpus();
       return shaped
           .map(limits::counted)
-          .map(
-              more ->
-                  current && !more.equals(request)
-                      ? OriginalRequest.keptIn(more, request, limitMiB)
-                      : more);
+          .map(more ->
+              current && !more.equals(request)
+                  ? OriginalRequest.keptIn(more, request, limitMiB)
+                  : more);
     }
     long wanted = limits.ofNode() * (request.memoryPerCpu() ? limits.cpusOfNode() : 1);
     return wanted <= limitMiB ? Optional.of(request) : Optional.empty();

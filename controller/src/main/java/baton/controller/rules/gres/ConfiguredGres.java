@@ -31,9 +31,9 @@ record ConfiguredGres(long count, Map<String, Long> types, boolean uncounted) {
       if (!words.remove(0).equals(name)) {
         continue;
       }
-      long here = words.isEmpty() ? -1 : GresItem.count(words.get(words.size() - 1));
+      long here = words.isEmpty() ? -1 : GresItem.count(words.getLast());
       if (here >= 0) {
-        words.remove(words.size() - 1);
+        words.removeLast();
       }
       here = here < 0 ? 1 : here;
       count += here;

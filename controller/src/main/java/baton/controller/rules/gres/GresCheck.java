@@ -128,11 +128,10 @@ public final class GresCheck {
     return gres.needs().stream()
         .map(GresNeed::kind)
         .filter(kind -> kind.type() == null)
-        .anyMatch(
-            any ->
-                gres.needs().stream()
-                    .map(GresNeed::kind)
-                    .anyMatch(kind -> kind.name().equals(any.name()) && kind.type() != null));
+        .anyMatch(any ->
+            gres.needs().stream()
+                .map(GresNeed::kind)
+                .anyMatch(kind -> kind.name().equals(any.name()) && kind.type() != null));
   }
 
   /** As many tasks as there are GPUs for them. */
@@ -170,11 +169,10 @@ public final class GresCheck {
   private boolean nodesServeTasks(GresRequest gres, boolean whole) {
     return gres.needs().stream()
         .filter(need -> need.perTask() > 0 && need.perNode() > 0)
-        .allMatch(
-            need ->
-                (whole || need.perNode() * request.minNodes() <= need.perJob())
-                    && (request.maxNodes() == 0
-                        || need.perNode() * request.maxNodes() >= need.perJob()));
+        .allMatch(need ->
+            (whole || need.perNode() * request.minNodes() <= need.perJob())
+                && (request.maxNodes() == 0
+                    || need.perNode() * request.maxNodes() >= need.perJob()));
   }
 
   /** Without the number for the job that follows from that of its tasks. */

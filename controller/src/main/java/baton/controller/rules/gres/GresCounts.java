@@ -10,6 +10,7 @@ import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresAmount;
 import baton.controller.model.resource.GresKind;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ public final class GresCounts {
     }
     Map<GresKind, Long> counts = new LinkedHashMap<>();
     asked.needs().forEach(need -> counts.merge(need.kind(), need.total(job), Long::sum));
-    return counts;
+    return Collections.unmodifiableMap(counts);
   }
 
   /**
@@ -87,10 +88,9 @@ public final class GresCounts {
     Map<GresKind, Long> counts = new LinkedHashMap<>();
     totals
         .gres()
-        .forEach(
-            (text, nodes) ->
-                configured(text)
-                    .forEach((kind, count) -> counts.merge(kind, count * nodes, Long::sum)));
+        .forEach((text, nodes) ->
+            configured(text)
+                .forEach((kind, count) -> counts.merge(kind, count * nodes, Long::sum)));
     return counts;
   }
 

@@ -265,10 +265,8 @@ public final class GresInventory {
     return GresKind.isShare(name)
         || (GresKind.isGpu(name)
             && ConfiguredGres.names(config).stream()
-                .anyMatch(
-                    other ->
-                        GresKind.isShare(other)
-                            && ConfiguredGres.of(node.gres(), other).count() > 0));
+                .anyMatch(other ->
+                    GresKind.isShare(other) && ConfiguredGres.of(node.gres(), other).count() > 0));
   }
 
   private List<GresGroup> groups(String name, List<GresLine> lines, int devices) {

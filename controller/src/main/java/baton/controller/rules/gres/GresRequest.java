@@ -144,11 +144,8 @@ public record GresRequest(List<GresNeed> needs) {
       List<GresNeed> all = new ArrayList<>(needs.values());
       all.replaceAll(need -> given ? need.tasksEach(tasksPerGpu) : need);
       if (tasks != NoVal.NO_VAL && tasks != 0) {
-        all.replaceAll(
-            need ->
-                need.perTask() > 0 && need.perJob() == 0
-                    ? need.perJob(need.perTask() * tasks)
-                    : need);
+        all.replaceAll(need ->
+            need.perTask() > 0 && need.perJob() == 0 ? need.perJob(need.perTask() * tasks) : need);
       }
       return Optional.of(new GresRequest(withoutGeneral(all)));
     }
@@ -160,9 +157,8 @@ public record GresRequest(List<GresNeed> needs) {
         GresKind kind = general.kind();
         boolean typed =
             needs.stream()
-                .anyMatch(
-                    other ->
-                        other.kind().name().equals(kind.name()) && other.kind().type() != null);
+                .anyMatch(other ->
+                    other.kind().name().equals(kind.name()) && other.kind().type() != null);
         if (kind.type() == null && general.isWithoutCount() && typed) {
           kept.remove(general);
           kept.replaceAll(other -> with(other, general));

@@ -4,6 +4,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -55,7 +56,7 @@ public final class HetGroups {
       }
     }
     found.sort(Comparator.comparingLong(Job::hetOffset));
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   /** The job and, if it is a component, the leader and all others; itself if that has gone. */

@@ -123,9 +123,8 @@ public final class FreeLicenses {
   public static long reserved(ClusterState state, String name, Instant now) {
     return state.reservations().values().stream()
         .filter(one -> one.licenses() != null)
-        .filter(
-            one ->
-                Reservations.isActive(one, now) || Reservations.has(one, ReservationFlag.FLEXIBLE))
+        .filter(one ->
+            Reservations.isActive(one, now) || Reservations.has(one, ReservationFlag.FLEXIBLE))
         .mapToLong(one -> of(one, name))
         .sum();
   }

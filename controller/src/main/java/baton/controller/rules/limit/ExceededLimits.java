@@ -79,13 +79,12 @@ public final class ExceededLimits {
     List<ExceededLimit> spent = unselected(idle, walled, shortest, partition, likely);
     spent.addAll(selected(idle, shortest, partition, likely, true));
     Relief ofNodes = getsAlwaysAlike(job, partition) ? Relief.NONE : Relief.OTHER_NODES;
-    found.replaceAll(
-        one -> {
-          if (one.isAmong(always) || one.isAmong(alone)) {
-            return one.with(one.isAmong(always) ? Relief.NONE : ofNodes);
-          }
-          return one.isAmong(spent) ? one.with(Relief.USAGE_DECAYS) : one;
-        });
+    found.replaceAll(one -> {
+      if (one.isAmong(always) || one.isAmong(alone)) {
+        return one.with(one.isAmong(always) ? Relief.NONE : ofNodes);
+      }
+      return one.isAmong(spent) ? one.with(Relief.USAGE_DECAYS) : one;
+    });
     return found;
   }
 

@@ -93,12 +93,11 @@ final class LimitPrecedence {
       precedence.add(Kind.WALL);
       precedence.add(Kind.GROUP_WALL);
     }
-    LIFTED.forEach(
-        (flag, limits) -> {
-          if ((lifted & flag) != 0) {
-            OF_AMOUNTS.forEach(kind -> precedence.add(kind, limits));
-          }
-        });
+    LIFTED.forEach((flag, limits) -> {
+      if ((lifted & flag) != 0) {
+        OF_AMOUNTS.forEach(kind -> precedence.add(kind, limits));
+      }
+    });
     return precedence;
   }
 

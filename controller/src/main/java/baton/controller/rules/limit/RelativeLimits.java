@@ -52,10 +52,9 @@ final class RelativeLimits {
   private TresAmounts inNumbers(TresAmounts hundredths) {
     return hundredths == null
         ? null
-        : hundredths.withEach(
-            (id, part) ->
-                part == NoVal.INFINITE64
-                    ? part
-                    : (Long.compareUnsigned(part, WHOLE) > 0 ? WHOLE : part) * all.of(id) / WHOLE);
+        : hundredths.withEach((id, part) ->
+            part == NoVal.INFINITE64
+                ? part
+                : (Long.compareUnsigned(part, WHOLE) > 0 ? WHOLE : part) * all.of(id) / WHOLE);
   }
 }

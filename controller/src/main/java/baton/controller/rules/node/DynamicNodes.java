@@ -110,13 +110,10 @@ public final class DynamicNodes {
             .nodes(config.nodes().stream().filter(node -> !gone.contains(node.name())).toList())
             .partitions(
                 config.partitions().stream()
-                    .map(
-                        one ->
-                            with(
-                                one,
-                                one.members().stream()
-                                    .filter(node -> !gone.contains(node))
-                                    .toList()))
+                    .map(one ->
+                        with(
+                            one,
+                            one.members().stream().filter(node -> !gone.contains(node)).toList()))
                     .toList())
             .build();
   }

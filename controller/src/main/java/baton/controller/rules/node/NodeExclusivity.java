@@ -90,10 +90,9 @@ public final class NodeExclusivity {
   /** True if a job has started, and has its nodes or cores for itself. */
   public static boolean isUnshared(Job job) {
     return job.allocation().stream()
-        .anyMatch(
-            held ->
-                (held.wholeNode() == 1 || job.request().shareMode() == ShareMode.APART)
-                    && !held.oversubscribed());
+        .anyMatch(held ->
+            (held.wholeNode() == 1 || job.request().shareMode() == ShareMode.APART)
+                && !held.oversubscribed());
   }
 
   /** True if the request may not run on one node with the other job. */

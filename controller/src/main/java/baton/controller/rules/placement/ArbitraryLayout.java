@@ -12,6 +12,7 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -93,6 +94,6 @@ public final class ArbitraryLayout {
     } catch (HostListException notAList) {
       return Map.of();
     }
-    return tasks;
+    return Collections.unmodifiableMap(tasks);
   }
 }

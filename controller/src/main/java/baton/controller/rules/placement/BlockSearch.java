@@ -70,12 +70,11 @@ final class BlockSearch<C extends Candidate> {
   }
 
   private boolean hasGres(int first) {
-    return demand.findsGres(
-        () ->
-            supply.units().nodesOf(first, end(first)).stream()
-                .filter(supply.all().places::get)
-                .mapToObj(supply::at)
-                .toList());
+    return demand.findsGres(() ->
+        supply.units().nodesOf(first, end(first)).stream()
+            .filter(supply.all().places::get)
+            .mapToObj(supply::at)
+            .toList());
   }
 
   /** True if the parts in use and the largest others, as many as are allowed, have the nodes. */

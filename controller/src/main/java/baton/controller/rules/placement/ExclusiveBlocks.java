@@ -77,11 +77,10 @@ public final class ExclusiveBlocks {
         state.partitions().values().stream()
             .filter(one -> PartitionFlag.EXCLUSIVE_TOPOLOGY.isIn(one.flags()))
             .filter(one -> Topologies.of(state, one) instanceof SwitchTree)
-            .flatMap(
-                one ->
-                    one.members().stream()
-                        .flatMap(node -> state.holdingsOn(node).stream())
-                        .filter(holding -> one.name().equals(holding.partition())))
+            .flatMap(one ->
+                one.members().stream()
+                    .flatMap(node -> state.holdingsOn(node).stream())
+                    .filter(holding -> one.name().equals(holding.partition())))
             .map(holding -> holder(state, holding))
             .filter(Objects::nonNull);
     Set<JobId> seen = new HashSet<>();
@@ -137,11 +136,8 @@ public final class ExclusiveBlocks {
         boolean collides =
             neighbours(state, blocks, allocation)
                 .filter(other -> !other.suspended())
-                .anyMatch(
-                    other ->
-                        isExclusive
-                            ? holder(state, other) != null
-                            : blocks.equals(of(state, other)));
+                .anyMatch(other ->
+                    isExclusive ? holder(state, other) != null : blocks.equals(of(state, other)));
         if (collides) {
           return false;
         }

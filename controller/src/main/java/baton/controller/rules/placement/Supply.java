@@ -123,7 +123,7 @@ public final class Supply<C extends Candidate> {
   /** Brings back the nodes that were hidden since the {@link #mark}. */
   public void restore(int mark) {
     while (hidden.size() > mark) {
-      add(hidden.remove(hidden.size() - 1));
+      add(hidden.removeLast());
     }
   }
 

@@ -223,10 +223,9 @@ public final class PreemptionPolicy {
           case NONE -> false;
           case PARTITION_PRIO ->
               state.partitions().values().stream()
-                  .anyMatch(
-                      other ->
-                          other.priorityTier() < partition.priorityTier()
-                              && other.preemptMode() != PreemptMode.OFF.bit());
+                  .anyMatch(other ->
+                      other.priorityTier() < partition.priorityTier()
+                          && other.preemptMode() != PreemptMode.OFF.bit());
           case QOS ->
               has(PreemptFlag.WITHIN, partition, job.qosId())
                   || qos(job.qosId()).filter(qos -> !qos.preempts().isEmpty()).isPresent();

@@ -12,6 +12,7 @@ import baton.protocol.type.Behaviour;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -73,7 +74,7 @@ public final class MagneticReservations {
         drawn.add(drawn(job, one.name().value()));
       }
     }
-    return drawn;
+    return Collections.unmodifiableList(drawn);
   }
 
   /** Those that repeat, and would draw in a job of this length when they next begin. */

@@ -63,10 +63,9 @@ public final class ReservationAccess {
     Set<String> named = Set.copyOf(users);
     List<Association> known =
         all.stream()
-            .filter(
-                one ->
-                    named.contains(String.valueOf(one.user()))
-                        || named.contains(one.userId().toString()))
+            .filter(one ->
+                named.contains(String.valueOf(one.user()))
+                    || named.contains(one.userId().toString()))
             .toList();
     if (!accounts.isEmpty() && Reservations.isForUsersInAccounts(reservation)) {
       boolean isOlder =
@@ -80,10 +79,8 @@ public final class ReservationAccess {
           || (isSpelledRight
               && membersHave(state, reservation, accounts)
               && users.stream()
-                  .allMatch(
-                      user ->
-                          accounts.stream()
-                              .allMatch(one -> known.stream().anyMatch(is(one, user)))));
+                  .allMatch(user ->
+                      accounts.stream().allMatch(one -> known.stream().anyMatch(is(one, user)))));
     }
     return (!enforced || users.stream().allMatch(user -> known.stream().anyMatch(is(null, user))))
         && accounts.stream().allMatch(one -> all.stream().anyMatch(is(one, null)));

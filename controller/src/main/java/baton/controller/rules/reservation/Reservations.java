@@ -271,12 +271,10 @@ public final class Reservations {
     }
     Set<NodeName> members = new HashSet<>(partition.members());
     return named.stream()
-        .noneMatch(
-            one ->
-                one.nodes().isEmpty()
-                    || has(one, ReservationFlag.FLEXIBLE)
-                    || one.nodes().stream().filter(members::contains).count()
-                        >= request.minNodes());
+        .noneMatch(one ->
+            one.nodes().isEmpty()
+                || has(one, ReservationFlag.FLEXIBLE)
+                || one.nodes().stream().filter(members::contains).count() >= request.minNodes());
   }
 
   /**

@@ -14,10 +14,9 @@ public record PowerAction(String name, boolean onController, List<String> comman
     return lines.stream()
         .map(line -> List.of(line.split(" +", -1)))
         .filter(words -> words.size() > 2)
-        .map(
-            words ->
-                new PowerAction(
-                    words.get(0), words.get(1).equals("slurmctld"), words.subList(2, words.size())))
+        .map(words ->
+            new PowerAction(
+                words.get(0), words.get(1).equals("slurmctld"), words.subList(2, words.size())))
         .toList();
   }
 }

@@ -102,11 +102,10 @@ public final class Setting<T> {
   /** A key's number from 0 to {@code max}. Any other text gives the default. */
   static Setting<Long> number(String key, long otherwise, long max) {
     return text(key)
-        .map(
-            text ->
-                text.matches("[0-9]{1,18}") && Long.parseLong(text) <= max
-                    ? Long.parseLong(text)
-                    : otherwise);
+        .map(text ->
+            text.matches("[0-9]{1,18}") && Long.parseLong(text) <= max
+                ? Long.parseLong(text)
+                : otherwise);
   }
 
   /** An option that is one of the key's items, in any case. */
@@ -129,24 +128,22 @@ public final class Setting<T> {
     String prefix = option + "=";
     return items(key)
         .named(option)
-        .map(
-            items ->
-                items.stream()
-                    .map(item -> item.toLowerCase(Locale.ROOT))
-                    .filter(item -> item.startsWith(prefix))
-                    .findFirst()
-                    .map(item -> item.substring(prefix.length())));
+        .map(items ->
+            items.stream()
+                .map(item -> item.toLowerCase(Locale.ROOT))
+                .filter(item -> item.startsWith(prefix))
+                .findFirst()
+                .map(item -> item.substring(prefix.length())));
   }
 
   /** An option's whole number. One outside the range gives the default. */
   static Setting<Long> optionNumber(String key, String option, long otherwise, long min, long max) {
     return optionDecimal(key, option)
-        .map(
-            given ->
-                given
-                    .filter(number -> number >= min && number <= max)
-                    .map(Double::longValue)
-                    .orElse(otherwise));
+        .map(given ->
+            given
+                .filter(number -> number >= min && number <= max)
+                .map(Double::longValue)
+                .orElse(otherwise));
   }
 
   /** The same without a range. */

@@ -34,12 +34,11 @@ public final class Settings {
   public static final Setting<String> PLUGIN_DIR = Setting.text("PluginDir");
   public static final Setting<List<String>> JOB_SUBMIT_PLUGINS =
       Setting.items("JobSubmitPlugins")
-          .map(
-              names ->
-                  names.stream()
-                      .filter(name -> !name.isEmpty())
-                      .map(JobSubmitType::withoutPrefix)
-                      .toList());
+          .map(names ->
+              names.stream()
+                  .filter(name -> !name.isEmpty())
+                  .map(JobSubmitType::withoutPrefix)
+                  .toList());
   public static final Setting<List<String>> GRES_TYPES =
       Setting.items("GresTypes").map(Settings::distinct);
   public static final Setting<Licenses> LICENSES =
@@ -125,11 +124,8 @@ public final class Settings {
       Setting.number("SlurmdPort", 6818, MAX_PORT).map(Long::intValue);
   public static final Setting<Optional<String>> FIRST_SLURMCTLD_PORT =
       Setting.lines("SlurmctldPort")
-          .map(
-              lines ->
-                  lines.stream()
-                      .findFirst()
-                      .map(ports -> ports.replaceFirst("\\D*([0-9]+).*", "$1")));
+          .map(lines ->
+              lines.stream().findFirst().map(ports -> ports.replaceFirst("\\D*([0-9]+).*", "$1")));
   public static final Setting<String> TOPOLOGY_PLUGIN = Setting.text("TopologyPlugin");
   public static final Setting<String> TOPOLOGY_PARAM = Setting.text("TopologyParam");
   public static final Setting<Boolean> DRAGONFLY =

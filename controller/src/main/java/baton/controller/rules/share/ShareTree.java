@@ -27,11 +27,8 @@ public final class ShareTree {
       Comparator.comparing((ShareNode one) -> !one.isUser())
           .thenComparing(
               one -> one.isUser() ? one.association().user() : one.association().account())
-          .thenComparing(
-              one ->
-                  one.association().partition() == null
-                      ? ""
-                      : one.association().partition().value());
+          .thenComparing(one ->
+              one.association().partition() == null ? "" : one.association().partition().value());
 
   private final List<ShareNode> all = new ArrayList<>();
   private final ShareNode root;
@@ -83,7 +80,7 @@ public final class ShareTree {
   private void order(ShareNode from) {
     List<ShareNode> open = new ArrayList<>(List.of(from));
     while (!open.isEmpty()) {
-      ShareNode next = open.remove(open.size() - 1);
+      ShareNode next = open.removeLast();
       all.add(next);
       next.children().sort(ORDER);
       for (int i = next.children().size() - 1; i >= 0; i--) {

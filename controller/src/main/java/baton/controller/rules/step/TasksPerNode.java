@@ -56,10 +56,8 @@ public final class TasksPerNode {
     int perTask = NodeCapacity.cpusPerTask(request);
     int[] cpus =
         shares.stream()
-            .mapToInt(
-                share ->
-                    ReportedCpus.lessSystemThreads(
-                        state, request, share, cpus(state, request, share)))
+            .mapToInt(share ->
+                ReportedCpus.lessSystemThreads(state, request, share, cpus(state, request, share)))
             .toArray();
     long room = Arrays.stream(cpus).mapToLong(here -> Math.max(1, here / perTask)).sum();
     long tasks = tasks(request, nodes, room);

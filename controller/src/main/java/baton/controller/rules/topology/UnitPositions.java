@@ -60,17 +60,16 @@ final class UnitPositions {
     Longs dims = torus.grid().dims();
     List<Arc> arcs =
         IntStream.range(0, TorusGrid.AXES)
-            .mapToObj(
-                axis ->
-                    isWhole
-                        ? new Arc(0, dims.get(axis))
-                        : Arc.around(
-                            nodes.stream()
-                                .mapToLong(node -> torus.coordinatesOf(node).get(axis))
-                                .distinct()
-                                .sorted()
-                                .toArray(),
-                            dims.get(axis)))
+            .mapToObj(axis ->
+                isWhole
+                    ? new Arc(0, dims.get(axis))
+                    : Arc.around(
+                        nodes.stream()
+                            .mapToLong(node -> torus.coordinatesOf(node).get(axis))
+                            .distinct()
+                            .sorted()
+                            .toArray(),
+                        dims.get(axis)))
             .toList();
     List<Integer> kept = new ArrayList<>(arcs.stream().map(Arc::bits).toList());
     while (kept.stream().reduce(0, Integer::sum) > TaskRanks.UNIT_SHIFT) {
@@ -82,10 +81,9 @@ final class UnitPositions {
       positions.put(
           node,
           interleave(
-              TorusGrid.perAxis(
-                  axis ->
-                      Math.floorMod(at.get(axis) - arcs.get(axis).start(), dims.get(axis))
-                          >> (arcs.get(axis).bits() - kept.get(axis))),
+              TorusGrid.perAxis(axis ->
+                  Math.floorMod(at.get(axis) - arcs.get(axis).start(), dims.get(axis))
+                      >> (arcs.get(axis).bits() - kept.get(axis))),
               kept));
     }
   }

@@ -7,6 +7,7 @@ import baton.controller.rules.setting.StorageSettings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BasicTres;
 import baton.protocol.type.NoVal;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -119,7 +120,7 @@ public final class TresOption {
         amounts.putIfAbsent(lower, count);
       }
     }
-    return amounts;
+    return Collections.unmodifiableMap(amounts);
   }
 
   /** What AccountingStorageTRES names: of nothing else can anything be reserved. */
@@ -132,13 +133,12 @@ public final class TresOption {
   /** Items of one sort, without the sort; null for none. */
   private static String named(Map<String, Long> amounts, String sort) {
     StringBuilder found = new StringBuilder();
-    amounts.forEach(
-        (name, count) -> {
-          if (name.startsWith(sort)) {
-            found.append(found.length() == 0 ? "" : ",");
-            found.append(name.substring(sort.length())).append('=').append(count);
-          }
-        });
+    amounts.forEach((name, count) -> {
+      if (name.startsWith(sort)) {
+        found.append(found.length() == 0 ? "" : ",");
+        found.append(name.substring(sort.length())).append('=').append(count);
+      }
+    });
     return found.length() == 0 ? null : found.toString();
   }
 

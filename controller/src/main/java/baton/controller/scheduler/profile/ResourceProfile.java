@@ -79,12 +79,11 @@ public final class ResourceProfile {
   }
 
   private void note(int node, int step, int from, int until) {
-    tables.forEach(
-        (least, table) -> {
-          if (!nodes[node].has(step, least)) {
-            table.add(node, from, until);
-          }
-        });
+    tables.forEach((least, table) -> {
+      if (!nodes[node].has(step, least)) {
+        table.add(node, from, until);
+      }
+    });
   }
 
   /** When nodes of a region may have what is needed of each. */

@@ -68,7 +68,7 @@ public final class TrialTimes {
       }
       skipped.add(change);
     }
-    return skipped.isEmpty() ? null : skipped.remove(skipped.size() - 1);
+    return skipped.isEmpty() ? null : skipped.removeLast();
   }
 
   /**

@@ -34,7 +34,7 @@ public final class Precedence {
     this.keepsQueueOrder =
         Behaviour.ALLOCATIONS_KEEP_QUEUE_ORDER.in(EmulatedRelease.of(snapshot.config()));
     List<Partition> wanted = keepsQueueOrder ? JobQueue.byTier(snapshot, job) : List.of(own);
-    int tier = wanted.get(wanted.size() - 1).priorityTier();
+    int tier = wanted.getLast().priorityTier();
     for (Partition other : snapshot.partitions().values()) {
       if (other.priorityTier() >= tier) {
         (other.priorityTier() > tier ? higher : equal).add(other.name());
@@ -80,9 +80,8 @@ public final class Precedence {
   private boolean usesUnreservedNodes(Job any) {
     return any.request().reservation() == null
         || Reservations.namedBy(snapshot.reservations(), any.request())
-            .anyMatch(
-                one ->
-                    Reservations.hasAny(one, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES));
+            .anyMatch(one ->
+                Reservations.hasAny(one, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES));
   }
 
   private boolean borrowsFrom(Job other) {

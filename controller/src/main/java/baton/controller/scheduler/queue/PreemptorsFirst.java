@@ -75,7 +75,7 @@ final class PreemptorsFirst {
       }
       int last = lastPreemptorOf(entry);
       if (last >= 0) {
-        behind.computeIfAbsent(last, unused -> new ArrayDeque<>()).addFirst(entry);
+        behind.computeIfAbsent(last, _ -> new ArrayDeque<>()).addFirst(entry);
         moved.set(i);
       } else if (overtakes.test(entry.job())
           && policy.isPreemptor(entry.job(), entry.partition())) {
@@ -97,9 +97,8 @@ final class PreemptorsFirst {
 
   private void note(Entry entry, int position) {
     Object rank = policy.type() == PreemptType.QOS ? entry.job().qosId() : entry.name();
-    List<Integer> known = preemptors.computeIfAbsent(rank, unused -> new ArrayList<>());
-    if (known.isEmpty()
-        || entry.job().priority() > queue.get(known.get(known.size() - 1)).job().priority()) {
+    List<Integer> known = preemptors.computeIfAbsent(rank, _ -> new ArrayList<>());
+    if (known.isEmpty() || entry.job().priority() > queue.get(known.getLast()).job().priority()) {
       known.add(position);
     }
   }

@@ -16,6 +16,7 @@ import baton.protocol.type.BitString;
 import baton.protocol.type.Longs;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,7 @@ final class CoresInOrder {
         missing -= take;
       }
       if (missing == 0) {
-        return found;
+        return Collections.unmodifiableList(found);
       }
     }
     return List.of();

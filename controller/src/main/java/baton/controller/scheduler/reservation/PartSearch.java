@@ -324,7 +324,7 @@ public final class PartSearch {
     Function<Instant, Allocation> at =
         moment -> counted(seen, one -> poolAt(one, moment), request, partition, reserved);
     // Each search passes over all nodes. If the last moment has no room, no earlier one has.
-    Allocation latest = moments.isEmpty() ? null : at.apply(moments.get(moments.size() - 1));
+    Allocation latest = moments.isEmpty() ? null : at.apply(moments.getLast());
     if (latest == null) {
       return counted(seen, this::pool, request, partition, reserved);
     }

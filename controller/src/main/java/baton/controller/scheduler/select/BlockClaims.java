@@ -49,12 +49,11 @@ final class BlockClaims {
       return pool.closed();
     }
     BitSet closed = (BitSet) pool.closed().clone();
-    claims.forEach(
-        (claim, by) -> {
-          if (pool.concerns(by)) {
-            closed.or(claim.block());
-          }
-        });
+    claims.forEach((claim, by) -> {
+      if (pool.concerns(by)) {
+        closed.or(claim.block());
+      }
+    });
     boolean avoidsReserved = request.reservation() == null && reserved.keepsSome();
     IntPredicate isTaken =
         place ->

@@ -123,10 +123,9 @@ final class FreshNodes {
     Map.Entry<NodeName, BitString> best =
         search.apply(nodes.snapshot(), one).stream()
             .filter(part -> free.containsKey(part.node()))
-            .map(
-                part ->
-                    Map.entry(
-                        part.node(), NodeResources.heldBy(part).cores().and(free.get(part.node()))))
+            .map(part ->
+                Map.entry(
+                    part.node(), NodeResources.heldBy(part).cores().and(free.get(part.node()))))
             .filter(part -> part.getValue().cardinality() >= count)
             .findFirst()
             .orElse(free.entrySet().iterator().next());
@@ -238,10 +237,8 @@ final class FreshNodes {
     return members.stream()
         .filter(name -> !own.contains(name) && isInOrder(nodes.placeOf(name)))
         .filter(others::isOpen)
-        .filter(
-            name ->
-                features.isNone()
-                    || features.accepts(nodes.featuresOf(nodes.at(nodes.placeOf(name)))));
+        .filter(name ->
+            features.isNone() || features.accepts(nodes.featuresOf(nodes.at(nodes.placeOf(name)))));
   }
 
   private long weightOf(NodeName name) {

@@ -17,6 +17,7 @@ import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.TotalDemand;
 import baton.controller.scheduler.profile.TotalDemand.Total;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -74,7 +75,7 @@ final class NodeDemands {
         known = needed;
       }
     }
-    return demands;
+    return Collections.unmodifiableList(demands);
   }
 
   /**

@@ -27,6 +27,7 @@ import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,7 @@ final class NodeOffers {
       if (rows > 1) {
         steps.add(new Sharing(rows, lenders));
       }
-      return steps;
+      return Collections.unmodifiableList(steps);
     }
 
     private static Map<Integer, List<PartitionName>> lendersInOrder(

@@ -257,14 +257,13 @@ public final class NodePool {
     ClusterState state = nodes.snapshot();
     Instant now = nodes.now();
     PreemptionPolicy policy = PreemptionPolicy.of(state);
-    return withoutJobs(
-        id ->
-            state
-                .jobs()
-                .get(id)
-                .filter(job -> policy.isLeaving(job, now))
-                .filter(job -> PreemptionPolicy.awaitedUntil(job, now).isAfter(now))
-                .isPresent());
+    return withoutJobs(id ->
+        state
+            .jobs()
+            .get(id)
+            .filter(job -> policy.isLeaving(job, now))
+            .filter(job -> PreemptionPolicy.awaitedUntil(job, now).isAfter(now))
+            .isPresent());
   }
 
   private PlannedNodes.Outlook outlook(JobRequest request, Partition partition, NodeDemand need) {

@@ -424,12 +424,10 @@ public final class NodeSelector {
     List<String> names =
         missing
             .mapToObj(pool.nodes()::at)
-            .filter(
-                node ->
-                    onlyDown
-                        ? NodeLifecycle.isDown(node)
-                            && !NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
-                        : node.baseState() != NodeState.FUTURE)
+            .filter(node ->
+                onlyDown
+                    ? NodeLifecycle.isDown(node) && !NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
+                    : node.baseState() != NodeState.FUTURE)
             .map(node -> node.name().value())
             .toList();
     String text =
@@ -531,7 +529,7 @@ public final class NodeSelector {
   private Allocation allocateShared() {
     List<Sharing> steps = sharingSteps();
     // Most jobs that get here must wait, and one selection shows that.
-    Allocation any = steps.isEmpty() ? null : allocate(steps.get(steps.size() - 1));
+    Allocation any = steps.isEmpty() ? null : allocate(steps.getLast());
     for (int step = 0; any != null && step < steps.size() - 1; step++) {
       Allocation found = allocate(steps.get(step));
       if (found != null) {
@@ -955,7 +953,7 @@ public final class NodeSelector {
   int usableCpus(int place) {
     NodeName name = pool.nodes().at(place).name();
     List<Sharing> steps = sharingSteps();
-    Sharing widest = steps.isEmpty() ? Sharing.NONE : steps.get(steps.size() - 1);
+    Sharing widest = steps.isEmpty() ? Sharing.NONE : steps.getLast();
     NodeOffer offer =
         reserved.isOpen(name) ? offer(place, widest, reserved.closedPart(name)) : null;
     return offer == null || (mostNodes() == 1 && !maySuffice(1, offer.cpus())) ? 0 : offer.cpus();

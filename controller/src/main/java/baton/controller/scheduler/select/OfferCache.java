@@ -175,12 +175,11 @@ final class OfferCache {
       return;
     }
     laterStarts.add(by.from());
-    known.forEach(
-        (key, offers) -> {
-          if (key.reach() != null && offers.at(place) != null && !by.from().isAfter(key.reach())) {
-            offers.taken(place);
-          }
-        });
+    known.forEach((key, offers) -> {
+      if (key.reach() != null && offers.at(place) != null && !by.from().isAfter(key.reach())) {
+        offers.taken(place);
+      }
+    });
   }
 
   /**

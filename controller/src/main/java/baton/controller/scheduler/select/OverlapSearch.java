@@ -100,15 +100,14 @@ final class OverlapSearch {
   /** The pool in which a job may overlap all but higher tiers; empty if it may overlap nothing. */
   static Optional<NodePool> upToOwnTier(NodePool pool, Job job, Partition partition) {
     return CoreOverlap.of(pool.nodes().snapshot(), job, partition, pool.nodes().now())
-        .map(
-            overlap -> {
-              CoreOverlap.Extent widest = overlap.widest();
-              // select/cons_tres either suspends by QOS or ends jobs, never both for one job
-              boolean extraRow =
-                  widest.extraRow() && SelectPlugin.isLinear(pool.nodes().snapshot().config());
-              CoreOverlap.Extent extent =
-                  new CoreOverlap.Extent(partition.priorityTier(), widest.rows(), extraRow);
-              return pool.overlapping(new Overlap(overlap, extent));
-            });
+        .map(overlap -> {
+          CoreOverlap.Extent widest = overlap.widest();
+          // select/cons_tres either suspends by QOS or ends jobs, never both for one job
+          boolean extraRow =
+              widest.extraRow() && SelectPlugin.isLinear(pool.nodes().snapshot().config());
+          CoreOverlap.Extent extent =
+              new CoreOverlap.Extent(partition.priorityTier(), widest.rows(), extraRow);
+          return pool.overlapping(new Overlap(overlap, extent));
+        });
   }
 }

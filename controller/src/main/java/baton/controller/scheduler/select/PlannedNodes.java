@@ -48,6 +48,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -269,7 +270,7 @@ final class PlannedNodes {
       // A profile counts a shared core for its first holders, so those must stay longest.
       found.sort(LONGEST_FIRST);
     }
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   /**

@@ -9,6 +9,7 @@ import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.scheduler.select.strategy.NodeOffer;
 import baton.protocol.type.NoVal;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,7 @@ final class TaskLayout {
       tasks.put(node.getKey(), 1 + more);
       spare -= more;
     }
-    return tasks;
+    return Collections.unmodifiableMap(tasks);
   }
 
   /**

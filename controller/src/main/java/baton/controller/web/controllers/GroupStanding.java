@@ -50,9 +50,8 @@ public final class GroupStanding {
       boolean quorum = hasQuorum.getAsBoolean();
       last =
           group
-              .map(
-                  one ->
-                      of(quorum ? one.leaderStatus() : one.status(), one.id(), quorum, time.now()))
+              .map(one ->
+                  of(quorum ? one.leaderStatus() : one.status(), one.id(), quorum, time.now()))
               .orElseGet(() -> alone(view.get(), quorum, time.now()));
       lastNanos = time.monotonicNanos();
     }
@@ -81,11 +80,10 @@ public final class GroupStanding {
         Long.parseLong(status.get("term")),
         Long.parseLong(status.get("committed")),
         field(status, "failover-at")
-            .map(
-                at ->
-                    new ControllerList.Failover(
-                        Instant.parse(at).getEpochSecond(),
-                        Long.parseLong(status.get("failover-millis"))))
+            .map(at ->
+                new ControllerList.Failover(
+                    Instant.parse(at).getEpochSecond(),
+                    Long.parseLong(status.get("failover-millis"))))
             .orElse(null),
         members);
   }

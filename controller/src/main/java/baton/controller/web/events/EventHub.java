@@ -20,7 +20,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -103,7 +102,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
     Room room =
         Room.inHeap(Runtime.getRuntime().maxMemory()).withStreamsUpTo(ConnectionLimit.ofStreams());
     EventHub hub = new EventHub(directory, current, TimeSource.system(), quarantine, thread, room);
-    Future<?> unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             () -> hub.guarded(hub::tick), 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     return hub;
@@ -189,7 +188,7 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
     try {
       catchUp();
       if (subscription.isAheadOf(log, tries)) {
-        Future<?> unused =
+        var _ =
             thread.schedule(
                 () -> admit(subscription, answer, tries + 1),
                 Subscription.RETRY_MILLIS,
@@ -271,11 +270,10 @@ public final class EventHub implements StateFollower<ClusterState, Delta>, AutoC
 
   @Override
   public void close() {
-    later(
-        () -> {
-          catchUp();
-          watchers.endAll("This controller is stopping.");
-        });
+    later(() -> {
+      catchUp();
+      watchers.endAll("This controller is stopping.");
+    });
     Background.stop(thread);
   }
 }

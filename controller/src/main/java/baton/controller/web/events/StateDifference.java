@@ -97,7 +97,7 @@ final class StateDifference {
     if (records.isEmpty()) {
       return;
     }
-    Job last = records.get(records.size() - 1);
+    Job last = records.getLast();
     if (JobArrays.isHead(last)) {
       compareTasks(first, last);
     }
@@ -110,7 +110,7 @@ final class StateDifference {
   }
 
   private void compareRecords(Job first, List<Job> records, boolean repeated) {
-    Job last = records.get(records.size() - 1);
+    Job last = records.getLast();
     int known = updates.size();
     Job previous = first;
     for (Job record : records) {

@@ -43,11 +43,10 @@ final class Subscription {
 
   private static Position position(String text) {
     return Position.parse(text)
-        .orElseThrow(
-            () ->
-                new ApiError(
-                    HttpAnswer.BAD_REQUEST,
-                    "'%s' is not a position. Send the id of the last event.".formatted(text)));
+        .orElseThrow(() ->
+            new ApiError(
+                HttpAnswer.BAD_REQUEST,
+                "'%s' is not a position. Send the id of the last event.".formatted(text)));
   }
 
   /**

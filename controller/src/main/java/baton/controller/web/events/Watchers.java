@@ -152,11 +152,10 @@ final class Watchers {
       }
       if (watcher.serve(log.get(), now)) {
         queued.add(watcher);
-        thread.execute(
-            () -> {
-              queued.remove(watcher);
-              serve(watcher);
-            });
+        thread.execute(() -> {
+          queued.remove(watcher);
+          serve(watcher);
+        });
       }
     } catch (RuntimeException | StackOverflowError cause) {
       quarantine.failed("serving a stream of user", open.remove(watcher), null, cause);
@@ -172,7 +171,7 @@ final class Watchers {
     }
     checkingQuorum = true;
     checkedNanos = now;
-    CompletionStage<Boolean> unused =
+    var _ =
         current
             .apply(QUORUM_WITHIN)
             .whenCompleteAsync(

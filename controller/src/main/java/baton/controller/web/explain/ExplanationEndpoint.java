@@ -94,11 +94,10 @@ public final class ExplanationEndpoint implements AutoCloseable {
     Job named =
         JobFinder.find(state, selector)
             .filter(visibility::showsOwner)
-            .orElseThrow(
-                () ->
-                    new ApiError(
-                        HttpAnswer.NOT_FOUND,
-                        "There is no such job that you may see. For a job that has ended, try sacct."));
+            .orElseThrow(() ->
+                new ApiError(
+                    HttpAnswer.NOT_FOUND,
+                    "There is no such job that you may see. For a job that has ended, try sacct."));
     if (!forecast || !JobLifecycle.isPending(named)) {
       return Explainer.of(state, requester, userName, named);
     }

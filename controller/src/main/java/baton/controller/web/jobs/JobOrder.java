@@ -66,12 +66,11 @@ record JobOrder(Key key, boolean descending) {
           return byText != 0 ? byText : Long.compare(one.number(), other.number());
         };
     return jobs.stream()
-        .map(
-            job ->
-                new Keyed(
-                    Objects.requireNonNullElse(text(job), "").toLowerCase(Locale.ROOT),
-                    number(job, now),
-                    job))
+        .map(job ->
+            new Keyed(
+                Objects.requireNonNullElse(text(job), "").toLowerCase(Locale.ROOT),
+                number(job, now),
+                job))
         .sorted(descending ? ascending.reversed() : ascending)
         .map(Keyed::job)
         .toList();

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,11 +81,10 @@ public final class SessionEndpoints {
     return tokens
         .verify(token, Optional.empty())
         .thenCompose(viewer -> session(call, viewer))
-        .thenApply(
-            session -> {
-              long seconds = session.expires() - context.time().now().getEpochSecond();
-              return cookie.set(ApiJson.answer(session), token, Duration.ofSeconds(seconds));
-            });
+        .thenApply(session -> {
+          long seconds = session.expires() - context.time().now().getEpochSecond();
+          return cookie.set(ApiJson.answer(session), token, Duration.ofSeconds(seconds));
+        });
   }
 
   private CompletionStage<HttpAnswer> logOut(ApiCall call) {
@@ -155,6 +155,6 @@ public final class SessionEndpoints {
     if (hasOidc && entrance.takesCookies()) {
       logins.add("oidc");
     }
-    return logins;
+    return Collections.unmodifiableList(logins);
   }
 }

@@ -37,10 +37,8 @@ final class BatonFamily {
       jobs(out, "cluster", Labels.NONE, census.jobs());
       census
           .pendingByReason()
-          .forEach(
-              (reason, jobs) ->
-                  out.gauge(
-                      "cluster_pending_jobs", Labels.of("reason", reason), jobs.sum().tasks()));
+          .forEach((reason, jobs) ->
+              out.gauge("cluster_pending_jobs", Labels.of("reason", reason), jobs.sum().tasks()));
     }
     if (shown.jobs() && shown.partitions()) {
       jobsBy(out, "partition", census.jobsByPartition());

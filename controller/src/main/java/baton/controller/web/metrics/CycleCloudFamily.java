@@ -77,11 +77,10 @@ final class CycleCloudFamily {
           partition.and("state", state(node)).and("reason", BoundedNames.shortened(reason));
       lines.computeIfAbsent(labels, any -> new ArrayList<>()).add(node.name());
     }
-    lines.forEach(
-        (labels, names) -> {
-          String list = BoundedNames.shortened(HostList.of(names).ranged());
-          out.gauge("sinfo_partition_nodes_state", labels.and("node_list", list), names.size());
-        });
+    lines.forEach((labels, names) -> {
+      String list = BoundedNames.shortened(HostList.of(names).ranged());
+      out.gauge("sinfo_partition_nodes_state", labels.and("node_list", list), names.size());
+    });
   }
 
   private static String state(NodeFigures node) {
@@ -92,11 +91,8 @@ final class CycleCloudFamily {
   private static void jobs(Exposition out, Labels partition, JobTotals jobs) {
     jobs.where(group -> !group.isFinished() || JobFlag.COMPLETING.isIn(group.flags()))
         .by(group -> group.shownState().toLowerCase(Locale.ROOT))
-        .forEach(
-            (state, own) ->
-                out.gauge(
-                    "squeue_partition_jobs_state",
-                    partition.and("state", state),
-                    own.sum().records()));
+        .forEach((state, own) ->
+            out.gauge(
+                "squeue_partition_jobs_state", partition.and("state", state), own.sum().records()));
   }
 }

@@ -98,11 +98,10 @@ public final class MetricsEndpoints {
     }
     return CompletableFuture.completedStage(access.withoutCredential())
         .thenApplyAsync(shown -> write(census -> BatonFamily.text(census, shown)), thread)
-        .exceptionally(
-            failure -> {
-              HttpAnswer unused = refusal(request, failure);
-              return "";
-            });
+        .exceptionally(failure -> {
+          var _ = refusal(request, failure);
+          return "";
+        });
   }
 
   private Map.Entry<String, Supplier<CompletionStage<String>>> family(
@@ -144,13 +143,12 @@ public final class MetricsEndpoints {
 
   private CompletionStage<String> current(Supplier<CompletionStage<String>> text) {
     return host.awaitCurrent()
-        .thenCompose(
-            isCurrent -> {
-              if (!isCurrent) {
-                throw new ApiError(HttpAnswer.UNAVAILABLE, "This controller has no quorum.");
-              }
-              return runsCluster() ? text.get() : CompletableFuture.completedStage("");
-            });
+        .thenCompose(isCurrent -> {
+          if (!isCurrent) {
+            throw new ApiError(HttpAnswer.UNAVAILABLE, "This controller has no quorum.");
+          }
+          return runsCluster() ? text.get() : CompletableFuture.completedStage("");
+        });
   }
 
   private CompletionStage<Void> admit(HttpRequest request, MetricsAccess access) {
@@ -160,14 +158,13 @@ public final class MetricsEndpoints {
     return login
         .identify(request)
         .thenCompose(viewer -> isReader(viewer, access))
-        .thenAccept(
-            isReader -> {
-              if (!isReader) {
-                throw new ApiError(
-                    HttpAnswer.FORBIDDEN,
-                    "Only root, SlurmUser and MetricsAuthUsers may read these metrics.");
-              }
-            });
+        .thenAccept(isReader -> {
+          if (!isReader) {
+            throw new ApiError(
+                HttpAnswer.FORBIDDEN,
+                "Only root, SlurmUser and MetricsAuthUsers may read these metrics.");
+          }
+        });
   }
 
   private CompletionStage<Boolean> isReader(Viewer viewer, MetricsAccess access) {
@@ -182,10 +179,9 @@ public final class MetricsEndpoints {
         .identities()
         .of(viewer.uid(), viewer.gid())
         .thenApply(user -> user.filter(one -> access.admits(one.name())).isPresent())
-        .exceptionally(
-            outage -> {
-              throw new ApiError(HttpAnswer.UNAVAILABLE, "The name service does not answer.");
-            });
+        .exceptionally(outage -> {
+          throw new ApiError(HttpAnswer.UNAVAILABLE, "The name service does not answer.");
+        });
   }
 
   private MetricsAccess access() {

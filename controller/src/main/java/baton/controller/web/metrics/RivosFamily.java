@@ -57,12 +57,10 @@ final class RivosFamily {
     out.gauge("cpus_total", cpus.total());
     out.gauge("cpus_idle", cpus.idle());
     byState(Labels.NONE, census.nodes())
-        .forEach(
-            (labels, nodes) -> {
-              out.gauge("node_count_per_state", labels, nodes.size());
-              out.gauge(
-                  "cpus_per_state", labels, Census.sum(nodes, node -> node.allCpus().total()));
-            });
+        .forEach((labels, nodes) -> {
+          out.gauge("node_count_per_state", labels, nodes.size());
+          out.gauge("cpus_per_state", labels, Census.sum(nodes, node -> node.allCpus().total()));
+        });
     census
         .byPartition(census.nodes())
         .forEach((name, nodes) -> partition(out, Labels.of("partition", name), nodes));
@@ -77,12 +75,11 @@ final class RivosFamily {
             nodes, node -> node.info().cpuLoad() == NoVal.NO_VAL ? 0 : node.info().cpuLoad());
     out.gauge("partition_cpu_load", partition, load / LOAD_SCALE);
     byState(partition, nodes)
-        .forEach(
-            (labels, own) -> {
-              out.gauge("partition_node_count", labels, own.size());
-              long used = Census.sum(own, node -> node.info().allocatedCpus());
-              out.gauge("partition_alloc_cpus", labels, used);
-            });
+        .forEach((labels, own) -> {
+          out.gauge("partition_node_count", labels, own.size());
+          long used = Census.sum(own, node -> node.info().allocatedCpus());
+          out.gauge("partition_alloc_cpus", labels, used);
+        });
   }
 
   private static Map<Labels, List<NodeFigures>> byState(Labels labels, List<NodeFigures> nodes) {
@@ -120,19 +117,16 @@ final class RivosFamily {
         (labels, sum) -> out.gauge("partition_job_state_total", labels, sum.tasks()));
     census
         .pendingByReason()
-        .forEach(
-            (reason, jobs) ->
-                out.gauge("pending_reason_total", Labels.of("reason", reason), jobs.sum().tasks()));
+        .forEach((reason, jobs) ->
+            out.gauge("pending_reason_total", Labels.of("reason", reason), jobs.sum().tasks()));
   }
 
   private static void eachState(
       String label, Map<String, JobTotals> parts, BiConsumer<Labels, JobSum> write) {
-    parts.forEach(
-        (name, jobs) ->
-            jobs.by(JobGroup::shownState)
-                .forEach(
-                    (state, own) ->
-                        write.accept(Labels.of(label, name).and("state", state), own.sum())));
+    parts.forEach((name, jobs) ->
+        jobs.by(JobGroup::shownState)
+            .forEach((state, own) ->
+                write.accept(Labels.of(label, name).and("state", state), own.sum())));
   }
 
   private static void limits(Exposition out, Census census) {

@@ -26,20 +26,19 @@ final class SlinkyFamily {
     Map<String, JobTotals> byPartition = census.jobsByPartition();
     census
         .byPartition(nodes)
-        .forEach(
-            (name, own) -> {
-              Labels labels = Labels.of("partition", name);
-              NodeFigures.Usage cpus = NodeFigures.Usage.sum(own, NodeFigures::allCpus);
-              out.gauge("partition_nodes_total", labels, own.size());
-              out.gauge("partition_nodes_cpus_total", labels, cpus.total());
-              out.gauge("partition_nodes_cpus_alloc_total", labels, cpus.allocated());
-              JobTotals jobs = byPartition.get(name);
-              JobSum pending = jobs.sum(JobGroup::isPending);
-              JobSum running = jobs.sum(group -> group.state() == JobState.RUNNING);
-              out.gauge("partition_jobs_total", labels, jobs.sum().records());
-              out.gauge("partition_jobs_pending_total", labels, pending.records());
-              out.gauge("partition_jobs_running_total", labels, running.records());
-            });
+        .forEach((name, own) -> {
+          Labels labels = Labels.of("partition", name);
+          NodeFigures.Usage cpus = NodeFigures.Usage.sum(own, NodeFigures::allCpus);
+          out.gauge("partition_nodes_total", labels, own.size());
+          out.gauge("partition_nodes_cpus_total", labels, cpus.total());
+          out.gauge("partition_nodes_cpus_alloc_total", labels, cpus.allocated());
+          JobTotals jobs = byPartition.get(name);
+          JobSum pending = jobs.sum(JobGroup::isPending);
+          JobSum running = jobs.sum(group -> group.state() == JobState.RUNNING);
+          out.gauge("partition_jobs_total", labels, jobs.sum().records());
+          out.gauge("partition_jobs_pending_total", labels, pending.records());
+          out.gauge("partition_jobs_running_total", labels, running.records());
+        });
     return out.text();
   }
 }

@@ -86,13 +86,12 @@ final class SlurmJobs {
       String label,
       Map<String, JobTotals> parts,
       Map<String, Integer> nodes) {
-    parts.forEach(
-        (owner, jobs) -> {
-          Labels labels = Labels.of(label, owner);
-          out.gauge(name, labels, jobs.sum().records());
-          out.gauge(name + "_nodes_alloc", labels, nodes.getOrDefault(owner, 0));
-          counts(out, name + "_", labels, jobs);
-        });
+    parts.forEach((owner, jobs) -> {
+      Labels labels = Labels.of(label, owner);
+      out.gauge(name, labels, jobs.sum().records());
+      out.gauge(name + "_nodes_alloc", labels, nodes.getOrDefault(owner, 0));
+      counts(out, name + "_", labels, jobs);
+    });
   }
 
   private static void counts(Exposition out, String prefix, Labels labels, JobTotals jobs) {

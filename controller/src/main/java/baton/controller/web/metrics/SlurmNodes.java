@@ -93,12 +93,11 @@ final class SlurmNodes {
     Map<String, JobTotals> jobs = census.jobs().by(JobGroup::partition);
     census
         .byPartition(census.definedNodes())
-        .forEach(
-            (name, nodes) -> {
-              Labels labels = Labels.of("partition", name);
-              SlurmJobs.ofPartition(out, labels, jobs.getOrDefault(name, JobTotals.NONE));
-              partition(out, labels, nodes);
-            });
+        .forEach((name, nodes) -> {
+          Labels labels = Labels.of("partition", name);
+          SlurmJobs.ofPartition(out, labels, jobs.getOrDefault(name, JobTotals.NONE));
+          partition(out, labels, nodes);
+        });
     return out.text();
   }
 

@@ -86,16 +86,15 @@ final class VpensoFamily {
     Map<String, JobTotals> jobs = census.jobsByPartition();
     census
         .byPartition(nodes)
-        .forEach(
-            (name, own) -> {
-              Labels labels = Labels.of("partition", name);
-              NodeFigures.Usage cpus = NodeFigures.Usage.sum(own, NodeFigures::allCpus);
-              usage("partition_cpus", "allocated", labels, cpus);
-              NodeFigures.Usage devices = NodeFigures.Usage.sum(own, NodeFigures::gpuUsage);
-              usage("partition_gpus", "allocated", labels, devices);
-              out.gauge("partition_jobs_pending", labels, in(jobs.get(name), "PENDING").tasks());
-              out.gauge("partition_jobs_running", labels, in(jobs.get(name), "RUNNING").tasks());
-            });
+        .forEach((name, own) -> {
+          Labels labels = Labels.of("partition", name);
+          NodeFigures.Usage cpus = NodeFigures.Usage.sum(own, NodeFigures::allCpus);
+          usage("partition_cpus", "allocated", labels, cpus);
+          NodeFigures.Usage devices = NodeFigures.Usage.sum(own, NodeFigures::gpuUsage);
+          usage("partition_gpus", "allocated", labels, devices);
+          out.gauge("partition_jobs_pending", labels, in(jobs.get(name), "PENDING").tasks());
+          out.gauge("partition_jobs_running", labels, in(jobs.get(name), "RUNNING").tasks());
+        });
   }
 
   /**
@@ -128,14 +127,13 @@ final class VpensoFamily {
     }
     census
         .byPartition(census.nodes())
-        .forEach(
-            (name, nodes) -> {
-              Labels partition = Labels.of("partition", name);
-              nodes.forEach(node -> node(partition, node));
-              nodes.stream()
-                  .collect(Collectors.groupingBy(VpensoFamily::features))
-                  .forEach((set, own) -> nodeStates(partition.and("active_feature_set", set), own));
-            });
+        .forEach((name, nodes) -> {
+          Labels partition = Labels.of("partition", name);
+          nodes.forEach(node -> node(partition, node));
+          nodes.stream()
+              .collect(Collectors.groupingBy(VpensoFamily::features))
+              .forEach((set, own) -> nodeStates(partition.and("active_feature_set", set), own));
+        });
   }
 
   private static String features(NodeFigures node) {
@@ -200,16 +198,15 @@ final class VpensoFamily {
   }
 
   private void owners(String kind, Map<String, JobTotals> parts) {
-    parts.forEach(
-        (name, jobs) -> {
-          Labels labels = Labels.of(kind, name);
-          JobSum running = in(jobs, "RUNNING");
-          out.gaugeUnlessZero(kind + "_jobs_pending", labels, in(jobs, "PENDING").tasks());
-          out.gaugeUnlessZero(kind + "_jobs_running", labels, running.tasks());
-          out.gaugeUnlessZero(kind + "_jobs_suspended", labels, in(jobs, "SUSPENDED").tasks());
-          out.gaugeUnlessZero(kind + "_cpus_running", labels, running.cpus());
-          out.gaugeUnlessZero(kind + "_gpus_running", labels, running.gpus());
-        });
+    parts.forEach((name, jobs) -> {
+      Labels labels = Labels.of(kind, name);
+      JobSum running = in(jobs, "RUNNING");
+      out.gaugeUnlessZero(kind + "_jobs_pending", labels, in(jobs, "PENDING").tasks());
+      out.gaugeUnlessZero(kind + "_jobs_running", labels, running.tasks());
+      out.gaugeUnlessZero(kind + "_jobs_suspended", labels, in(jobs, "SUSPENDED").tasks());
+      out.gaugeUnlessZero(kind + "_cpus_running", labels, running.cpus());
+      out.gaugeUnlessZero(kind + "_gpus_running", labels, running.gpus());
+    });
   }
 
   private static JobSum in(JobTotals jobs, String state) {

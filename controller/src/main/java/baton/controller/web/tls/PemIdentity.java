@@ -46,11 +46,10 @@ public record PemIdentity(List<X509Certificate> chain, PrivateKey key) {
     }
     PrivateKey key =
         matching(encodedKey(files.key()), certified)
-            .orElseThrow(
-                () ->
-                    new UnusableKey(
-                        files.key(),
-                        "is not the key of the first certificate in " + files.certificate()));
+            .orElseThrow(() ->
+                new UnusableKey(
+                    files.key(),
+                    "is not the key of the first certificate in " + files.certificate()));
     return new PemIdentity(chain, key);
   }
 

@@ -387,7 +387,7 @@ class DbdRecordsTest {
             .usage(StepUsage.builder().consumedJoules(7).build())
             .build());
     List<Message> all = told();
-    DbdJobComplete ended = assertInstanceOf(DbdJobComplete.class, all.get(all.size() - 1).body());
+    DbdJobComplete ended = assertInstanceOf(DbdJobComplete.class, all.getLast().body());
     assertEquals("1=1,2=100,3=18446744073709551614,4=1,5=1", ended.allocatedTres());
   }
 
@@ -574,7 +574,7 @@ class DbdRecordsTest {
     cluster.update(id, JobChanges.builder().comment("still the second"));
     cluster.end(id, 0);
     List<Message> rest = told();
-    DbdJobComplete end = assertInstanceOf(DbdJobComplete.class, rest.get(rest.size() - 1).body());
+    DbdJobComplete end = assertInstanceOf(DbdJobComplete.class, rest.getLast().body());
     assertEquals(one.databaseIndex(), end.databaseIndex());
     assertEquals(one.eligibleTime(), end.submitTime());
   }
@@ -588,7 +588,7 @@ class DbdRecordsTest {
     assertEquals(List.of(), types());
     cluster.end(id, 0);
     List<Message> all = told();
-    DbdNodeState lost = assertInstanceOf(DbdNodeState.class, all.get(all.size() - 1).body());
+    DbdNodeState lost = assertInstanceOf(DbdNodeState.class, all.getLast().body());
     assertEquals("by hand", lost.reason());
     cluster.setNode(node, NodeFlag.RESUME.bit());
     assertEquals(List.of(MessageType.DBD_NODE_STATE), types());
@@ -694,10 +694,9 @@ class DbdRecordsTest {
     ReservationChanges.Builder daily =
         ReservationChanges.builder().users("root").nodes("n1").durationMinutes(30);
     reserve(true, daily.flags(ReservationFlag.DAILY.bit()).start(cluster.now().plusSeconds(4)));
-    cluster.show(
-        state ->
-            state.with(
-                state.reservations().values().iterator().next().toBuilder().skipped(true).build()));
+    cluster.show(state ->
+        state.with(
+            state.reservations().values().iterator().next().toBuilder().skipped(true).build()));
     Instant next = cluster.now().plus(Duration.ofDays(1));
     Occurrence again =
         Occurrence.builder().reservationId(1).start(next).end(next.plusSeconds(1800)).build();

@@ -48,15 +48,14 @@ final class NodeRecordsTest {
   }
 
   private void powerDown() {
-    cluster.configure(
-        config ->
-            config.parameters(
-                List.of(
-                    Fixture.SLURMDBD,
-                    setting("SuspendProgram", "/sbin/suspend"),
-                    setting("ResumeProgram", "/sbin/resume"),
-                    setting("SuspendTime", "100"),
-                    setting("SuspendTimeout", "10"))));
+    cluster.configure(config ->
+        config.parameters(
+            List.of(
+                Fixture.SLURMDBD,
+                setting("SuspendProgram", "/sbin/suspend"),
+                setting("ResumeProgram", "/sbin/resume"),
+                setting("SuspendTime", "100"),
+                setting("SuspendTimeout", "10"))));
     told();
     pass(101);
     pass(11);

@@ -43,12 +43,11 @@ class UsageCountTest {
 
   @BeforeEach
   void read() {
-    cluster.configure(
-        config ->
-            config
-                .priorityType("priority/multifactor")
-                .schedulerType("sched/backfill")
-                .accountingStorageEnforce(LIMITS));
+    cluster.configure(config ->
+        config
+            .priorityType("priority/multifactor")
+            .schedulerType("sched/backfill")
+            .accountingStorageEnforce(LIMITS));
     cluster.apply(
         AccountingChanged.builder()
             .time(cluster.now())
@@ -120,10 +119,8 @@ class UsageCountTest {
   void whoseNodesBootUsesNothingYet() {
     tick(0);
     JobId id = running();
-    cluster.show(
-        state ->
-            state.with(
-                cluster.job(id).toBuilder().stateFlags(JobFlag.POWER_UP_NODE.bit()).build()));
+    cluster.show(state ->
+        state.with(cluster.job(id).toBuilder().stateFlags(JobFlag.POWER_UP_NODE.bit()).build()));
     tick(PERIOD);
     assertEquals(Usage.DEFAULT, used());
   }

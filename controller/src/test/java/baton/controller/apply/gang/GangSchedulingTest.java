@@ -169,13 +169,9 @@ class GangSchedulingTest {
     JobId ending = submit("low", 4);
     submit("low", 4);
     cancel(ending);
-    cluster.show(
-        state ->
-            state.with(
-                state.facts().toBuilder()
-                    .ownership(Ownership.HANDED_BACK)
-                    .sliceStart(null)
-                    .build()));
+    cluster.show(state ->
+        state.with(
+            state.facts().toBuilder().ownership(Ownership.HANDED_BACK).sliceStart(null).build()));
     cluster.apply(
         ChangeOwnership.builder().time(cluster.now()).ownership(Ownership.ACTIVE).build());
 
@@ -631,10 +627,8 @@ class GangSchedulingTest {
     submit("low", 2);
     JobId high = submit("high", 2);
     assertEquals("RR", states());
-    cluster.configure(
-        c ->
-            c.selectType("select/linear")
-                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+    cluster.configure(c ->
+        c.selectType("select/linear").selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
     pass(SLICE);
     assertEquals("SR", states());
     cancel(high);

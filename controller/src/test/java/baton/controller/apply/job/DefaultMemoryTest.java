@@ -42,9 +42,8 @@ final class DefaultMemoryTest {
 
   @BeforeEach
   void twoPartitions() {
-    cluster.configure(
-        config ->
-            config.partitions(List.of(partition(SMALL, "n1", 50), partition(BIG, "n2", 200))));
+    cluster.configure(config ->
+        config.partitions(List.of(partition(SMALL, "n1", 50), partition(BIG, "n2", 200))));
   }
 
   private static Partition partition(PartitionName name, String node, long memoryMiB) {
@@ -93,12 +92,11 @@ final class DefaultMemoryTest {
   @ValueSource(booleans = {true, false})
   void noMemoryPerCpuIsNoMemory(boolean ofPartition) {
     Partition big = partition(BIG, "n2", 0).toBuilder().defaultMemoryPerCpu(ofPartition).build();
-    cluster.configure(
-        config ->
-            config
-                .partitions(List.of(big))
-                .defaultMemoryMiB(ofPartition ? 50 : 0)
-                .defaultMemoryPerCpu(true));
+    cluster.configure(config ->
+        config
+            .partitions(List.of(big))
+            .defaultMemoryMiB(ofPartition ? 50 : 0)
+            .defaultMemoryPerCpu(true));
     cluster.accepted(job(BIG).memoryMiB(10));
     assertStartsInBigWith(0, cluster.accepted(job(BIG)));
     assertStartsInBigWith(0, cluster.accepted(job(BIG)));
@@ -125,9 +123,8 @@ final class DefaultMemoryTest {
   /** Four times the default of the first is more than a node has. */
   @Test
   void eachPartitionJudgesItByItsOwnDefault() {
-    cluster.configure(
-        config ->
-            config.partitions(List.of(partition(SMALL, "n1", 300), partition(BIG, "n2", 200))));
+    cluster.configure(config ->
+        config.partitions(List.of(partition(SMALL, "n1", 300), partition(BIG, "n2", 200))));
     JobId id = cluster.accepted(job(SMALL, BIG).taskCount(4).minCpus(4).maxNodes(1));
     cluster.schedule();
     assertEquals(BIG, cluster.job(id).partition());

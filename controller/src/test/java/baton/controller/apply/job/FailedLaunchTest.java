@@ -96,10 +96,9 @@ class FailedLaunchTest {
   }
 
   private void schedulerParameters(String value) {
-    cluster.configure(
-        config ->
-            config.parameters(
-                List.of(Parameter.builder().name("SchedulerParameters").value(value).build())));
+    cluster.configure(config ->
+        config.parameters(
+            List.of(Parameter.builder().name("SchedulerParameters").value(value).build())));
   }
 
   private void assertHeld(JobId id, String why) {

@@ -103,10 +103,9 @@ final class OversubscriptionGuardTest {
 
   @Test
   void asManyShareACoreAsThePartitionAllows() {
-    cluster.configure(
-        config ->
-            config.partitions(
-                List.of(config.build().partitions().get(0).toBuilder().maxShare(2).build())));
+    cluster.configure(config ->
+        config.partitions(
+            List.of(config.build().partitions().get(0).toBuilder().maxShare(2).build())));
     assertEquals(JobState.RUNNING, start(0, 0, 100, OversubscriptionGuardTest::oversubscribed));
     assertEquals(
         JobState.PENDING, start(0, 1, 100, OversubscriptionGuardTest::cores), "it would be alone");
@@ -138,11 +137,9 @@ final class OversubscriptionGuardTest {
     "2, 100, W+ W+"
   })
   void wholeNodesAreSharedOnlyAsForced(int maxShare, long memoryMiB, String jobs) {
-    cluster.configure(
-        config ->
-            config.partitions(
-                List.of(
-                    config.build().partitions().get(0).toBuilder().maxShare(maxShare).build())));
+    cluster.configure(config ->
+        config.partitions(
+            List.of(config.build().partitions().get(0).toBuilder().maxShare(maxShare).build())));
     String[] starts = jobs.split(" ", -1);
     for (int i = 0; i < starts.length; i++) {
       boolean whole = starts[i].startsWith("W");
@@ -174,15 +171,14 @@ final class OversubscriptionGuardTest {
     Partition main = cluster.state().config().partitions().get(0);
     PartitionName other = PartitionName.of("other");
     Parameter type = Parameter.builder().name("PreemptType").value("preempt/" + preempt).build();
-    cluster.configure(
-        config ->
-            config
-                .preemptMode(preempt.equals("none") ? 0 : PreemptMode.CANCEL.bit())
-                .parameters(List.of(type))
-                .partitions(
-                    List.of(
-                        main.toBuilder().maxShare(first).priorityTier(tier).build(),
-                        main.toBuilder().name(other).maxShare(second).priorityTier(1).build())));
+    cluster.configure(config ->
+        config
+            .preemptMode(preempt.equals("none") ? 0 : PreemptMode.CANCEL.bit())
+            .parameters(List.of(type))
+            .partitions(
+                List.of(
+                    main.toBuilder().maxShare(first).priorityTier(tier).build(),
+                    main.toBuilder().name(other).maxShare(second).priorityTier(1).build())));
     assertEquals(JobState.RUNNING, start(0, 3, mib, next -> next.oversubscribed(shares)));
     partition = other;
     assertEquals(state, start(0, 0, mib, OversubscriptionGuardTest::oversubscribed));

@@ -191,12 +191,9 @@ final class RestoredJobsTest {
 
   @Test
   void aCancelledPowerDownLeavesNoDrain() {
-    cluster.show(
-        state ->
-            state.with(
-                node().toBuilder()
-                    .flags(NodeFlag.POWER_DOWN.bit() | NodeFlag.DRAIN.bit())
-                    .build()));
+    cluster.show(state ->
+        state.with(
+            node().toBuilder().flags(NodeFlag.POWER_DOWN.bit() | NodeFlag.DRAIN.bit()).build()));
     restore();
     assertEquals(0, node().flags());
   }
@@ -334,14 +331,13 @@ final class RestoredJobsTest {
   }
 
   private void savePower() {
-    cluster.configure(
-        config ->
-            config.parameters(
-                List.of(
-                    Parameter.builder().name("SuspendProgram").value("/bin/true").build(),
-                    Parameter.builder().name("ResumeProgram").value("/bin/true").build(),
-                    Parameter.builder().name("SuspendExcStates").value("NOT_RESPONDING").build(),
-                    Parameter.builder().name("SuspendTime").value("120").build())));
+    cluster.configure(config ->
+        config.parameters(
+            List.of(
+                Parameter.builder().name("SuspendProgram").value("/bin/true").build(),
+                Parameter.builder().name("ResumeProgram").value("/bin/true").build(),
+                Parameter.builder().name("SuspendExcStates").value("NOT_RESPONDING").build(),
+                Parameter.builder().name("SuspendTime").value("120").build())));
     cluster.pass(1);
   }
 

@@ -138,10 +138,9 @@ final class UnsavedWorkTest {
   }
 
   private void savePower(UnaryOperator<Node> saved) {
-    cluster.configure(
-        config ->
-            config.parameters(
-                Fixture.parameters("SuspendProgram=/off", "ResumeProgram=/on", "SuspendTime=60")));
+    cluster.configure(config ->
+        config.parameters(
+            Fixture.parameters("SuspendProgram=/off", "ResumeProgram=/on", "SuspendTime=60")));
     cluster.show(now -> now.with(saved.apply(now.nodes().require(N1))));
   }
 
@@ -229,10 +228,9 @@ final class UnsavedWorkTest {
   void noScriptIsLaunchedBeforeItsHostHasSpoken(
       boolean together, boolean followerIsCancelled, boolean shown) {
     NodeName other = NodeName.of("n2");
-    cluster.configure(
-        config ->
-            config.parameters(
-                Fixture.parameters("SuspendProgram=/off", "ResumeProgram=/on", "SuspendTime=60")));
+    cluster.configure(config ->
+        config.parameters(
+            Fixture.parameters("SuspendProgram=/off", "ResumeProgram=/on", "SuspendTime=60")));
     Node off =
         cluster.state().nodes().require(other).toBuilder()
             .flags(NodeFlag.POWERED_DOWN.bit())

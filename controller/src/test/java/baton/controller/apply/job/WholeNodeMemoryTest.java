@@ -22,9 +22,8 @@ final class WholeNodeMemoryTest {
     List<NodeDefinition> nodes = cluster.state().config().nodes();
     NodeDefinition small =
         nodes.get(0).toBuilder().cpus(1).sockets(1).coresPerSocket(1).threadsPerCore(1).build();
-    cluster.configure(
-        config ->
-            config.maxMemoryMiB(10).maxMemoryPerCpu(true).nodes(List.of(small, nodes.get(1))));
+    cluster.configure(config ->
+        config.maxMemoryMiB(10).maxMemoryPerCpu(true).nodes(List.of(small, nodes.get(1))));
   }
 
   @Test

@@ -197,11 +197,10 @@ class FeatureRebootsTest {
     if (savesPower) {
       savePower();
     } else {
-      cluster.configure(
-          config ->
-              config.parameters(
-                  Fixture.parameters(
-                      "RebootProgram=/reboot", "SlurmctldParameters=reboot_from_controller")));
+      cluster.configure(config ->
+          config.parameters(
+              Fixture.parameters(
+                  "RebootProgram=/reboot", "SlurmctldParameters=reboot_from_controller")));
     }
     JobId job = scheduled(modeB());
     Effect first = orders().get(0);
@@ -262,11 +261,9 @@ class FeatureRebootsTest {
   }
 
   private void savePower() {
-    cluster.configure(
-        config ->
-            config.parameters(
-                Fixture.parameters(
-                    "ResumeProgram=/up", "SuspendProgram=/down", "SuspendTime=999")));
+    cluster.configure(config ->
+        config.parameters(
+            Fixture.parameters("ResumeProgram=/up", "SuspendProgram=/down", "SuspendTime=999")));
   }
 
   private void pass(long seconds) {
@@ -371,11 +368,10 @@ class FeatureRebootsTest {
   })
   void helpersConfLimitsConstraints(
       String release, long bootUser, String constraint, boolean refused) {
-    cluster.configure(
-        config ->
-            config
-                .release(release)
-                .featureHelpers(HELPERS.toBuilder().bootUsers(List.of(Uid.of(bootUser))).build()));
+    cluster.configure(config ->
+        config
+            .release(release)
+            .featureHelpers(HELPERS.toBuilder().bootUsers(List.of(Uid.of(bootUser))).build()));
     assertEquals(
         refused,
         cluster.submit(Fixture.batch().features(constraint).build()) instanceof Reply.Rejected);
@@ -423,14 +419,13 @@ class FeatureRebootsTest {
   void nodeRebootWeightRanksARebootAgainstAPowerUp(long weight, String chosen) {
     cluster.configure(
         config -> config.featureHelpers(HELPERS.toBuilder().rebootWeight(weight).build()));
-    cluster.show(
-        state ->
-            state.with(
-                state.nodes().require(N2).toBuilder()
-                    .featuresActive("b")
-                    .weight(5)
-                    .flags(NodeFlag.POWERED_DOWN.bit())
-                    .build()));
+    cluster.show(state ->
+        state.with(
+            state.nodes().require(N2).toBuilder()
+                .featuresActive("b")
+                .weight(5)
+                .flags(NodeFlag.POWERED_DOWN.bit())
+                .build()));
     assertEquals(NodeName.of(chosen), cluster.job(scheduled(modeB())).batchHost());
   }
 

@@ -68,17 +68,16 @@ class NodePowerTest {
   }
 
   private void set(String more) {
-    fixture.configure(
-        config ->
-            config.parameters(
-                Fixture.parameters(
-                    "SuspendProgram=/sbin/suspend",
-                    "ResumeProgram=/sbin/resume",
-                    "ResumeFailProgram=/sbin/failed",
-                    "SuspendTime=" + IDLE_SECONDS,
-                    "SuspendTimeout=" + DOWN_SECONDS,
-                    "ResumeTimeout=" + UP_SECONDS,
-                    more)));
+    fixture.configure(config ->
+        config.parameters(
+            Fixture.parameters(
+                "SuspendProgram=/sbin/suspend",
+                "ResumeProgram=/sbin/resume",
+                "ResumeFailProgram=/sbin/failed",
+                "SuspendTime=" + IDLE_SECONDS,
+                "SuspendTimeout=" + DOWN_SECONDS,
+                "ResumeTimeout=" + UP_SECONDS,
+                more)));
   }
 
   private Node node(String name) {
@@ -139,19 +138,18 @@ class NodePowerTest {
   /** It cannot tell of its devices before a job wakes it. */
   @Test
   void aNodeThatNeverRegisteredIsWokenForItsGpus() {
-    fixture.configure(
-        config -> {
-          NodeDefinition unheard =
-              config.nodes().get(0).toBuilder().name(NodeName.of("g1")).gres("gpu:2").build();
-          Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
-          return config
-              .parameters(Stream.concat(config.parameters().stream(), Stream.of(types)).toList())
-              .nodes(Stream.concat(config.nodes().stream(), Stream.of(unheard)).toList())
-              .partitions(
-                  config.partitions().stream()
-                      .map(one -> one.toBuilder().members(List.of(unheard.name())).build())
-                      .toList());
-        });
+    fixture.configure(config -> {
+      NodeDefinition unheard =
+          config.nodes().get(0).toBuilder().name(NodeName.of("g1")).gres("gpu:2").build();
+      Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
+      return config
+          .parameters(Stream.concat(config.parameters().stream(), Stream.of(types)).toList())
+          .nodes(Stream.concat(config.nodes().stream(), Stream.of(unheard)).toList())
+          .partitions(
+              config.partitions().stream()
+                  .map(one -> one.toBuilder().members(List.of(unheard.name())).build())
+                  .toList());
+    });
     fixture.setNode(NodeName.of("g1"), NodeState.DOWN.value());
     fixture.setNode(NodeName.of("g1"), NodeFlag.RESUME.bit());
     fixture.setNode(NodeName.of("g1"), NodeFlag.POWER_DOWN.bit());
@@ -233,9 +231,8 @@ class NodePowerTest {
   void aJobDoesNotTimeOutWhileItsNodesBoot() {
     List<Parameter> slow =
         fixture.state().config().parameters().stream()
-            .map(
-                one ->
-                    one.name().equals("ResumeTimeout") ? one.toBuilder().value("300").build() : one)
+            .map(one ->
+                one.name().equals("ResumeTimeout") ? one.toBuilder().value("300").build() : one)
             .toList();
     fixture.configure(config -> config.parameters(slow));
     powerDown();
@@ -300,15 +297,11 @@ class NodePowerTest {
             .build();
     List<Parameter> parameters =
         fixture.state().config().parameters().stream()
-            .map(
-                one ->
-                    one.name().equals("ResumeTimeout")
-                        ? one.toBuilder().value("65535").build()
-                        : one)
+            .map(one ->
+                one.name().equals("ResumeTimeout") ? one.toBuilder().value("65535").build() : one)
             .toList();
-    fixture.configure(
-        config ->
-            ofPartition ? config.partitions(List.of(endless)) : config.parameters(parameters));
+    fixture.configure(config ->
+        ofPartition ? config.partitions(List.of(endless)) : config.parameters(parameters));
     fixture.configure(config -> config.release(release));
     powerDown();
     JobId id = fixture.accepted(batch().requiredNodes("n1").timeLimitMinutes(10));

@@ -134,10 +134,9 @@ class PowerPoliciesTest {
   void aNodeHasItsOwnSuspendTime() {
     set();
     List<NodeDefinition> nodes = cluster.state().config().nodes();
-    cluster.configure(
-        config ->
-            config.nodes(
-                List.of(nodes.get(0), nodes.get(1).toBuilder().suspendTimeSeconds(5).build())));
+    cluster.configure(config ->
+        config.nodes(
+            List.of(nodes.get(0), nodes.get(1).toBuilder().suspendTimeSeconds(5).build())));
     pass(6);
     assertEquals(List.of("/down[n2]"), calls());
   }

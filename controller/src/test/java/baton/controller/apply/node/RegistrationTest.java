@@ -45,13 +45,12 @@ final class RegistrationTest {
 
   /** Two sockets of two cores with two threads each. */
   private void defineThreads() {
-    cluster.configure(
-        config ->
-            config.nodes(
-                config.build().nodes().stream()
-                    .map(one -> one.toBuilder().sockets(2).coresPerSocket(2).threadsPerCore(2))
-                    .map(one -> one.tmpDiskMiB(10).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.nodes(
+            config.build().nodes().stream()
+                .map(one -> one.toBuilder().sockets(2).coresPerSocket(2).threadsPerCore(2))
+                .map(one -> one.tmpDiskMiB(10).build())
+                .toList()));
   }
 
   private static UnaryOperator<NodeRegistration.Builder> threads(

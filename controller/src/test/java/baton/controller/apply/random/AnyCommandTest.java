@@ -135,26 +135,25 @@ class AnyCommandTest {
       NodeRowCache cache = new NodeRowCache();
       int showFlags = (int) seed % 4;
       new History(release.protocolVersion() + seed, seed % 2 == 0 ? KINDS : SAID)
-          .play(
-              state -> {
-                Requester requester =
-                    new Requester(
-                        Fixture.ALICE.uid(),
-                        Gid.of(100),
-                        false,
-                        release,
-                        showFlags,
-                        Instant.EPOCH.plusSeconds(9));
-                ByteBuf fresh = Unpooled.buffer();
-                MessageCodec.encodeBody(
-                    MessageType.RESPONSE_NODE_INFO,
-                    NodeAnswers.all(state, requester, new Failures()),
-                    new WireWriter(fresh),
-                    release);
-                assertEquals(
-                    List.of(Bytes.owning(ByteBufUtil.getBytes(fresh))),
-                    cache.encode(state, requester, new Failures()).joined().parts());
-              });
+          .play(state -> {
+            Requester requester =
+                new Requester(
+                    Fixture.ALICE.uid(),
+                    Gid.of(100),
+                    false,
+                    release,
+                    showFlags,
+                    Instant.EPOCH.plusSeconds(9));
+            ByteBuf fresh = Unpooled.buffer();
+            MessageCodec.encodeBody(
+                MessageType.RESPONSE_NODE_INFO,
+                NodeAnswers.all(state, requester, new Failures()),
+                new WireWriter(fresh),
+                release);
+            assertEquals(
+                List.of(Bytes.owning(ByteBufUtil.getBytes(fresh))),
+                cache.encode(state, requester, new Failures()).joined().parts());
+          });
     }
   }
 
@@ -213,12 +212,12 @@ class AnyCommandTest {
 
     private Command submission() {
       SubmitJob drawn = (SubmitJob) commands.next(SubmitJob.class, state, now);
-      return kinds == SAID ? StartNow.with(state, drawn) : drawn;
+      return kinds.equals(SAID) ? StartNow.with(state, drawn) : drawn;
     }
 
     /** Where a job could start is the leader's to say, and no client's. */
     private Command said(Command drawn) {
-      return kinds == SAID && drawn instanceof SubmitHetJob job
+      return kinds.equals(SAID) && drawn instanceof SubmitHetJob job
           ? job.toBuilder()
               .components(
                   job.components().stream()
@@ -233,7 +232,7 @@ class AnyCommandTest {
           Fixture.sound(Cost.counted(MOST_MIB, () -> StateMachine.apply(state, command)));
       DeltaAudit.check(state, outcome.delta(), outcome.next());
       state = outcome.next();
-      if (kinds == SAID) {
+      if (kinds.equals(SAID)) {
         StateAudit.check(state);
       } else {
         StateAudit.whatIsDerivedFollows(state);

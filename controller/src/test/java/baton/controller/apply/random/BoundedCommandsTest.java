@@ -250,14 +250,11 @@ class BoundedCommandsTest {
   }
 
   private void withGres(String types, String gres) {
-    cluster.configure(
-        config ->
-            config
-                .parameters(List.of(Parameter.builder().name("GresTypes").value(types).build()))
-                .nodes(
-                    config.nodes().stream()
-                        .map(node -> node.toBuilder().gres(gres).build())
-                        .toList()));
+    cluster.configure(config ->
+        config
+            .parameters(List.of(Parameter.builder().name("GresTypes").value(types).build()))
+            .nodes(
+                config.nodes().stream().map(node -> node.toBuilder().gres(gres).build()).toList()));
   }
 
   @Test

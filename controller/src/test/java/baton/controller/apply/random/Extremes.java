@@ -40,17 +40,15 @@ final class Extremes {
     RecordType type = RecordType.of(record.getClass());
     return type.properties().stream()
         .filter(property -> !OWN.contains(property.name()))
-        .flatMap(
-            property ->
-                values(
-                        property,
-                        type.get(record, property),
-                        isWords(record, property) ? Math.min(length, 1024) : length)
-                    .map(
-                        one ->
-                            new Variant(
-                                "." + property.name() + one.what(),
-                                type.with(record, Map.of(property, one.value())))));
+        .flatMap(property ->
+            values(
+                    property,
+                    type.get(record, property),
+                    isWords(record, property) ? Math.min(length, 1024) : length)
+                .map(one ->
+                    new Variant(
+                        "." + property.name() + one.what(),
+                        type.with(record, Map.of(property, one.value())))));
   }
 
   /** True for texts that TextLimits keeps to 1,024 bytes before they are in a command. */

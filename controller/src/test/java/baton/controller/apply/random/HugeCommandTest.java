@@ -219,14 +219,13 @@ class HugeCommandTest {
   private void play(Command usual, Stream<Variant> variants) {
     Reply reply = StateMachine.apply(cluster.state(), usual).reply();
     assertFalse(reply instanceof Reply.Rejected, reply::toString);
-    variants.forEach(
-        variant -> {
-          try {
-            Cost.within(MOST_MIB, () -> goOn((Command) variant.value()));
-          } catch (AssertionError e) {
-            throw new AssertionError(usual.getClass().getSimpleName() + variant.what(), e);
-          }
-        });
+    variants.forEach(variant -> {
+      try {
+        Cost.within(MOST_MIB, () -> goOn((Command) variant.value()));
+      } catch (AssertionError e) {
+        throw new AssertionError(usual.getClass().getSimpleName() + variant.what(), e);
+      }
+    });
   }
 
   /** The command, and what follows from it: plans, answers, a snapshot, the end of all jobs. */

@@ -205,6 +205,7 @@ final class RandomCommands {
     return all.isEmpty() ? null : words.any(all);
   }
 
+  @SuppressWarnings("ReferenceEquality") // the type's own instance, and no equal one
   private Object changed(Object base) {
     RecordType type = RecordType.of(base.getClass());
     Map<Property, Object> drawn = new HashMap<>();

@@ -62,15 +62,14 @@ final class Scene {
   static Fixture withAll() {
     List<Parameter> all = new ArrayList<>(ALWAYS);
     SOMETIMES.stream().filter(one -> !one.name().equals("PrologSlurmctld")).forEach(all::add);
-    return of(
-        config ->
-            configured(config, new Random(0))
-                .parameters(all)
-                .priorityType("priority/multifactor")
-                .priority(weights())
-                .accountingStorageEnforce(0)
-                .prologFlags(0)
-                .enforcePartLimits(0));
+    return of(config ->
+        configured(config, new Random(0))
+            .parameters(all)
+            .priorityType("priority/multifactor")
+            .priority(weights())
+            .accountingStorageEnforce(0)
+            .prologFlags(0)
+            .enforcePartLimits(0));
   }
 
   private static Fixture of(UnaryOperator<ClusterConfig.Builder> settings) {

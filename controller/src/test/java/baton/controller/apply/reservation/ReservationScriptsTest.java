@@ -23,9 +23,8 @@ class ReservationScriptsTest {
 
   @BeforeEach
   void dailyReservation() {
-    cluster.configure(
-        config ->
-            config.parameters(Fixture.parameters("ResvProlog=/prolog", "ResvEpilog=/epilog")));
+    cluster.configure(config ->
+        config.parameters(Fixture.parameters("ResvProlog=/prolog", "ResvEpilog=/epilog")));
     assertNull(
         reserving.make(reserving.wish("r").users("root").flags(ReservationFlag.DAILY.bit())));
   }

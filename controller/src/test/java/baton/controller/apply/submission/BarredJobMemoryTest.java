@@ -29,13 +29,12 @@ final class BarredJobMemoryTest {
 
   private void configure(String release, UnaryOperator<Partition.Builder> edit) {
     Partition partition = cluster.state().config().partitions().get(0);
-    cluster.configure(
-        config ->
-            config
-                .release(release)
-                .maxMemoryMiB(LIMIT_MIB)
-                .maxMemoryPerCpu(true)
-                .partitions(List.of(edit.apply(partition.toBuilder()).build())));
+    cluster.configure(config ->
+        config
+            .release(release)
+            .maxMemoryMiB(LIMIT_MIB)
+            .maxMemoryPerCpu(true)
+            .partitions(List.of(edit.apply(partition.toBuilder()).build())));
   }
 
   private static JobRequest.Builder withMemoryOf(int cpus) {

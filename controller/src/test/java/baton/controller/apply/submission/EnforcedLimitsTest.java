@@ -98,15 +98,14 @@ final class EnforcedLimitsTest {
   /** MaxMemPerCPU makes five CPUs of the memory of one. */
   @Test
   void aJobIsRefusedWhoseMemoryCostsMoreCpusThanNodesHave() {
-    cluster.configure(
-        config ->
-            config
-                .partitions(
-                    config.build().partitions().stream()
-                        .map(one -> one.toBuilder().members(List.of(NodeName.of("n1"))).build())
-                        .toList())
-                .maxMemoryMiB(100)
-                .maxMemoryPerCpu(true));
+    cluster.configure(config ->
+        config
+            .partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().members(List.of(NodeName.of("n1"))).build())
+                    .toList())
+            .maxMemoryMiB(100)
+            .maxMemoryPerCpu(true));
     JobRequest.Builder request = Fixture.batch().memoryMiB(450).memoryPerCpu(true);
     for (long tasks : new long[] {1, 2}) {
       Reply reply = cluster.submit(request.taskCount(tasks).minCpus(tasks).build());

@@ -48,12 +48,11 @@ final class FirstAttemptTest {
   }
 
   private void configure(String release, int enforced) {
-    cluster.configure(
-        config ->
-            config
-                .release(release)
-                .enforcePartLimits(enforced)
-                .partitions(List.of(main, one.build(), rest.build())));
+    cluster.configure(config ->
+        config
+            .release(release)
+            .enforcePartLimits(enforced)
+            .partitions(List.of(main, one.build(), rest.build())));
   }
 
   private static List<PartitionName> names(String list) {

@@ -41,10 +41,9 @@ final class SamplingIntervalsTest {
 
   @Test
   void whereNothingIsSampledAnythingGoes() {
-    cluster.configure(
-        config ->
-            config.parameters(
-                List.of(Parameter.builder().name("JobAcctGatherFrequency").value("0").build())));
+    cluster.configure(config ->
+        config.parameters(
+            List.of(Parameter.builder().name("JobAcctGatherFrequency").value("0").build())));
     taken("77", 10);
   }
 }

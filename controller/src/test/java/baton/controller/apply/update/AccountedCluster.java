@@ -35,22 +35,20 @@ final class AccountedCluster {
 
   AccountedCluster() {
     Partition main = cluster.state().config().partitions().get(0);
-    cluster.configure(
-        config ->
-            config
-                .release("24.11")
-                .accountingStorageEnforce(ENFORCED)
-                .enforcePartLimits(1)
-                .parameters(
-                    List.of(
-                        Fixture.SLURMDBD,
-                        Parameter.builder().name("TrackWCKey").value("yes").build()))
-                .partitions(
-                    List.of(
-                        main,
-                        like(main, "other").build(),
-                        like(main, "short").maxTimeMinutes(10).build(),
-                        like(main, "vip").allowQos("high").build())));
+    cluster.configure(config ->
+        config
+            .release("24.11")
+            .accountingStorageEnforce(ENFORCED)
+            .enforcePartLimits(1)
+            .parameters(
+                List.of(
+                    Fixture.SLURMDBD, Parameter.builder().name("TrackWCKey").value("yes").build()))
+            .partitions(
+                List.of(
+                    main,
+                    like(main, "other").build(),
+                    like(main, "short").maxTimeMinutes(10).build(),
+                    like(main, "vip").allowQos("high").build())));
     cluster.apply(
         AccountingChanged.builder()
             .time(cluster.now())

@@ -60,7 +60,7 @@ final class ArrayCommandsTest {
     Reply.ByTask outcomes = (Reply.ByTask) refused;
     assertEquals(
         new Reply.TaskOutcome(array + "_3-9", SlurmError.ESLURM_BAD_TASK_COUNT),
-        outcomes.outcomes().get(outcomes.outcomes().size() - 1));
+        outcomes.outcomes().getLast());
   }
 
   @Test

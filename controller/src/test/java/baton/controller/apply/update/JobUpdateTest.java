@@ -273,9 +273,8 @@ final class JobUpdateTest {
 
   @Test
   void gpusPerJobAndPerNodeNeedANodeCount() {
-    cluster.configure(
-        config ->
-            config.parameters(List.of(Parameter.builder().name("GresTypes").value("gpu").build())));
+    cluster.configure(config ->
+        config.parameters(List.of(Parameter.builder().name("GresTypes").value("gpu").build())));
     JobId job = cluster.accepted(Fixture.batch().priorityAsked(0).tresPerJob("gres:gpu:2"));
     assertEquals(
         Reply.rejected(SlurmError.ESLURM_INVALID_GRES),

@@ -52,12 +52,11 @@ final class SharingUpdateTest {
   @ParameterizedTest
   @ValueSource(ints = {ShareMode.SHARED, ShareMode.FOR_USER, ShareMode.FOR_LABEL})
   void anExclusivePartitionOverridesTheWishToShare(int wish) {
-    cluster.configure(
-        config ->
-            config.partitions(
-                config.build().partitions().stream()
-                    .map(one -> one.toBuilder().maxShare(0).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.partitions(
+            config.build().partitions().stream()
+                .map(one -> one.toBuilder().maxShare(0).build())
+                .toList()));
     JobId job = cluster.accepted(Fixture.batch().shareMode(wish));
     ShownSharing shown = ShownSharing.of(cluster.state(), cluster.job(job));
     assertEquals("NO", shown.sharedWord());
@@ -67,12 +66,11 @@ final class SharingUpdateTest {
   @ParameterizedTest
   @ValueSource(ints = {ShareMode.ALONE, ShareMode.FOR_USER})
   void forceOverridesTheWishNotToShare(int wish) {
-    cluster.configure(
-        config ->
-            config.partitions(
-                config.build().partitions().stream()
-                    .map(one -> one.toBuilder().maxShare(0x8002).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.partitions(
+            config.build().partitions().stream()
+                .map(one -> one.toBuilder().maxShare(0x8002).build())
+                .toList()));
     JobId job = cluster.accepted(Fixture.batch().shareMode(wish));
     cluster.schedule();
     assertEquals("YES", ShownSharing.of(cluster.state(), cluster.job(job)).sharedWord());
@@ -80,14 +78,13 @@ final class SharingUpdateTest {
 
   @Test
   void from2411ForceCountsAsAJobsOwnWishOnlyOnceItStarts() {
-    cluster.configure(
-        config ->
-            config
-                .release("26.05")
-                .partitions(
-                    config.build().partitions().stream()
-                        .map(one -> one.toBuilder().maxShare(0x8002).build())
-                        .toList()));
+    cluster.configure(config ->
+        config
+            .release("26.05")
+            .partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().maxShare(0x8002).build())
+                    .toList()));
     JobId job = cluster.accepted(Fixture.batch());
     assertEquals("OK", ShownSharing.of(cluster.state(), cluster.job(job)).oversubscribeWord());
     cluster.schedule();
@@ -125,12 +122,11 @@ final class SharingUpdateTest {
   }
 
   private void setMaxShare(int most) {
-    cluster.configure(
-        config ->
-            config.partitions(
-                config.build().partitions().stream()
-                    .map(one -> one.toBuilder().maxShare(most).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.partitions(
+            config.build().partitions().stream()
+                .map(one -> one.toBuilder().maxShare(most).build())
+                .toList()));
   }
 
   @Test

@@ -36,12 +36,11 @@ final class StandingUpdateTest {
   void aJobThatMovesIsNotRaisedToMinNodes() {
     cluster.configure(config -> config.release("22.05"));
     JobId job = cluster.accepted(Fixture.batch().wckey("w"));
-    cluster.configure(
-        config ->
-            config.partitions(
-                config.build().partitions().stream()
-                    .map(one -> one.toBuilder().minNodes(2).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.partitions(
+            config.build().partitions().stream()
+                .map(one -> one.toBuilder().minNodes(2).build())
+                .toList()));
     assertEquals(
         Reply.rejected(SlurmError.ESLURM_INVALID_NODE_COUNT),
         cluster.update(job, JobChanges.builder().partitions("other")));
@@ -64,12 +63,11 @@ final class StandingUpdateTest {
   void aJobTooLargeForItsPartitionIsUpdatedWithAnError() {
     cluster.configure(config -> config.accountingStorageEnforce(0).enforcePartLimits(0));
     JobId job = cluster.accepted(Fixture.batch().minCpus(4));
-    cluster.configure(
-        config ->
-            config.partitions(
-                config.build().partitions().stream()
-                    .map(one -> one.toBuilder().maxCpusPerNode(1).build())
-                    .toList()));
+    cluster.configure(config ->
+        config.partitions(
+            config.build().partitions().stream()
+                .map(one -> one.toBuilder().maxCpusPerNode(1).build())
+                .toList()));
     Reply warned = new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
     assertEquals(warned, cluster.update(job, JobChanges.builder().comment("x")));
     assertEquals(warned, cluster.update(job, JobChanges.builder().partitions("other")));
@@ -80,14 +78,13 @@ final class StandingUpdateTest {
   @Test
   void enforcedAccessListsMakeAnUpdateReportAnError() {
     JobId job = cluster.accepted(Fixture.batch().qos("high"));
-    cluster.configure(
-        config ->
-            config
-                .enforcePartLimits(0)
-                .partitions(
-                    config.build().partitions().stream()
-                        .map(one -> one.toBuilder().denyQos("high").build())
-                        .toList()));
+    cluster.configure(config ->
+        config
+            .enforcePartLimits(0)
+            .partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().denyQos("high").build())
+                    .toList()));
     assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().comment("x")));
     cluster.configure(config -> config.enforcePartLimits(1));
     assertEquals(

@@ -21,7 +21,7 @@ class NodeLinesTest {
   @TempDir Path directory;
 
   private ConfiguredNode last(SlurmConf conf) {
-    return conf.nodes().get(conf.nodes().size() - 1);
+    return conf.nodes().getLast();
   }
 
   /** CPUs, boards, sockets, cores, threads that slurmctld makes of a line. */

@@ -29,7 +29,7 @@ class PartitionLinesTest {
 
   private PartitionLine partition(String lines) {
     List<PartitionLine> partitions = loaded(directory, NODES + lines + "\n").partitions();
-    return partitions.get(partitions.size() - 1);
+    return partitions.getLast();
   }
 
   @Test

@@ -87,21 +87,20 @@ final class Comparison {
     // Another row may accept slurmctld's value of the field, and leave only Baton's.
     Set<String> excused =
         between(allTheirs, equated).expected().stream()
-            .filter(
-                field ->
-                    accepted.endsSession(
-                        linesFor(field),
-                        field,
-                        evidenceByJobs.computeIfAbsent(
-                            Step.jobsIn(Fields.recordOf(field)),
-                            job -> withoutOtherJobs(evidence, job)),
-                        other ->
-                            new Pair(
-                                field,
-                                other,
-                                agreed.getOrDefault(Fields.recordOf(field), List.of()),
-                                output,
-                                queue)))
+            .filter(field ->
+                accepted.endsSession(
+                    linesFor(field),
+                    field,
+                    evidenceByJobs.computeIfAbsent(
+                        Step.jobsIn(Fields.recordOf(field)),
+                        job -> withoutOtherJobs(evidence, job)),
+                    other ->
+                        new Pair(
+                            field,
+                            other,
+                            agreed.getOrDefault(Fields.recordOf(field), List.of()),
+                            output,
+                            queue)))
             .map(Fields::recordOf)
             .collect(Collectors.toSet());
     Finding finding = new Finding(played, difference.expected(), difference.actual(), allTheirs);

@@ -107,19 +107,17 @@ record Finding(Session session, List<String> expected, List<String> actual, List
   boolean showsHarm(Set<String> excused) {
     Map<String, String> ours = Fields.jobStates(actual);
     return Fields.jobStates(expected).entrySet().stream()
-            .anyMatch(
-                job ->
-                    isLoss(
-                        job.getKey(),
-                        job.getValue(),
-                        ours.getOrDefault(job.getKey(), ABSENT),
-                        excused.contains(job.getKey())))
+            .anyMatch(job ->
+                isLoss(
+                    job.getKey(),
+                    job.getValue(),
+                    ours.getOrDefault(job.getKey(), ABSENT),
+                    excused.contains(job.getKey())))
         || ours.keySet().stream().anyMatch(this::isDoubled)
         // Processes are counted while both sides agree on all states.
         || actual.stream()
-            .anyMatch(
-                field ->
-                    field.contains(": PROCESSES=") && !excused.contains(Fields.recordOf(field)));
+            .anyMatch(field ->
+                field.contains(": PROCESSES=") && !excused.contains(Fields.recordOf(field)));
   }
 
   private boolean isLoss(String job, String theirs, String ours, boolean isExcused) {

@@ -40,9 +40,8 @@ final class Grammar {
       int weight, List<String> needs, List<String> areas, String text, String place) {
     boolean isAllowedBy(Set<String> facts) {
       return needs.stream()
-          .allMatch(
-              need ->
-                  need.startsWith("!") ? !facts.contains(need.substring(1)) : facts.contains(need));
+          .allMatch(need ->
+              need.startsWith("!") ? !facts.contains(need.substring(1)) : facts.contains(need));
     }
   }
 
@@ -68,24 +67,21 @@ final class Grammar {
         grammar.add(file);
       }
     }
-    grammar.firstUses.forEach(
-        (rule, place) -> {
-          if (!grammar.rules.containsKey(rule) && !BUILT_IN.contains(rule)) {
-            throw new IllegalArgumentException(place + ": no rule named " + rule);
-          }
-        });
-    grammar.firstNeeds.forEach(
-        (fact, place) -> {
-          if (!grammar.facts.contains(fact) && !Session.RELEASES.contains(fact)) {
-            throw new IllegalArgumentException(place + ": no line sets the fact " + fact);
-          }
-        });
-    grammar.definitions.forEach(
-        (rule, place) -> {
-          if (!grammar.firstUses.containsKey(rule) && !START_RULES.contains(rule)) {
-            throw new IllegalArgumentException(place + ": no line uses the rule " + rule);
-          }
-        });
+    grammar.firstUses.forEach((rule, place) -> {
+      if (!grammar.rules.containsKey(rule) && !BUILT_IN.contains(rule)) {
+        throw new IllegalArgumentException(place + ": no rule named " + rule);
+      }
+    });
+    grammar.firstNeeds.forEach((fact, place) -> {
+      if (!grammar.facts.contains(fact) && !Session.RELEASES.contains(fact)) {
+        throw new IllegalArgumentException(place + ": no line sets the fact " + fact);
+      }
+    });
+    grammar.definitions.forEach((rule, place) -> {
+      if (!grammar.firstUses.containsKey(rule) && !START_RULES.contains(rule)) {
+        throw new IllegalArgumentException(place + ": no line uses the rule " + rule);
+      }
+    });
     return grammar;
   }
 

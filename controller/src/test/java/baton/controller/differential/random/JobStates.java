@@ -42,10 +42,9 @@ record JobStates(List<String> output) {
     Map<String, List<String>> these = byJob();
     Map<String, List<String>> others = other.byJob();
     return output.stream()
-        .filter(
-            line ->
-                line.equals(output.get(0))
-                    || !Objects.equals(these.get(jobOf(line)), others.get(jobOf(line))))
+        .filter(line ->
+            line.equals(output.get(0))
+                || !Objects.equals(these.get(jobOf(line)), others.get(jobOf(line))))
         .toList();
   }
 

@@ -80,7 +80,7 @@ final class Judge {
     }
     if (!others.isEmpty()) {
       // The careful pace has seen the states diverge sooner than the fast one.
-      Finding cause = others.get(others.size() - 1);
+      Finding cause = others.getLast();
       if (changes(cause) < changes(finding) || !finding.session().last().equals(JobStates.QUERY)) {
         Judgement earlier = judge(cause, false);
         if (earlier.verdict() == Verdict.DIFFERENCE) {
@@ -125,9 +125,8 @@ final class Judge {
   /** Attempts are fast, so the result of each stage must differ once more at the careful pace. */
   private Finding shrink(Finding finding) {
     Shrinker shrinker =
-        new Shrinker(
-            session ->
-                mayShrink.getAsBoolean() && replay(finding, session, Player.Pace.FAST).isPresent());
+        new Shrinker(session ->
+            mayShrink.getAsBoolean() && replay(finding, session, Player.Pace.FAST).isPresent());
     Finding shortest = finding;
     for (UnaryOperator<Session> stage : shrinker.stages()) {
       Session shorter = stage.apply(shortest.session());

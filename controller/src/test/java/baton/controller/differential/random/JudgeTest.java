@@ -855,24 +855,24 @@ final class JudgeTest {
         Files.writeString(
             folder.resolve("differences.md"),
             """
-        | all | `*` | `CPUs=` | only in written sessions |
-        ## Differences in random sessions
-        | all | `*--hold*` | `Listed=` | applies |
-        | all | `*--hold*` | `Stuck=often` | applies to one value |
-        | all | `*--hold*` | `Stuck=` | ends the session: the job is lost |
-        | all | `*` | `End=REQUEUED => End=(DONE\\|FAILED)` | applies to pairs |
-        | all | `*` | `Took=yes => Error=busy` | ends the session: only beside this error |
-        | all | `*--nodes=2*` | `CPUs=` | applies to another job |
-        | all | `*--hold* && *sbatch*` | `Both=` | applies |
-        | all | `*--hold* && *--absent*` | `Half=` | lacks one of its commands |
-        | all | `*State=DOWN` | `Down=` | needs a command that succeeds |
-        | all | `*release * (refused)` | `Trace=` | needs a command that fails |
-        | all | `note refused reservation update` | `Undone=` | needs an update that fails |
-        | all | `*JobName=*` | `Named=` | needs an update, which may fail |
-        | all | `*--tmp=1*` | `Tried=` | needs an option of this job |
-        | all | `*Partition=?,*` | `Listing=` | needs a list in this word |
-        | all | `*` | `Behind=yes => Behind=no IF QUEUE REASON=BadConstraints` | needs a reason |
-        """);
+            | all | `*` | `CPUs=` | only in written sessions |
+            ## Differences in random sessions
+            | all | `*--hold*` | `Listed=` | applies |
+            | all | `*--hold*` | `Stuck=often` | applies to one value |
+            | all | `*--hold*` | `Stuck=` | ends the session: the job is lost |
+            | all | `*` | `End=REQUEUED => End=(DONE\\|FAILED)` | applies to pairs |
+            | all | `*` | `Took=yes => Error=busy` | ends the session: only beside this error |
+            | all | `*--nodes=2*` | `CPUs=` | applies to another job |
+            | all | `*--hold* && *sbatch*` | `Both=` | applies |
+            | all | `*--hold* && *--absent*` | `Half=` | lacks one of its commands |
+            | all | `*State=DOWN` | `Down=` | needs a command that succeeds |
+            | all | `*release * (refused)` | `Trace=` | needs a command that fails |
+            | all | `note refused reservation update` | `Undone=` | needs an update that fails |
+            | all | `*JobName=*` | `Named=` | needs an update, which may fail |
+            | all | `*--tmp=1*` | `Tried=` | needs an option of this job |
+            | all | `*Partition=?,*` | `Listing=` | needs a list in this word |
+            | all | `*` | `Behind=yes => Behind=no IF QUEUE REASON=BadConstraints` | needs a reason |
+            """);
     return new Player(
         theirs,
         ours,

@@ -429,8 +429,9 @@ final class ListedCausesTest {
   void onlySlurmctldMayGiveAJobLessThanItsTimeMin() throws IOException {
     String cut = "JOBID|TIME_LIMIT;{a}|30:00";
     String full = "JOBID|TIME_LIMIT;{a}|1:00:00";
-    String steps = "conf PartitionName=short Nodes=ALL MaxTime=30;a = bob sbatch %s x";
-    String cause = steps.formatted("--partition=short,long --time-min=40");
+    String cause =
+        "conf PartitionName=short Nodes=ALL MaxTime=30;"
+            + "a = bob sbatch --partition=short,long --time-min=40 x";
     assertTrue(new Results("26.05", cut, full).passAfter(cause));
     assertFalse(new Results("26.05", full, cut).passAfter(cause));
     assertFalse(new Results("26.05", cut, full).passAfter(cause.replace("=40", "=10")));
@@ -2475,11 +2476,10 @@ final class ListedCausesTest {
   private static Session withNotes(List<String> lines) {
     List<Step> steps =
         lines.stream()
-            .flatMap(
-                line ->
-                    line.startsWith("note ")
-                        ? Stream.of(new Step(line))
-                        : Session.parse(List.of(line)).steps().stream())
+            .flatMap(line ->
+                line.startsWith("note ")
+                    ? Stream.of(new Step(line))
+                    : Session.parse(List.of(line)).steps().stream())
             .toList();
     return Session.parse(lines.stream().filter(line -> !line.startsWith("note ")).toList())
         .withSteps(steps);

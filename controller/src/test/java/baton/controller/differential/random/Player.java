@@ -295,8 +295,7 @@ final class Player {
     /** If no finding tells why the states have diverged, rows have accepted it. */
     private boolean diverged() {
       endedByRow |=
-          findings.isEmpty()
-              || findings.get(findings.size() - 1).session().steps().size() < played.size();
+          findings.isEmpty() || findings.getLast().session().steps().size() < played.size();
       return false;
     }
 
@@ -378,12 +377,11 @@ final class Player {
   }
 
   private void forBoth(Chore chore) {
-    Outputs unused =
-        onBoth(
-            side -> {
-              chore.on(side);
-              return List.of();
-            });
+    var _ =
+        onBoth(side -> {
+          chore.on(side);
+          return List.of();
+        });
   }
 
   private Outputs onBoth(Action action) {

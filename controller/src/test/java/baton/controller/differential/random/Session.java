@@ -174,7 +174,7 @@ record Session(List<String> site, List<Step> steps) {
   }
 
   Step last() {
-    return steps.get(steps.size() - 1);
+    return steps.getLast();
   }
 
   /**

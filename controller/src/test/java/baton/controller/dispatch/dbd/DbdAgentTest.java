@@ -316,11 +316,10 @@ class DbdAgentTest {
     assertEquals(0, log.state().facts().dbdMessagesRefused());
     assertTrue(
         slurmdbd.told.stream()
-            .anyMatch(
-                told ->
-                    told.body() instanceof DbdStepStart one
-                        && "large".equals(one.name())
-                        && one.submitLine() == null));
+            .anyMatch(told ->
+                told.body() instanceof DbdStepStart one
+                    && "large".equals(one.name())
+                    && one.submitLine() == null));
   }
 
   @Test
@@ -777,10 +776,8 @@ class DbdAgentTest {
     assertEquals(3, association(2).map(Association::maxJobs).orElseThrow());
     assertTrue(
         log.commands().stream()
-            .noneMatch(
-                one ->
-                    one instanceof AccountingChanged read
-                        && !read.removedAssociations().isEmpty()));
+            .noneMatch(one ->
+                one instanceof AccountingChanged read && !read.removedAssociations().isEmpty()));
   }
 
   /** A quick read that was never believed kept all records and changes from being handled. */
@@ -1002,11 +999,8 @@ class DbdAgentTest {
             .protocolVersion(1)
             .message(Bytes.of((byte) 7))
             .build();
-    log.show(
-        state ->
-            log.commands().stream().anyMatch(DbdAnswered.class::isInstance)
-                ? state
-                : state.with(odd));
+    log.show(state ->
+        log.commands().stream().anyMatch(DbdAnswered.class::isInstance) ? state : state.with(odd));
     work();
     assertEquals(List.of(), slurmdbd.records(), "it may be well in a moment");
     for (int i = 0; i < 5; i++) {

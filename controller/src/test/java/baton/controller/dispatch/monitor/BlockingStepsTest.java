@@ -100,7 +100,7 @@ final class BlockingStepsTest {
     int first = seen;
     for (int i = 0; i < seconds; i++) {
       time.pass(Duration.ofSeconds(1));
-      int unused = watch.doWork();
+      var _ = watch.doWork();
       while (seen < requests().size()) {
         requests().get(seen++).answer(0);
       }

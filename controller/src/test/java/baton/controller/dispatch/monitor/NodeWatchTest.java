@@ -465,10 +465,8 @@ final class NodeWatchTest {
   @Test
   void aNodeThatWasTakenOverIsNotSilentWhileItsNameDoesNotResolve() {
     int version = Release.V23_02.protocolVersion();
-    log.show(
-        state ->
-            state.with(
-                state.nodes().require(N1).toBuilder().importedProtocolVersion(version).build()));
+    log.show(state ->
+        state.with(state.nodes().require(N1).toBuilder().importedProtocolVersion(version).build()));
     dnsIsDown = true;
     pass(20);
     assertEquals(0, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND.bit());
@@ -514,7 +512,7 @@ final class NodeWatchTest {
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
       time.pass(Duration.ofSeconds(1));
-      int unused = watch.doWork();
+      var _ = watch.doWork();
     }
   }
 

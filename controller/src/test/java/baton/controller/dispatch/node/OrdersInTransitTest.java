@@ -38,13 +38,12 @@ final class OrdersInTransitTest extends DispatcherScene {
   void aHandbackWaitsWhileLaunchesAreAnswered() throws IOException {
     List<JobId> jobs = List.of(startJob(), startJob(), startJob());
     work();
-    await(
-        look -> {
-          if (look % 2 == 0) {
-            launches().get(look / 2 - 1).answer(0);
-            work();
-          }
-        });
+    await(look -> {
+      if (look % 2 == 0) {
+        launches().get(look / 2 - 1).answer(0);
+        work();
+      }
+    });
     assertEquals(6, looks);
     jobs.forEach(id -> assertEquals(LaunchState.ACCEPTED, job(id).launchState()));
   }
@@ -75,12 +74,11 @@ final class OrdersInTransitTest extends DispatcherScene {
     launches().get(0).answer(0);
     work();
     log.apply(SuspendJob.builder().time(time.now()).caller(Fixture.ROOT).jobId(id).build());
-    await(
-        look -> {
-          if (look == 3) {
-            setNode(NodeFlag.NO_RESPOND.bit());
-          }
-        });
+    await(look -> {
+      if (look == 3) {
+        setNode(NodeFlag.NO_RESPOND.bit());
+      }
+    });
     assertEquals(3, looks);
   }
 

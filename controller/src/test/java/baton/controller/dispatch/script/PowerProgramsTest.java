@@ -172,7 +172,7 @@ final class PowerProgramsTest {
     missResumeTimeout();
     cluster.register(NodeName.of("n1"));
     work();
-    assertEquals(List.of("/failed", "n2"), runs.get(runs.size() - 1).command());
+    assertEquals(List.of("/failed", "n2"), runs.getLast().command());
   }
 
   /** The node is DOWN until it registers, and may then get a job at once. */
@@ -261,9 +261,8 @@ final class PowerProgramsTest {
     List<Parameter> settings = new ArrayList<>(cluster.state().config().parameters());
     settings.addAll(
         Fixture.parameters("RebootProgram=/reboot", "SlurmctldParameters=reboot_from_controller"));
-    cluster.configure(
-        config ->
-            config.parameters(settings).release(program.equals("/reboot") ? "26.05" : "24.11"));
+    cluster.configure(config ->
+        config.parameters(settings).release(program.equals("/reboot") ? "26.05" : "24.11"));
     register("n1", firstBoot);
     register("n2", firstBoot);
     cluster.apply(

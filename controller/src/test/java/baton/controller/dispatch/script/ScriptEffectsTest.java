@@ -55,19 +55,16 @@ final class ScriptEffectsTest {
   }
 
   private ScriptEffects owed() {
-    cluster.configure(
-        config ->
-            config.parameters(
-                PROGRAMS.entrySet().stream()
-                    .map(
-                        set -> Parameter.builder().name(set.getKey()).value(set.getValue()).build())
-                    .toList()));
-    cluster.show(
-        state ->
-            state.with(
-                state.nodes().require(NodeName.of("n1")).toBuilder()
-                    .flags(NodeFlag.POWERED_DOWN.bit())
-                    .build()));
+    cluster.configure(config ->
+        config.parameters(
+            PROGRAMS.entrySet().stream()
+                .map(set -> Parameter.builder().name(set.getKey()).value(set.getValue()).build())
+                .toList()));
+    cluster.show(state ->
+        state.with(
+            state.nodes().require(NodeName.of("n1")).toBuilder()
+                .flags(NodeFlag.POWERED_DOWN.bit())
+                .build()));
     cluster.accepted(Fixture.batch());
     cluster.schedule();
     HandTime time = new HandTime();

@@ -68,11 +68,10 @@ final class TalliesTest {
   /** Without the examples, which depend on the order of counting. */
   private List<String> queue(Tallies of, ClusterState state) {
     return of.queue(state, failures).stream()
-        .map(
-            one ->
-                one.example().request().account()
-                    + new QueueGroup(
-                        null, one.partitions(), one.active(), one.pending(), one.firstEligible()))
+        .map(one ->
+            one.example().request().account()
+                + new QueueGroup(
+                    null, one.partitions(), one.active(), one.pending(), one.firstEligible()))
         .sorted()
         .toList();
   }

@@ -44,7 +44,7 @@ final class AppliedIndexTest {
   void whoNeedNotWaitIsLetThroughHoweverManyDo() {
     applied.reached(5);
     for (int i = 0; i < MOST; i++) {
-      AppliedIndex.Waiter unused = applied.await(9);
+      var _ = applied.await(9);
     }
     CompletableFuture<Void> reader = applied.await(5).reached();
     assertTrue(reader.isDone() && !reader.isCompletedExceptionally());

@@ -122,12 +122,11 @@ final class ReadBarrierTest {
 
   private Replicator<Notebook.Page, Long, String> leader() throws InterruptedException {
     List<Replicator<Notebook.Page, Long, String>> leading = new ArrayList<>();
-    await(
-        () -> {
-          leading.clear();
-          group.values().stream().filter(m -> m.mayAct(() -> {})).forEach(leading::add);
-          return leading.size() == 1;
-        });
+    await(() -> {
+      leading.clear();
+      group.values().stream().filter(m -> m.mayAct(() -> {})).forEach(leading::add);
+      return leading.size() == 1;
+    });
     return leading.get(0);
   }
 

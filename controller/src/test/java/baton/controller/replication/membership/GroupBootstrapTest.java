@@ -79,7 +79,7 @@ final class GroupBootstrapTest {
   /** Waits until a controller says something that has these words. */
   private void awaitWord(String id, String words) throws InterruptedException {
     List<String> all = new ArrayList<>();
-    while (all.isEmpty() || !all.get(all.size() - 1).contains(words)) {
+    while (all.isEmpty() || !all.getLast().contains(words)) {
       String next = said.get(id).poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
       assertTrue(next != null, () -> id + " never said " + words + ", but " + all);
       all.add(next);

@@ -133,11 +133,10 @@ final class PeerNetworkTest {
     assertTrue(early.getMessage().contains("is starting"), early.getMessage());
     server
         .requests()
-        .answer(
-            (member, question) ->
-                CompletableFuture.completedStage(
-                    (member + new String(question, StandardCharsets.UTF_8))
-                        .getBytes(StandardCharsets.UTF_8)));
+        .answer((member, question) ->
+            CompletableFuture.completedStage(
+                (member + new String(question, StandardCharsets.UTF_8))
+                    .getBytes(StandardCharsets.UTF_8)));
     byte[] answer = b.call("a", Frame.Kind.QUESTION, WORD, PATIENCE).get();
     assertEquals("bword", new String(answer, StandardCharsets.UTF_8));
   }
@@ -183,15 +182,14 @@ final class PeerNetworkTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             (visitor, request) -> WORD,
             TlsIdentity.none(),
-            new PeerNames(
-                address -> {
-                  try {
-                    answers.get().await();
-                  } catch (InterruptedException stopped) {
-                    Thread.currentThread().interrupt();
-                  }
-                  return PeerAddress.resolve(address);
-                }));
+            new PeerNames(address -> {
+              try {
+                answers.get().await();
+              } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+              }
+              return PeerAddress.resolve(address);
+            }));
     networks.add(b);
     b.become(RelayedPeers.identity(a, "b", Instant.now()));
     try (Relay relay = new Relay(server::port)) {
@@ -423,12 +421,11 @@ final class PeerNetworkTest {
             Frame.Kind.SNAPSHOT,
             InstallSnapshotRequestProto.newBuilder().setServerRequest(fromB).build().toByteArray());
     ask(b, "a");
-    requests.forEach(
-        (kind, body) -> {
-          ExecutionException early =
-              assertThrows(ExecutionException.class, () -> b.call("a", kind, body, PATIENCE).get());
-          assertTrue(early.getMessage().contains("is not running yet"), early.getMessage());
-        });
+    requests.forEach((kind, body) -> {
+      ExecutionException early =
+          assertThrows(ExecutionException.class, () -> b.call("a", kind, body, PATIENCE).get());
+      assertTrue(early.getMessage().contains("is not running yet"), early.getMessage());
+    });
   }
 
   @Test

@@ -120,12 +120,11 @@ public final class RelayedPeers implements AutoCloseable {
   }
 
   public void cut(String member) {
-    relays.forEach(
-        (way, relay) -> {
-          if (way.startsWith(member + ">") || way.endsWith(">" + member)) {
-            relay.cut();
-          }
-        });
+    relays.forEach((way, relay) -> {
+      if (way.startsWith(member + ">") || way.endsWith(">" + member)) {
+        relay.cut();
+      }
+    });
   }
 
   /**
@@ -133,23 +132,21 @@ public final class RelayedPeers implements AutoCloseable {
    * replica may live on, and reaches nobody.
    */
   public void end(String member) {
-    relays.forEach(
-        (way, relay) -> {
-          if (way.endsWith(">" + member)) {
-            relay.close();
-          } else if (way.startsWith(member + ">")) {
-            relay.cut();
-          }
-        });
+    relays.forEach((way, relay) -> {
+      if (way.endsWith(">" + member)) {
+        relay.close();
+      } else if (way.startsWith(member + ">")) {
+        relay.cut();
+      }
+    });
   }
 
   public void heal(String member) {
-    relays.forEach(
-        (way, relay) -> {
-          if (way.startsWith(member + ">") || way.endsWith(">" + member)) {
-            relay.heal();
-          }
-        });
+    relays.forEach((way, relay) -> {
+      if (way.startsWith(member + ">") || way.endsWith(">" + member)) {
+        relay.heal();
+      }
+    });
   }
 
   @Override

@@ -84,7 +84,7 @@ public final class Sites {
       addresses.put(id, OwnAddress.next());
     }
     listed.putAll(addresses);
-    listed.remove(ids.get(ids.size() - 1));
+    listed.remove(ids.getLast());
   }
 
   public Path data(String id) {
@@ -195,10 +195,9 @@ public final class Sites {
               new GroupOptions(data(id), Optional.of(id), listed, Optional.empty(), ALONE);
           control.open(new GroupBootstrap(options, id, seal, said -> {}));
           controls.add(
-              OwnAddress.listen(
-                  () ->
-                      new PeerNetwork(
-                          PeerAddress.resolve(addresses.get(id)), control, TlsIdentity.none())));
+              OwnAddress.listen(() ->
+                  new PeerNetwork(
+                      PeerAddress.resolve(addresses.get(id)), control, TlsIdentity.none())));
         }
       }
       step.run();
@@ -321,10 +320,8 @@ public final class Sites {
     Set<String> all = Set.copyOf(replicas.keySet());
     await(() -> replicas.values().stream().allMatch(replica -> ids(replica).equals(all)));
     await(() -> groups.values().stream().allMatch(group -> group.identity().admitted()));
-    await(
-        () ->
-            groups.values().stream()
-                .allMatch(group -> group.identity().authorityKey().isPresent()));
+    await(() ->
+        groups.values().stream().allMatch(group -> group.identity().authorityKey().isPresent()));
     assertEquals(
         1, groups.values().stream().map(group -> group.identity().group()).distinct().count());
     propose("said in one group");

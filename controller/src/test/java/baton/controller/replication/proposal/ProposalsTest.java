@@ -55,7 +55,7 @@ final class ProposalsTest {
         proposals.propose(new byte[1], Duration.ofMinutes(5)).toCompletableFuture();
     pass(Duration.ofMinutes(4));
     assertTrue(sent.size() > 50, sent.size() + " times");
-    Duration last = Duration.ofNanos(sent.get(sent.size() - 1));
+    Duration last = Duration.ofNanos(sent.getLast());
     assertTrue(last.compareTo(Proposals.SENT_AGAIN_FOR) <= 0, "after " + last);
     assertFalse(answer.isDone(), "the log may bring it still");
     pass(Duration.ofMinutes(2));

@@ -59,39 +59,36 @@ final class LogMarkWriterTest {
     ReentrantLock logs = new ReentrantLock();
     CountDownLatch reads = new CountDownLatch(1);
     RaftLog log =
-        log(
-            index -> {
-              reads.countDown();
-              logs.lock();
-              try {
-                return members(index);
-              } finally {
-                logs.unlock();
-              }
-            });
+        log(index -> {
+          reads.countDown();
+          logs.lock();
+          try {
+            return members(index);
+          } finally {
+            logs.unlock();
+          }
+        });
     LogMarkWriter keeper = new LogMarkWriter(root, log, () -> 3, faults);
     ExecutorService threads = Executors.newCachedThreadPool();
     Future<?> cut =
-        threads.submit(
-            () -> {
-              logs.lock();
-              try {
-                reads.await();
-                keeper.cutting(5);
-                return null;
-              } finally {
-                logs.unlock();
-              }
-            });
+        threads.submit(() -> {
+          logs.lock();
+          try {
+            reads.await();
+            keeper.cutting(5);
+            return null;
+          } finally {
+            logs.unlock();
+          }
+        });
     while (!logs.isLocked()) {
       Thread.sleep(1);
     }
     Future<?> vote =
-        threads.submit(
-            () -> {
-              keeper.voted();
-              return null;
-            });
+        threads.submit(() -> {
+          keeper.voted();
+          return null;
+        });
     cut.get(1, TimeUnit.MINUTES);
     vote.get(1, TimeUnit.MINUTES);
     assertEquals(3, StoredMetadata.read(current).configuration());
@@ -115,10 +112,9 @@ final class LogMarkWriterTest {
   }
 
   private RaftLog log() {
-    return log(
-        index -> {
-          throw new UnsupportedOperationException("entry " + index);
-        });
+    return log(index -> {
+      throw new UnsupportedOperationException("entry " + index);
+    });
   }
 
   private RaftLog log(LongFunction<LogEntryProto> entries) {

@@ -35,10 +35,9 @@ final class HandlerTableTest {
           .on(
               MessageType.REQUEST_SUBMIT_BATCH_JOB,
               request ->
-                  CompletableFuture.supplyAsync(
-                      () -> {
-                        throw new NameServiceFailure("planted");
-                      }))
+                  CompletableFuture.supplyAsync(() -> {
+                    throw new NameServiceFailure("planted");
+                  }))
           .on(
               MessageType.REQUEST_UPDATE_JOB,
               request -> CompletableFuture.failedStage(new NotCommitted("no controller leads")))

@@ -60,7 +60,7 @@ final class ManyCommandsTest {
 
   @Test
   void whoComesLaterHasTurnsAsWell() {
-    CompletionStage<List<Reply>> unused = commands.submit(ids(1, MANY), ManyCommandsTest::signal);
+    var _ = commands.submit(ids(1, MANY), ManyCommandsTest::signal);
     CompletionStage<List<Reply>> few = commands.submit(ids(MANY + 1, 2), ManyCommandsTest::signal);
     for (int i = 0; i < ManyCommands.UNDER_WAY + 4; i++) {
       open.remove().complete(Reply.ACCEPTED);

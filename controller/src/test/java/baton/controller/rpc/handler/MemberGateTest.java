@@ -68,7 +68,7 @@ final class MemberGateTest {
 
   @Test
   void aClientIsToldBeforeItGivesUp() {
-    CompletionStage<Answer> unused = ask(MessageType.REQUEST_JOB_INFO);
+    var _ = ask(MessageType.REQUEST_JOB_INFO);
     assertEquals(List.of(Duration.ofSeconds(6)), patience);
   }
 

@@ -135,21 +135,20 @@ final class JobInfoCacheTest {
     CompletableFuture<EncodedBody> answer = new CompletableFuture<>();
     Thread thread = new Thread(() -> answer.complete(cache.all(second, other, bytes -> {})));
     AtomicBoolean waited = new AtomicBoolean();
-    meanwhile.set(
-        () -> {
-          thread.start();
-          while (thread.isAlive() && !waitsInCache(thread)) {
-            LockSupport.parkNanos(1_000_000);
-          }
-          waited.set(!answer.isDone());
-        });
+    meanwhile.set(() -> {
+      thread.start();
+      while (thread.isAlive() && !waitsInCache(thread)) {
+        LockSupport.parkNanos(1_000_000);
+      }
+      waited.set(!answer.isDone());
+    });
     return new Overlap(
         cache.all(first, asker(ALICE, false, NOW), bytes -> {}), answer.join(), waited.get());
   }
 
   /** The JVM's own locks, as for loading a class, do not count. */
   private static boolean waitsInCache(Thread thread) {
-    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId(), 1);
+    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId(), 1);
     return LockSupport.getBlocker(thread) != null
         || (info != null
             && info.getThreadState() == Thread.State.BLOCKED

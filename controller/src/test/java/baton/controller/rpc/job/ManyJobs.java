@@ -61,13 +61,12 @@ final class ManyJobs {
     Map<String, Long> before = instances();
     cluster.live(jobs - jobs / 10);
     Map<String, Long> after = instances();
-    after.forEach(
-        (type, count) -> {
-          long more = count - before.getOrDefault(type, 0L);
-          if (more > CHANCE) {
-            System.out.println(more + " more of " + type);
-          }
-        });
+    after.forEach((type, count) -> {
+      long more = count - before.getOrDefault(type, 0L);
+      if (more > CHANCE) {
+        System.out.println(more + " more of " + type);
+      }
+    });
     System.out.println("ended " + cluster.log.state().facts().completed());
   }
 

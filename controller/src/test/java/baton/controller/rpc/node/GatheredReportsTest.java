@@ -15,12 +15,11 @@ final class GatheredReportsTest {
   private final List<String> commands = new ArrayList<>();
   private final List<CompletableFuture<String>> outcomes = new ArrayList<>();
   private final GatheredReports<String> reports =
-      new GatheredReports<>(
-          (job, nodes) -> {
-            commands.add(job + " " + nodes);
-            outcomes.add(new CompletableFuture<>());
-            return outcomes.get(outcomes.size() - 1);
-          });
+      new GatheredReports<>((job, nodes) -> {
+        commands.add(job + " " + nodes);
+        outcomes.add(new CompletableFuture<>());
+        return outcomes.getLast();
+      });
 
   private CompletableFuture<String> report(long job, String node) {
     return reports.add(JobId.of(job), NodeName.of(node)).toCompletableFuture();

@@ -161,12 +161,11 @@ final class TrialSizeTest {
     Partition main = cluster.state().config().partitions().get(0);
     Partition high =
         main.toBuilder().name(PartitionName.of("high")).flags(0).priorityTier(5).build();
-    cluster.configure(
-        config ->
-            config
-                .partitions(List.of(main, high))
-                .preemptMode(PreemptMode.REQUEUE.bit())
-                .parameters(Fixture.parameters("PreemptType=preempt/partition_prio")));
+    cluster.configure(config ->
+        config
+            .partitions(List.of(main, high))
+            .preemptMode(PreemptMode.REQUEUE.bit())
+            .parameters(Fixture.parameters("PreemptType=preempt/partition_prio")));
   }
 
   private void startAsRoot(JobRequest.Builder request) {

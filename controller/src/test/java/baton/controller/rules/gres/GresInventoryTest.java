@@ -131,13 +131,12 @@ class GresInventoryTest {
         .get(0)
         .groups()
         .stream()
-        .map(
-            group ->
-                group.type()
-                    + " "
-                    + group.devices().ranges()
-                    + " "
-                    + (group.cores() == null ? null : group.cores().ranges()))
+        .map(group ->
+            group.type()
+                + " "
+                + group.devices().ranges()
+                + " "
+                + (group.cores() == null ? null : group.cores().ranges()))
         .toList();
   }
 

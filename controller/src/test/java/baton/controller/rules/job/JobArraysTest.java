@@ -79,12 +79,11 @@ final class JobArraysTest {
         .set()
         .ofMinSize(1)
         .ofMaxSize(60)
-        .map(
-            numbers -> {
-              BitSet tasks = new BitSet();
-              numbers.forEach(tasks::set);
-              return tasks;
-            });
+        .map(numbers -> {
+          BitSet tasks = new BitSet();
+          numbers.forEach(tasks::set);
+          return tasks;
+        });
   }
 
   @Property(tries = 200)

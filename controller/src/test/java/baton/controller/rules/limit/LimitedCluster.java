@@ -54,12 +54,11 @@ public final class LimitedCluster {
   private Qos.Builder partitionQos = Qos.builder().id(QosId.of(2)).name("ofmain");
 
   public LimitedCluster() {
-    configure(
-        config ->
-            config
-                .accountingStorageEnforce(LIMITS)
-                .schedulerType("sched/backfill")
-                .parameters(List.of(Fixture.SLURMDBD, LICENSES)));
+    configure(config ->
+        config
+            .accountingStorageEnforce(LIMITS)
+            .schedulerType("sched/backfill")
+            .parameters(List.of(Fixture.SLURMDBD, LICENSES)));
     apply();
   }
 

@@ -91,13 +91,11 @@ final class LimitsAfterSelectionTest {
     PartitionName small = PartitionName.of("small");
     List<NodeDefinition> nodes = cluster.state().config().nodes();
     NodeDefinition large = nodes.get(1).toBuilder().cpus(8).coresPerSocket(8).build();
-    limited.configure(
-        config ->
-            config
-                .nodes(List.of(nodes.get(0), large))
-                .partitions(
-                    List.of(
-                        main, main.toBuilder().name(small).flags(0).members(List.of(N1)).build())));
+    limited.configure(config ->
+        config
+            .nodes(List.of(nodes.get(0), large))
+            .partitions(
+                List.of(main, main.toBuilder().name(small).flags(0).members(List.of(N1)).build())));
     cluster.register(N2, node -> node.cpus(8).coresPerSocket(8));
     JobRequest.Builder tooLong = Fixture.batch().partitions(List.of(small)).timeLimitMinutes(90);
     submitTogether(tooLong.build(), tooLong.batch(false).script(null).build());

@@ -73,12 +73,11 @@ final class LimitsAndPlacesTest {
   private void debugWith(UnaryOperator<Qos.Builder> limits) {
     limited.partitionQos(limits);
     Partition main = cluster.state().config().partitions().get(0);
-    limited.configure(
-        config ->
-            config.partitions(
-                List.of(
-                    main.toBuilder().qos(null).members(List.of(NodeName.of("n1"))).build(),
-                    main.toBuilder().name(DEBUG).flags(0).members(List.of(N2)).build())));
+    limited.configure(config ->
+        config.partitions(
+            List.of(
+                main.toBuilder().qos(null).members(List.of(NodeName.of("n1"))).build(),
+                main.toBuilder().name(DEBUG).flags(0).members(List.of(N2)).build())));
     sbatch(job().minCpus(4));
   }
 
@@ -156,11 +155,10 @@ final class LimitsAndPlacesTest {
   void aJobStartsIfBusyNodesSpreadItWithinALimit(String perNode, String least, boolean batch) {
     sbatch(job().minCpus(2).requiredNodes("n1"));
     sbatch(job().minCpus(2).requiredNodes("n2"));
-    limited.qos(
-        qos ->
-            least == null
-                ? qos.maxTresPerNode(TresAmounts.of(perNode))
-                : qos.minTresPerJob(TresAmounts.of(least)));
+    limited.qos(qos ->
+        least == null
+            ? qos.maxTresPerNode(TresAmounts.of(perNode))
+            : qos.minTresPerJob(TresAmounts.of(least)));
     JobRequest.Builder request = job().taskCount(4).minCpus(4);
     if (batch) {
       assertEquals(JobState.RUNNING, sbatch(request).state());
@@ -202,9 +200,8 @@ final class LimitsAndPlacesTest {
 
   @Test
   void aJobsOwnTimeIsNamedBeforeThatOfItsGroup() {
-    limited.qos(
-        qos ->
-            qos.groupWallMinutes(30).maxWallMinutesPerJob(30).flags(QosFlag.DENY_ON_LIMIT.bit()));
+    limited.qos(qos ->
+        qos.groupWallMinutes(30).maxWallMinutesPerJob(30).flags(QosFlag.DENY_ON_LIMIT.bit()));
     Reply reply = cluster.submit(job().timeLimitMinutes(31).build());
     assertEquals(
         JobReason.QOS_MAX_WALL_PER_JOB.limit(),
@@ -286,12 +283,11 @@ final class LimitsAndPlacesTest {
   void aJobDoesWithoutPreferredNodesThatALimitForbids() {
     limited.alice(alice -> alice.groupTres(TresAmounts.of("1=3")));
     List<NodeDefinition> nodes = cluster.state().config().nodes();
-    limited.configure(
-        config ->
-            config.nodes(
-                List.of(
-                    nodes.get(0).toBuilder().features("big").build(),
-                    nodes.get(1).toBuilder().cpus(2).coresPerSocket(2).build())));
+    limited.configure(config ->
+        config.nodes(
+            List.of(
+                nodes.get(0).toBuilder().features("big").build(),
+                nodes.get(1).toBuilder().cpus(2).coresPerSocket(2).build())));
 
     assertEquals(N2, sbatch(job().shareMode(0).prefer("big")).batchHost());
   }

@@ -33,11 +33,10 @@ class PreemptionUnderLimitsTest {
   @BeforeEach
   void fill() {
     Parameter byQos = Parameter.builder().name("PreemptType").value("preempt/qos").build();
-    site.configure(
-            config ->
-                config
-                    .preemptMode(PreemptMode.CANCEL.bit())
-                    .parameters(List.of(Fixture.SLURMDBD, byQos)))
+    site.configure(config ->
+            config
+                .preemptMode(PreemptMode.CANCEL.bit())
+                .parameters(List.of(Fixture.SLURMDBD, byQos)))
         .alice(alice -> alice.qos(List.of(HIGH, LOW)))
         .qos(qos -> qos.preempts(List.of(LOW)));
     for (int i = 0; i < 8; i++) {

@@ -235,10 +235,9 @@ class SpentLimitsTest {
 
   @Test
   void safeLimitsCountWhatHasRunSinceUsageWasCounted() {
-    cluster.configure(
-        config ->
-            config.accountingStorageEnforce(
-                config.accountingStorageEnforce() | EnforceFlag.SAFE.bit()));
+    cluster.configure(config ->
+        config.accountingStorageEnforce(
+            config.accountingStorageEnforce() | EnforceFlag.SAFE.bit()));
     limited.account(one -> one.groupTresMinutes(TresAmounts.of("1=20")));
     cluster.accepted(Fixture.batch().timeLimitMinutes(10));
     cluster.schedule();

@@ -813,10 +813,9 @@ class StartLimitsTest {
   @CsvSource({"19, ASSOC_GRP_GRES_MIN", "20, NONE"})
   void onlyTheirOwnGpusBookMinutesForJobsThatShareALinearNode(int limit, JobReason reason) {
     shareLinearNodes(false);
-    limited.configure(
-        config ->
-            config.accountingStorageEnforce(
-                config.accountingStorageEnforce() | EnforceFlag.SAFE.bit()));
+    limited.configure(config ->
+        config.accountingStorageEnforce(
+            config.accountingStorageEnforce() | EnforceFlag.SAFE.bit()));
     limited.qos(one -> one.usageFactor(1));
     limited.alice(one -> one.groupTresMinutes(TresAmounts.of("1003=" + limit)));
     List<JobId> ids =
@@ -910,9 +909,8 @@ class StartLimitsTest {
   private void redefine(String name, UnaryOperator<NodeDefinition.Builder> changes) {
     List<NodeDefinition> nodes =
         cluster.state().config().nodes().stream()
-            .map(
-                one ->
-                    one.name().value().equals(name) ? changes.apply(one.toBuilder()).build() : one)
+            .map(one ->
+                one.name().value().equals(name) ? changes.apply(one.toBuilder()).build() : one)
             .toList();
     limited.configure(config -> config.nodes(nodes));
   }

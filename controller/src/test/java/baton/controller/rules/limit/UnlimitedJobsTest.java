@@ -182,9 +182,8 @@ class UnlimitedJobsTest {
 
   @Test
   void aLeastTimeDoesNotCutThoseThatNoLimitHoldsBack() {
-    limited.qos(
-        one ->
-            one.flags(QosFlag.USAGE_FACTOR_SAFE.bit()).usageFactor(0).maxTresMinutesPerJob(TWENTY));
+    limited.qos(one ->
+        one.flags(QosFlag.USAGE_FACTOR_SAFE.bit()).usageFactor(0).maxTresMinutesPerJob(TWENTY));
     JobId job = cluster.accepted(Fixture.batch().timeMinMinutes(5));
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(job).state());
@@ -193,11 +192,10 @@ class UnlimitedJobsTest {
 
   @Test
   void aUsageFactorDoesNotRefuseTheTimeThatTheyWereGiven() {
-    limited.qos(
-        one ->
-            one.flags(QosFlag.DENY_ON_LIMIT.bit() | QosFlag.USAGE_FACTOR_SAFE.bit())
-                .usageFactor(2)
-                .groupTresMinutes(TWENTY));
+    limited.qos(one ->
+        one.flags(QosFlag.DENY_ON_LIMIT.bit() | QosFlag.USAGE_FACTOR_SAFE.bit())
+            .usageFactor(2)
+            .groupTresMinutes(TWENTY));
     assertEquals(20, cluster.job(cluster.accepted(Fixture.batch())).timeLimitMinutes());
   }
 

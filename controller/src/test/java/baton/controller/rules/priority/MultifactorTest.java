@@ -227,12 +227,11 @@ class MultifactorTest {
   @ValueSource(strings = {"sched/backfill", "sched/builtin"})
   void aReservedNodePostponesNoJobThatWouldShareIt(String scheduler) {
     Fixture cluster = weighingSize();
-    cluster.configure(
-        config ->
-            config
-                .release("22.05")
-                .schedulerType(scheduler)
-                .schedulerParameters("bf_min_age_reserve=600"));
+    cluster.configure(config ->
+        config
+            .release("22.05")
+            .schedulerType(scheduler)
+            .schedulerParameters("bf_min_age_reserve=600"));
     reserve(cluster, startingIn(cluster, 0).nodes("n2"));
     assertEquals(0, cpusBehindReservation(cluster, Fixture.batch().requiredNodes("n2")));
   }
@@ -252,9 +251,8 @@ class MultifactorTest {
   @Test
   void builtinLeavesNoBootTimeBeforeAReservation() {
     Fixture cluster = weighingSize();
-    cluster.configure(
-        config ->
-            config.schedulerType("sched/builtin").featureHelpers(FeatureHelpers.builder().build()));
+    cluster.configure(config ->
+        config.schedulerType("sched/builtin").featureHelpers(FeatureHelpers.builder().build()));
     reserve(cluster, startingIn(cluster, 25).nodes("n[1-2]"));
     assertEquals(
         4, cpusBehindReservation(cluster, Fixture.batch().shareMode(0).timeLimitMinutes(22)));
@@ -389,9 +387,8 @@ class MultifactorTest {
   void allOfUnequalNodesCountAsAllCpus(int nodes, int cpus, long counted) {
     Fixture cluster = weighingSize();
     List<NodeDefinition> both = cluster.state().config().nodes();
-    cluster.configure(
-        config ->
-            config.nodes(List.of(both.get(0), both.get(1).toBuilder().cpuSpecList("0").build())));
+    cluster.configure(config ->
+        config.nodes(List.of(both.get(0), both.get(1).toBuilder().cpuSpecList("0").build())));
     Job job =
         cluster.job(cluster.accepted(Fixture.batch().shareMode(0).minNodes(nodes).minCpus(cpus)));
     assertEquals(
@@ -402,11 +399,10 @@ class MultifactorTest {
 
   private static Fixture weighingSize() {
     Fixture cluster = Fixture.withNodes(2);
-    cluster.configure(
-        config ->
-            config
-                .priorityType("priority/multifactor")
-                .priority(PriorityConfig.builder().weightJobSize(1600).build()));
+    cluster.configure(config ->
+        config
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightJobSize(1600).build()));
     return cluster;
   }
 
@@ -414,14 +410,13 @@ class MultifactorTest {
   @ValueSource(booleans = {true, false})
   void cpusAddedForMemoryCountOnlyAfterTheSubmission(boolean perCpu) {
     Fixture cluster = Fixture.withNodes(2);
-    cluster.configure(
-        config ->
-            config
-                .release("24.11")
-                .maxMemoryMiB(100)
-                .maxMemoryPerCpu(true)
-                .priorityType("priority/multifactor")
-                .priority(PriorityConfig.builder().weightJobSize(1600).build()));
+    cluster.configure(config ->
+        config
+            .release("24.11")
+            .maxMemoryMiB(100)
+            .maxMemoryPerCpu(true)
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightJobSize(1600).build()));
     JobId id = cluster.accepted(Fixture.batch().taskCount(1).memoryMiB(200).memoryPerCpu(perCpu));
     assertEquals(500, cluster.job(id).priority());
     cluster.update(id, JobChanges.builder().memoryMiB(400).memoryPerCpu(perCpu));
@@ -462,13 +457,12 @@ class MultifactorTest {
             .weightJobSize(1000)
             .weightPartition(1000)
             .weightTres("CPU=1000,Mem=2000");
-    cluster.configure(
-        config ->
-            config
-                .nodes(nodes)
-                .partitions(partitions)
-                .priorityType("priority/multifactor")
-                .priority(priority.build()));
+    cluster.configure(config ->
+        config
+            .nodes(nodes)
+            .partitions(partitions)
+            .priorityType("priority/multifactor")
+            .priority(priority.build()));
     nodes.forEach(node -> cluster.register(node.name(), told -> told.realMemoryMiB(2000)));
     JobId id =
         cluster.accepted(

@@ -16,12 +16,11 @@ final class TrialCpusTest {
 
   @BeforeEach
   void weighSizes() {
-    cluster.configure(
-        config ->
-            config
-                .release("24.11")
-                .priorityType("priority/multifactor")
-                .priority(PriorityConfig.builder().weightJobSize(10000).build()));
+    cluster.configure(config ->
+        config
+            .release("24.11")
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightJobSize(10000).build()));
   }
 
   @Test

@@ -73,13 +73,12 @@ final class CoresPerSocketTest {
             .gres("gpu:4")
             .build();
     Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
-    cluster.configure(
-        config ->
-            config
-                .release(release)
-                .selectTypeParameters(SelectTypeParameter.CR_CORE.bit())
-                .nodes(List.of(node))
-                .parameters(List.of(types)));
+    cluster.configure(config ->
+        config
+            .release(release)
+            .selectTypeParameters(SelectTypeParameter.CR_CORE.bit())
+            .nodes(List.of(node))
+            .parameters(List.of(types)));
     List<GresLine> lines = List.of(gpus.build());
     cluster.register(
         NODE, told -> told.cpus(4).sockets(2).coresPerSocket(2).realMemoryMiB(4000).gres(lines));

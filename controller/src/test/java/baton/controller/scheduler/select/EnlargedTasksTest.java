@@ -65,14 +65,13 @@ class EnlargedTasksTest {
         List.of(
             Parameter.builder().name("GresTypes").value("gpu").build(),
             Parameter.builder().name("DefCpuPerGPU").value(cpusPerGpu).build());
-    cluster.configure(
-        config ->
-            config
-                .release(release)
-                .nodes(names.stream().map(EnlargedTasksTest::defined).toList())
-                .parameters(parameters)
-                .maxMemoryMiB(500)
-                .maxMemoryPerCpu(true));
+    cluster.configure(config ->
+        config
+            .release(release)
+            .nodes(names.stream().map(EnlargedTasksTest::defined).toList())
+            .parameters(parameters)
+            .maxMemoryMiB(500)
+            .maxMemoryPerCpu(true));
     List<GresLine> gpus = List.of(gpus("0-7"), gpus("8-15"));
     for (NodeName name : names) {
       cluster.register(
@@ -254,12 +253,8 @@ class EnlargedTasksTest {
                 .name(HIGH)
                 .priorityTier(2)
                 .build());
-    cluster.configure(
-        config ->
-            config
-                .preemptMode(PreemptMode.CANCEL.bit())
-                .parameters(parameters)
-                .partitions(partitions));
+    cluster.configure(config ->
+        config.preemptMode(PreemptMode.CANCEL.bit()).parameters(parameters).partitions(partitions));
   }
 
   /** Plans, lets the victims clean up, and plans again. Returns the number of victims. */

@@ -41,12 +41,11 @@ final class ExclusivityTest extends SelectionScene {
 
   @Test
   void exclusiveUserKeepsOutUsersOfOtherPartitions() {
-    cluster.configure(
-        config ->
-            config.partitions(
-                List.of(
-                    partition("main").build(),
-                    partition("user").flags(PartitionFlag.EXCLUSIVE_USER.bit()).build())));
+    cluster.configure(config ->
+        config.partitions(
+            List.of(
+                partition("main").build(),
+                partition("user").flags(PartitionFlag.EXCLUSIVE_USER.bit()).build())));
     assertEquals("n1", nodesOf(in("user")));
     assertEquals("n1", nodesOf(in("main")));
     Uid bob = Uid.of(2002);
@@ -64,12 +63,11 @@ final class ExclusivityTest extends SelectionScene {
 
   @Test
   void aPartitionMayLeaveMemoryUncounted() {
-    cluster.configure(
-        config ->
-            config.partitions(
-                List.of(
-                    partition("main").build(),
-                    partition("cores").crType(SelectTypeParameter.CR_CORE.bit()).build())));
+    cluster.configure(config ->
+        config.partitions(
+            List.of(
+                partition("main").build(),
+                partition("cores").crType(SelectTypeParameter.CR_CORE.bit()).build())));
     assertEquals("n1", nodesOf(in("cores").memoryMiB(900)));
     assertEquals("n1", nodesOf(in("main").memoryMiB(900)));
     assertEquals("n1", nodesOf(in("cores").memoryMiB(900)));

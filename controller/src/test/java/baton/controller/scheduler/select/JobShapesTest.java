@@ -55,9 +55,8 @@ class JobShapesTest {
     List<NodeName> names = Stream.of("n1", "n2", "n3").map(NodeName::of).toList();
     List<NodeDefinition> nodes = names.stream().map(JobShapesTest::defined).toList();
     List<Parameter> types = List.of(Parameter.builder().name("GresTypes").value("gpu").build());
-    cluster.configure(
-        config ->
-            config.release("24.11").nodes(nodes).parameters(types).selectTypeParameters(0x14));
+    cluster.configure(config ->
+        config.release("24.11").nodes(nodes).parameters(types).selectTypeParameters(0x14));
     for (NodeName name : names) {
       cluster.register(
           name,
@@ -371,10 +370,9 @@ class JobShapesTest {
     Map<String, JobRequest> shapes = Map.of("", nodes(1, 0).build());
     for (Map<String, UnaryOperator<JobRequest.Builder>> choice : choices) {
       Map<String, JobRequest> more = new TreeMap<>();
-      shapes.forEach(
-          (options, job) ->
-              choice.forEach(
-                  (option, set) -> more.put(options + option, set.apply(job.toBuilder()).build())));
+      shapes.forEach((options, job) ->
+          choice.forEach(
+              (option, set) -> more.put(options + option, set.apply(job.toBuilder()).build())));
       shapes = more;
     }
     return shapes;

@@ -46,16 +46,15 @@ final class LinearTest extends SelectionScene {
 
   @BeforeEach
   void configure() {
-    cluster.configure(
-        config ->
-            config
-                .selectType("select/linear")
-                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit())
-                .partitions(
-                    List.of(
-                        partition("main").maxCpusPerNode(2).build(),
-                        partition("yes").maxShare(3).build(),
-                        partition("force").maxShare(0x8002).build())));
+    cluster.configure(config ->
+        config
+            .selectType("select/linear")
+            .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit())
+            .partitions(
+                List.of(
+                    partition("main").maxCpusPerNode(2).build(),
+                    partition("yes").maxShare(3).build(),
+                    partition("force").maxShare(0x8002).build())));
   }
 
   @Test

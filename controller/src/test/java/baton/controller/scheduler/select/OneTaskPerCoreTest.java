@@ -45,9 +45,8 @@ class OneTaskPerCoreTest {
     List<NodeName> names = List.of(NodeName.of("n1"), NodeName.of("n2"));
     List<NodeDefinition> nodes = names.stream().map(OneTaskPerCoreTest::defined).toList();
     List<Parameter> types = List.of(Parameter.builder().name("GresTypes").value("gpu").build());
-    cluster.configure(
-        config ->
-            config.release(release).nodes(nodes).parameters(types).selectTypeParameters(0x114));
+    cluster.configure(config ->
+        config.release(release).nodes(nodes).parameters(types).selectTypeParameters(0x114));
     List<GresLine> gpus =
         List.of(GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build());
     for (NodeName name : names) {

@@ -37,16 +37,15 @@ final class SharingSeparationTest {
   })
   void freeCoresAreNotEnough(String release, String first, String second, JobState expected) {
     Partition main = cluster.state().config().partitions().get(0);
-    cluster.configure(
-        config ->
-            config
-                .release(release)
-                .partitions(
-                    List.of(
-                        main,
-                        like(main, "yes", 2),
-                        like(main, "force", 0x8002),
-                        like(main, "one", 0x8001))));
+    cluster.configure(config ->
+        config
+            .release(release)
+            .partitions(
+                List.of(
+                    main,
+                    like(main, "yes", 2),
+                    like(main, "force", 0x8002),
+                    like(main, "one", 0x8001))));
     assertEquals(JobState.RUNNING, scheduled(first));
     assertEquals(expected, scheduled(second));
   }

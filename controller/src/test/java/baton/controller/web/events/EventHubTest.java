@@ -58,7 +58,7 @@ class EventHubTest {
 
   private WatchedCluster controller(Room room) {
     controllers.add(new WatchedCluster(cluster, directory, room));
-    return controllers.get(controllers.size() - 1);
+    return controllers.getLast();
   }
 
   private JobId submit() {

@@ -174,7 +174,7 @@ final class WatchedCluster implements AutoCloseable, TimeSource, FaultHandler {
 
     String position() {
       List<String> ids = lines.stream().filter(line -> line.startsWith("id: ")).toList();
-      return ids.get(ids.size() - 1).substring("id: ".length());
+      return ids.getLast().substring("id: ".length());
     }
 
     @Override

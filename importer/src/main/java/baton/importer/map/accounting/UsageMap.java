@@ -22,12 +22,11 @@ public final class UsageMap {
 
   public static List<AssociationUsage> ofAssociations(List<SavedUsage> saved) {
     return saved.stream()
-        .map(
-            one ->
-                AssociationUsage.builder()
-                    .association(AssociationId.of(one.id()))
-                    .usage(usage(one))
-                    .build())
+        .map(one ->
+            AssociationUsage.builder()
+                .association(AssociationId.of(one.id()))
+                .usage(usage(one))
+                .build())
         .toList();
   }
 

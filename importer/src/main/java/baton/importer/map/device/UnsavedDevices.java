@@ -46,9 +46,8 @@ public final class UnsavedDevices {
         .filter(gres -> !gres.groups().isEmpty())
         .filter(gres -> held.devices(gres.name()).toBitSet().cardinality() < gres.deviceCount())
         .map(gres -> WireGres.id(gres.name()))
-        .anyMatch(
-            id ->
-                saved.gresState().stream()
-                    .noneMatch(one -> one.pluginId() == id && one.topologyCount() > 0));
+        .anyMatch(id ->
+            saved.gresState().stream()
+                .noneMatch(one -> one.pluginId() == id && one.topologyCount() > 0));
   }
 }

@@ -158,15 +158,14 @@ public final class MungePool implements AutoCloseable {
     }
     Executor queue = isBulk ? workers::executeBulk : workers::execute;
     try {
-      queue.execute(
-          () -> {
-            try {
-              MungeThread self = (MungeThread) Thread.currentThread();
-              result.complete(work.apply(self.context));
-            } catch (RuntimeException | Error broken) {
-              result.completeExceptionally(broken);
-            }
-          });
+      queue.execute(() -> {
+        try {
+          MungeThread self = (MungeThread) Thread.currentThread();
+          result.complete(work.apply(self.context));
+        } catch (RuntimeException | Error broken) {
+          result.completeExceptionally(broken);
+        }
+      });
     } catch (RejectedExecutionException full) {
       result.complete(busy.get());
     }

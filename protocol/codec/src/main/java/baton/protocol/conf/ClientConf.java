@@ -134,7 +134,7 @@ public record ClientConf(
 
     Optional<String> last(String key) {
       return Optional.ofNullable(values.get(key))
-          .map(all -> all.get(all.size() - 1))
+          .map(all -> all.getLast())
           .filter(value -> !value.isBlank());
     }
 

@@ -30,16 +30,14 @@ class WorkersTest {
     Thread[] callers = new Thread[3];
     for (int i = 0; i < callers.length; i++) {
       callers[i] =
-          daemon(
-              () -> {
-                for (int n = 0; n < 5_000; n++) {
-                  workers.execute(
-                      () -> {
-                        seen.add(Thread.currentThread());
-                        ran.incrementAndGet();
-                      });
-                }
+          daemon(() -> {
+            for (int n = 0; n < 5_000; n++) {
+              workers.execute(() -> {
+                seen.add(Thread.currentThread());
+                ran.incrementAndGet();
               });
+            }
+          });
       callers[i].start();
     }
     for (Thread caller : callers) {
@@ -73,12 +71,11 @@ class WorkersTest {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     AtomicInteger ran = new AtomicInteger();
-    workers.execute(
-        () -> {
-          begun.countDown();
-          awaitQuietly(go);
-          ran.incrementAndGet();
-        });
+    workers.execute(() -> {
+      begun.countDown();
+      awaitQuietly(go);
+      ran.incrementAndGet();
+    });
     assertTrue(begun.await(30, TimeUnit.SECONDS));
     workers.execute(ran::incrementAndGet);
     assertEquals(1, workers.waiting());
@@ -101,10 +98,9 @@ class WorkersTest {
               return thread;
             });
     CountDownLatch after = new CountDownLatch(1);
-    workers.execute(
-        () -> {
-          throw new IllegalStateException("broken");
-        });
+    workers.execute(() -> {
+      throw new IllegalStateException("broken");
+    });
     workers.execute(after::countDown);
     assertTrue(after.await(30, TimeUnit.SECONDS));
     assertEquals(1, told.get());

@@ -29,12 +29,11 @@ final class Coverage {
     Coverage coverage = new Coverage();
     for (Golden golden : goldens) {
       Optional<MessageType> type = golden.messageType();
-      type.ifPresent(
-          known ->
-              coverage
-                  .counts
-                  .computeIfAbsent(known, key -> new EnumMap<>(Release.class))
-                  .merge(golden.release(), 1, Integer::sum));
+      type.ifPresent(known ->
+          coverage
+              .counts
+              .computeIfAbsent(known, key -> new EnumMap<>(Release.class))
+              .merge(golden.release(), 1, Integer::sum));
     }
     return coverage;
   }

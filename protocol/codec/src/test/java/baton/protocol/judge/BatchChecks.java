@@ -51,10 +51,9 @@ final class BatchChecks {
           "restarted, although no node was lost",
           files
               .started()
-              .filter(
-                  id ->
-                      !Stream.concat(files.starts(id).stream(), files.ends(id).stream())
-                          .allMatch("restart=0"::equals)));
+              .filter(id ->
+                  !Stream.concat(files.starts(id).stream(), files.ends(id).stream())
+                      .allMatch("restart=0"::equals)));
     }
     if (files.has("records")) {
       Map<String, List<String>> records =
@@ -98,9 +97,7 @@ final class BatchChecks {
   private void none(String what, Stream<String> ids) {
     card.none(
         what,
-        ids.map(
-            id ->
-                files.history(id)
-                    + (known.containsKey(id) ? "\n  " + known.get(id).summary() : "")));
+        ids.map(id ->
+            files.history(id) + (known.containsKey(id) ? "\n  " + known.get(id).summary() : "")));
   }
 }

@@ -22,25 +22,25 @@ class JudgeTest {
       quoteCharacter = '"',
       textBlock =
           """
-      batch | ids/load | "" | jobs acknowledged to the load
-      batch | ids/load | 1 | acknowledged twice
-      batch | jobs | "" | acknowledged, but unknown
-      batch | ran/1 | "" | acknowledged, but did not run
-      batch | ran/2_7 | restart=0;restart=1 | started more than once
-      batch | ended/1 | a;b | started, but did not end once
-      batch | jobs | JobId=1 JobState=COMPLETED ExitCode=0:9 | not COMPLETED
-      batch | ran/9 | restart=0 | started, but unknown
-      machines | ran/1 | restart=0;restart=1 | restarted
-      machines | records | 1 COMPLETED;1 COMPLETED;2_7 COMPLETED | without exactly one
-      nodes-were-lost | ran/1 | restart=0;restart=0 | the same run
-      soak | results/1 | "" | commands with the expected
-      soak | results/2 | srun other 1 0 1 | commands with a wrong result
-      soak | ran/k1.0 | 1;1 | started more than once
-      soak | out/k1 | 0: k1 begins | steps with wrong output
-      soak | jobs | "" | jobs unknown
-      soak | jobs | JobId=1 JobState=FAILED ExitCode=3:0 | jobs whose result differs
-      soak | jobs | JobId=5 JobState=TIMEOUT | jobs that neither
-      """)
+          batch | ids/load | "" | jobs acknowledged to the load
+          batch | ids/load | 1 | acknowledged twice
+          batch | jobs | "" | acknowledged, but unknown
+          batch | ran/1 | "" | acknowledged, but did not run
+          batch | ran/2_7 | restart=0;restart=1 | started more than once
+          batch | ended/1 | a;b | started, but did not end once
+          batch | jobs | JobId=1 JobState=COMPLETED ExitCode=0:9 | not COMPLETED
+          batch | ran/9 | restart=0 | started, but unknown
+          machines | ran/1 | restart=0;restart=1 | restarted
+          machines | records | 1 COMPLETED;1 COMPLETED;2_7 COMPLETED | without exactly one
+          nodes-were-lost | ran/1 | restart=0;restart=0 | the same run
+          soak | results/1 | "" | commands with the expected
+          soak | results/2 | srun other 1 0 1 | commands with a wrong result
+          soak | ran/k1.0 | 1;1 | started more than once
+          soak | out/k1 | 0: k1 begins | steps with wrong output
+          soak | jobs | "" | jobs unknown
+          soak | jobs | JobId=1 JobState=FAILED ExitCode=3:0 | jobs whose result differs
+          soak | jobs | JobId=5 JobState=TIMEOUT | jobs that neither
+          """)
   void aFaultIsFound(String workload, String file, String lines, String check) throws IOException {
     writeSoundDrill(workload);
     assertEquals(List.of(), Judge.judge(workload, directory).failedChecks());

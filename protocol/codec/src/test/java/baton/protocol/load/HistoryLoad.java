@@ -75,11 +75,10 @@ final class HistoryLoad {
     this.patience = Duration.ofSeconds(arguments.number("patience", 10));
     this.seed = arguments.number("seed", 1);
     this.client =
-        ThreadLocal.withInitial(
-            () -> {
-              int number = clients.incrementAndGet();
-              return new Client("c" + number, new Random(31 * seed + number));
-            });
+        ThreadLocal.withInitial(() -> {
+          int number = clients.incrementAndGet();
+          return new Client("c" + number, new Random(31 * seed + number));
+        });
   }
 
   static Map<String, Number> run(Arguments arguments) throws Exception {

@@ -12,14 +12,13 @@ public final class Json {
   public static String line(Map<String, ?> values) {
     StringBuilder text = new StringBuilder("{");
     new TreeMap<>(values)
-        .forEach(
-            (name, value) -> {
-              text.append(text.length() == 1 ? "" : ", ").append('"').append(name).append("\": ");
-              text.append(
-                  value instanceof Double real
-                      ? String.format(Locale.ROOT, "%.3f", real)
-                      : value.toString());
-            });
+        .forEach((name, value) -> {
+          text.append(text.length() == 1 ? "" : ", ").append('"').append(name).append("\": ");
+          text.append(
+              value instanceof Double real
+                  ? String.format(Locale.ROOT, "%.3f", real)
+                  : value.toString());
+        });
     return text.append('}').toString();
   }
 }

@@ -36,13 +36,12 @@ final class MungeLoad {
         long begun = System.nanoTime();
         decoded.add(
             pool.decode(credential)
-                .thenApply(
-                    answer -> {
-                      if (answer.succeeded()) {
-                        decoding.answered(begun);
-                      }
-                      return answer;
-                    })
+                .thenApply(answer -> {
+                  if (answer.succeeded()) {
+                    decoding.answered(begun);
+                  }
+                  return answer;
+                })
                 .toCompletableFuture());
       }
       decoded.forEach(CompletableFuture::join);

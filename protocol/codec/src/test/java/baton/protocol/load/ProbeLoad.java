@@ -43,23 +43,22 @@ final class ProbeLoad {
         BufferedWriter answers = Files.newBufferedWriter(file, UTF_8)) {
       Stopwatch watch = new Stopwatch();
       Crew.of(arguments)
-          .run(
-              crew -> {
-                long begun = System.nanoTime();
-                Instant asked = Instant.now();
-                Message question = write ? JobMessages.comment(job, asked) : JobMessages.show(job);
-                SendOutcome outcome = peer.ask(member.get() % peer.count(), question, patience);
-                if (isAnswer(outcome)) {
-                  watch.answered(begun);
-                  answers.write(nanos(asked) + " " + nanos(Instant.now()) + "\n");
-                  answers.flush();
-                } else {
-                  failed.increment();
-                  member.incrementAndGet();
-                }
-                long left = everyMillis - (System.nanoTime() - begun) / 1_000_000;
-                Thread.sleep(Math.max(left, 0));
-              });
+          .run(crew -> {
+            long begun = System.nanoTime();
+            Instant asked = Instant.now();
+            Message question = write ? JobMessages.comment(job, asked) : JobMessages.show(job);
+            SendOutcome outcome = peer.ask(member.get() % peer.count(), question, patience);
+            if (isAnswer(outcome)) {
+              watch.answered(begun);
+              answers.write(nanos(asked) + " " + nanos(Instant.now()) + "\n");
+              answers.flush();
+            } else {
+              failed.increment();
+              member.incrementAndGet();
+            }
+            long left = everyMillis - (System.nanoTime() - begun) / 1_000_000;
+            Thread.sleep(Math.max(left, 0));
+          });
       Map<String, Number> result = watch.result();
       result.put("failed", failed.sum());
       return result;

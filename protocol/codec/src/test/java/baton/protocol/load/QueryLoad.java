@@ -27,19 +27,17 @@ final class QueryLoad {
     try (Peer peer = Peer.of(arguments).warmedUp()) {
       Stopwatch answers = new Stopwatch();
       Crew.of(arguments)
-          .run(
-              crew -> {
-                long begun = System.nanoTime();
-                SendOutcome outcome = peer.ask(QUESTION);
-                if (outcome instanceof Replied reply
-                    && reply.body() instanceof JobInfoResponse list) {
-                  answers.answered(begun);
-                  jobs.set(list.recordCount());
-                } else {
-                  failed.increment();
-                  System.err.println("load: " + outcome);
-                }
-              });
+          .run(crew -> {
+            long begun = System.nanoTime();
+            SendOutcome outcome = peer.ask(QUESTION);
+            if (outcome instanceof Replied reply && reply.body() instanceof JobInfoResponse list) {
+              answers.answered(begun);
+              jobs.set(list.recordCount());
+            } else {
+              failed.increment();
+              System.err.println("load: " + outcome);
+            }
+          });
       Map<String, Number> result = answers.result();
       result.put("failed", failed.sum());
       result.put("jobs", jobs.get());

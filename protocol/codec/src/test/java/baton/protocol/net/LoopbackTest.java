@@ -151,13 +151,12 @@ class LoopbackTest {
   @Test
   void theAnswerIsInTheReleaseOfTheQuestion() throws Exception {
     InetSocketAddress peer =
-        serve(
-            request ->
-                now(
-                    Answer.returnCode(
-                        request.type() == MessageType.REQUEST_PING
-                            ? SlurmError.ESLURM_ALREADY_DONE
-                            : SlurmError.EINVAL)));
+        serve(request ->
+            now(
+                Answer.returnCode(
+                    request.type() == MessageType.REQUEST_PING
+                        ? SlurmError.ESLURM_ALREADY_DONE
+                        : SlurmError.EINVAL)));
     for (Release release : Release.values()) {
       Replied reply = assertInstanceOf(Replied.class, ping(peer, release));
       assertEquals(release, reply.release());
@@ -197,15 +196,14 @@ class LoopbackTest {
   @Test
   void aFaultOfTheHandlerEndsThatConnectionOnly() throws Exception {
     InetSocketAddress peer =
-        serve(
-            request -> {
-              if (request.release() == Release.V23_02) {
-                throw new IllegalStateException("broken");
-              }
-              return request.release() == Release.V23_11
-                  ? CompletableFuture.failedStage(new IllegalStateException("broken later"))
-                  : now(Answer.success());
-            });
+        serve(request -> {
+          if (request.release() == Release.V23_02) {
+            throw new IllegalStateException("broken");
+          }
+          return request.release() == Release.V23_11
+              ? CompletableFuture.failedStage(new IllegalStateException("broken later"))
+              : now(Answer.success());
+        });
     assertEquals(Reason.CLOSED, reason(ping(peer, Release.V23_02)));
     assertEquals(Reason.CLOSED, reason(ping(peer, Release.V23_11)));
     assertInstanceOf(Replied.class, ping(peer, Release.V24_05));
@@ -339,12 +337,11 @@ class LoopbackTest {
   void aUserWithTooManyRequestsIsToldToBackOff() throws Exception {
     List<CompletableFuture<Answer>> held = new CopyOnWriteArrayList<>();
     InetSocketAddress peer =
-        serve(
-            request -> {
-              CompletableFuture<Answer> later = new CompletableFuture<>();
-              held.add(later);
-              return later;
-            });
+        serve(request -> {
+          CompletableFuture<Answer> later = new CompletableFuture<>();
+          held.add(later);
+          return later;
+        });
     List<CompletionStage<SendOutcome>> outcomes = new ArrayList<>();
     for (int i = 0; i < LIMITS.maxRequestsPerUid() + 3; i++) {
       outcomes.add(
@@ -390,12 +387,11 @@ class LoopbackTest {
   void a2205UserWithTooManyRequestsWaits() throws Exception {
     List<CompletableFuture<Answer>> held = new CopyOnWriteArrayList<>();
     InetSocketAddress peer =
-        serve(
-            request -> {
-              CompletableFuture<Answer> later = new CompletableFuture<>();
-              held.add(later);
-              return later;
-            });
+        serve(request -> {
+          CompletableFuture<Answer> later = new CompletableFuture<>();
+          held.add(later);
+          return later;
+        });
     List<CompletionStage<SendOutcome>> outcomes = new ArrayList<>();
     for (int i = 0; i <= LIMITS.maxRequestsPerUid(); i++) {
       outcomes.add(
@@ -430,11 +426,10 @@ class LoopbackTest {
   void whatNodesObeyWithoutAWordComesToEachOfThemOnce() throws Exception {
     List<MessageType> taken = new CopyOnWriteArrayList<>();
     InetSocketAddress peer =
-        serve(
-            request -> {
-              taken.add(request.type());
-              return now(Answer.none());
-            });
+        serve(request -> {
+          taken.add(request.type());
+          return now(Answer.none());
+        });
     List<NodeTarget> nodes = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       nodes.add(new NodeTarget("n" + i, peer, Release.V24_11, true));
@@ -546,9 +541,8 @@ class LoopbackTest {
       InetSocketAddress peer = closing.address();
       Executor apart = task -> new Thread(task).start();
       CompletableFuture<Void> closed =
-          CompletableFuture.allOf(
-              CompletableFuture.runAsync(closing::close, apart),
-              CompletableFuture.runAsync(closing::close, apart));
+          CompletableFuture.runAsync(closing::close, apart)
+              .runAfterBoth(CompletableFuture.runAsync(closing::close, apart), () -> {});
       LockSupport.parkNanos(round * 10_000L);
       own.close();
       closed.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -579,11 +573,10 @@ class LoopbackTest {
 
   private static void keepBusy(Executor thread, AtomicBoolean busy) {
     if (busy.get()) {
-      thread.execute(
-          () -> {
-            LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
-            keepBusy(thread, busy);
-          });
+      thread.execute(() -> {
+        LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+        keepBusy(thread, busy);
+      });
     }
   }
 
@@ -592,11 +585,10 @@ class LoopbackTest {
     CompletableFuture<Answer> later = new CompletableFuture<>();
     AtomicInteger arrived = new AtomicInteger();
     InetSocketAddress peer =
-        serve(
-            request -> {
-              arrived.incrementAndGet();
-              return later;
-            });
+        serve(request -> {
+          arrived.incrementAndGet();
+          return later;
+        });
     CompletionStage<SendOutcome> first =
         client.send(peer, Release.V24_11, Message.empty(MessageType.REQUEST_PING), options());
     until(() -> arrived.get() == 1);

@@ -84,11 +84,10 @@ class RealRelayTest {
     Message same = new Message(request.type(), request.body());
     return client
         .send(controller, request.release(), same, SendOptions.to(Audience.anyone()))
-        .thenApply(
-            outcome ->
-                outcome instanceof Replied reply
-                    ? Answer.of(reply.type(), reply.body())
-                    : Answer.none());
+        .thenApply(outcome ->
+            outcome instanceof Replied reply
+                ? Answer.of(reply.type(), reply.body())
+                : Answer.none());
   }
 
   @Test

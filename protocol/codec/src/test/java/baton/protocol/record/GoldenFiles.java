@@ -135,12 +135,11 @@ final class GoldenFiles {
         .ifPresent(request -> out.text("answers", names.name(request.type(), release)));
     frame
         .forward()
-        .ifPresent(
-            forward -> {
-              out.text("forwardNodes", forward.nodes());
-              out.number("forwardTimeoutMillis", forward.timeoutMillis());
-              out.number("forwardTreeWidth", forward.treeWidth());
-            });
+        .ifPresent(forward -> {
+          out.text("forwardNodes", forward.nodes());
+          out.number("forwardTimeoutMillis", forward.timeoutMillis());
+          out.number("forwardTreeWidth", forward.treeWidth());
+        });
     for (int i = 0; i < frame.returned().size(); i++) {
       Frame.Returned item = frame.returned().get(i);
       String name = names.name(item.type(), release);

@@ -88,22 +88,20 @@ final class NodeConnection extends ChannelInboundHandlerAdapter {
     IncomingMessage message = IncomingMessage.request(frame.bytes(), release.get());
     authenticator
         .verify(message.auth().orElseThrow(), message.header().messageType(), message.bodyBuffers())
-        .thenAccept(
-            verdict -> {
-              if (verdict instanceof Verified sender) {
-                hand(ctx, message, sender);
-              } else {
-                System.err.println("not authentic: " + verdict);
-                ctx.close();
-              }
-            })
-        .whenComplete(
-            (done, fault) -> {
-              frame.release();
-              if (fault != null) {
-                exceptionCaught(ctx, fault);
-              }
-            });
+        .thenAccept(verdict -> {
+          if (verdict instanceof Verified sender) {
+            hand(ctx, message, sender);
+          } else {
+            System.err.println("not authentic: " + verdict);
+            ctx.close();
+          }
+        })
+        .whenComplete((done, fault) -> {
+          frame.release();
+          if (fault != null) {
+            exceptionCaught(ctx, fault);
+          }
+        });
   }
 
   /** Lets the nodes answer, on their thread. */
@@ -118,15 +116,14 @@ final class NodeConnection extends ChannelInboundHandlerAdapter {
       throw new WireException("MessageHeader", "forwardNodeList", 0, malformed.getMessage());
     }
     InetSocketAddress asked = (InetSocketAddress) ctx.channel().localAddress();
-    nodes.execute(
-        () -> {
-          List<Optional<Message>> answers = nodes.answers(asked.getAddress(), behind, type, body);
-          if (answers.get(0).isEmpty()) {
-            ctx.close();
-          } else {
-            seal(ctx, message.release(), header.flags(), behind, answers, sender);
-          }
-        });
+    nodes.execute(() -> {
+      List<Optional<Message>> answers = nodes.answers(asked.getAddress(), behind, type, body);
+      if (answers.get(0).isEmpty()) {
+        ctx.close();
+      } else {
+        seal(ctx, message.release(), header.flags(), behind, answers, sender);
+      }
+    });
   }
 
   private void seal(
@@ -148,16 +145,15 @@ final class NodeConnection extends ChannelInboundHandlerAdapter {
             OutgoingMessage.pieces(body),
             Audience.only(sender.caller().uid()),
             sender.digest())
-        .thenAccept(
-            outcome -> {
-              if (outcome instanceof AuthSection section) {
-                write(ctx, release, flags, behind, answers, section, body);
-              } else {
-                System.err.println("no credential: " + outcome);
-                body.release();
-                ctx.close();
-              }
-            });
+        .thenAccept(outcome -> {
+          if (outcome instanceof AuthSection section) {
+            write(ctx, release, flags, behind, answers, section, body);
+          } else {
+            System.err.println("no credential: " + outcome);
+            body.release();
+            ctx.close();
+          }
+        });
   }
 
   /**

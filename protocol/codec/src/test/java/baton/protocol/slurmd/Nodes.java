@@ -50,11 +50,10 @@ final class Nodes implements AutoCloseable {
 
   /** All start at once. */
   void start() {
-    execute(
-        () -> {
-          unknown.addAll(byName.values());
-          byName.values().forEach(slurmd -> slurmd.register(FIRST_REPETITION));
-        });
+    execute(() -> {
+      unknown.addAll(byName.values());
+      byName.values().forEach(slurmd -> slurmd.register(FIRST_REPETITION));
+    });
   }
 
   NodeModel model() {

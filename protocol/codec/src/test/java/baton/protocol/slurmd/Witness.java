@@ -98,16 +98,15 @@ final class Witness {
     double now = seconds();
     busySeconds += busy * (now - busySince);
     busySince = now;
-    run.cpus.forEach(
-        (node, cpus) -> {
-          int held = coresBusy.merge(node, sign * cpus, Integer::sum);
-          coresBusy.remove(node, 0);
-          busy += (long) sign * cpus;
-          mostCores = Math.max(mostCores, held);
-          if (sign > 0 && held > coresOfNode) {
-            nodesOverfull++;
-          }
-        });
+    run.cpus.forEach((node, cpus) -> {
+      int held = coresBusy.merge(node, sign * cpus, Integer::sum);
+      coresBusy.remove(node, 0);
+      busy += (long) sign * cpus;
+      mostCores = Math.max(mostCores, held);
+      if (sign > 0 && held > coresOfNode) {
+        nodesOverfull++;
+      }
+    });
   }
 
   /** Notes how many cores are busy now. */

@@ -17,12 +17,8 @@ class BitStringTest {
   Arbitrary<BitString> bits() {
     return Arbitraries.integers()
         .between(0, 200)
-        .flatMap(
-            size ->
-                Arbitraries.of(false, true)
-                    .array(boolean[].class)
-                    .ofSize(size)
-                    .map(BitStringTest::of));
+        .flatMap(size ->
+            Arbitraries.of(false, true).array(boolean[].class).ofSize(size).map(BitStringTest::of));
   }
 
   private static BitString of(boolean[] values) {

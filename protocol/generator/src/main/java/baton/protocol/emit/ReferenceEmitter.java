@@ -71,12 +71,11 @@ final class ReferenceEmitter {
   private String row(MessageType type) {
     String bodies =
         type.layouts().entrySet().stream()
-            .map(
-                entry ->
-                    link(entry.getValue(), "")
-                        + (type.layouts().size() > 1
-                            ? " (" + releases.describe(entry.getKey()) + ")"
-                            : ""))
+            .map(entry ->
+                link(entry.getValue(), "")
+                    + (type.layouts().size() > 1
+                        ? " (" + releases.describe(entry.getKey()) + ")"
+                        : ""))
             .collect(Collectors.joining(", "));
     String direction = type.from().isEmpty() ? "" : type.from() + " → " + type.to();
     return "| "

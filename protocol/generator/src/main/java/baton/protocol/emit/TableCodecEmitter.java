@@ -131,16 +131,15 @@ final class TableCodecEmitter {
   private CodeBlock cases(Body body, CodeBlock none) {
     CodeBlock.Builder code = CodeBlock.builder().beginControlFlow("switch (type)");
     TableEmitter.byName(names.schema())
-        .forEach(
-            (type, rows) -> {
-              Map<ReleaseSet, String> layouts = new LinkedHashMap<>();
-              rows.forEach(row -> layouts.putAll(row.layouts()));
-              if (!layouts.isEmpty()) {
-                code.beginControlFlow("case $L ->", type);
-                addCase(code, rows, layouts, body, none);
-                code.endControlFlow();
-              }
-            });
+        .forEach((type, rows) -> {
+          Map<ReleaseSet, String> layouts = new LinkedHashMap<>();
+          rows.forEach(row -> layouts.putAll(row.layouts()));
+          if (!layouts.isEmpty()) {
+            code.beginControlFlow("case $L ->", type);
+            addCase(code, rows, layouts, body, none);
+            code.endControlFlow();
+          }
+        });
     code.beginControlFlow("default ->");
     if (none != null) {
       code.addStatement(none);

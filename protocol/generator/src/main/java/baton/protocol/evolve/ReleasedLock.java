@@ -77,20 +77,19 @@ public final class ReleasedLock {
     Map<String, Layout> layouts = schema.byName();
     Map<String, String> now = of(schema).digests;
     List<Problem> problems = new ArrayList<>();
-    digests.forEach(
-        (name, digest) -> {
-          if (!digest.equals(now.get(name))) {
-            Layout layout = layouts.get(name.substring(0, name.indexOf(' ')));
-            problems.add(
-                new Problem(
-                    layout == null ? "released.lock" : layout.file(),
-                    name,
-                    "",
-                    now.containsKey(name)
-                        ? "changed since it was released; if that is right, run bin/schema-lock"
-                        : "was released and is gone; if that is right, run bin/schema-lock"));
-          }
-        });
+    digests.forEach((name, digest) -> {
+      if (!digest.equals(now.get(name))) {
+        Layout layout = layouts.get(name.substring(0, name.indexOf(' ')));
+        problems.add(
+            new Problem(
+                layout == null ? "released.lock" : layout.file(),
+                name,
+                "",
+                now.containsKey(name)
+                    ? "changed since it was released; if that is right, run bin/schema-lock"
+                    : "was released and is gone; if that is right, run bin/schema-lock"));
+      }
+    });
     return problems;
   }
 

@@ -49,12 +49,11 @@ final class JsonFile {
 
   static void onlyKeys(JsonNode node, Set<String> known) {
     node.fieldNames()
-        .forEachRemaining(
-            key -> {
-              if (!known.contains(key)) {
-                throw new IllegalArgumentException("unknown key \"" + key + "\"");
-              }
-            });
+        .forEachRemaining(key -> {
+          if (!known.contains(key)) {
+            throw new IllegalArgumentException("unknown key \"" + key + "\"");
+          }
+        });
   }
 
   /** A string; null if absent. */

@@ -150,17 +150,13 @@ final class LayoutCheck {
   }
 
   private void defaultValue(Property property) {
-    DefaultValue value = property.defaultValue();
-    boolean fits;
-    if (value instanceof DefaultValue.Numeric number) {
-      fits = takesNumber(property.type(), number.value());
-    } else if (value instanceof DefaultValue.Decimal) {
-      fits = property.type() == ValueType.Plain.DOUBLE;
-    } else if (value instanceof DefaultValue.Text) {
-      fits = takesText(property.type());
-    } else {
-      fits = true;
-    }
+    boolean fits =
+        switch (property.defaultValue()) {
+          case DefaultValue.Numeric number -> takesNumber(property.type(), number.value());
+          case DefaultValue.Decimal _ -> property.type() == ValueType.Plain.DOUBLE;
+          case DefaultValue.Text _ -> takesText(property.type());
+          case null, default -> true;
+        };
     if (!fits) {
       report(property.name(), "its default does not fit its type");
     }

@@ -140,14 +140,13 @@ final class LayoutReader {
       byName.computeIfAbsent(field.name(), name -> new ArrayList<>()).add(field);
     }
     List<Property> properties = new ArrayList<>();
-    byName.forEach(
-        (name, entries) -> {
-          try {
-            properties.add(Property.of(entries));
-          } catch (IllegalArgumentException e) {
-            problems.add(new Problem(file, layout, name, e.getMessage()));
-          }
-        });
+    byName.forEach((name, entries) -> {
+      try {
+        properties.add(Property.of(entries));
+      } catch (IllegalArgumentException e) {
+        problems.add(new Problem(file, layout, name, e.getMessage()));
+      }
+    });
     return List.copyOf(properties);
   }
 }

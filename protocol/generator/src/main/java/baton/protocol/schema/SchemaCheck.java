@@ -77,7 +77,7 @@ public final class SchemaCheck {
     Set<String> reached = new TreeSet<>();
     List<Layout> open = new ArrayList<>(List.of(layout));
     while (!open.isEmpty()) {
-      for (Field field : open.remove(open.size() - 1).fields()) {
+      for (Field field : open.removeLast().fields()) {
         Layout inside = layouts.get(String.valueOf(field.type().layoutInside()));
         if (inside != null && reached.add(inside.name())) {
           open.add(inside);

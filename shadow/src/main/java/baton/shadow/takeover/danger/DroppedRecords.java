@@ -105,10 +105,9 @@ public final class DroppedRecords {
       return Optional.empty();
     }
     return NameList.names(reservation.accounts()).stream()
-        .filter(
-            account ->
-                state.accounting().associations().values().stream()
-                    .noneMatch(known -> account.equalsIgnoreCase(known.account())))
+        .filter(account ->
+            state.accounting().associations().values().stream()
+                .noneMatch(known -> account.equalsIgnoreCase(known.account())))
         .findFirst()
         .map(account -> "account " + account);
   }

@@ -58,9 +58,8 @@ final class NearNodes {
     }
     List<IdleNode> nodes =
         places.stream()
-            .mapToObj(
-                place ->
-                    new IdleNode(place, 1, change.node(change.order().names().get(place)).weight()))
+            .mapToObj(place ->
+                new IdleNode(place, 1, change.node(change.order().names().get(place)).weight()))
             .toList();
     CountedDemand demand = new CountedDemand(Set.of(), count, count, count, null);
     return placement.place(demand, Supply.of(placement.units(), nodes)) == null
@@ -94,7 +93,7 @@ final class NearNodes {
               leaves,
               Comparator.comparingInt(
                   unit -> sizes[unit] >= missing ? sizes[unit] : Integer.MAX_VALUE - sizes[unit]));
-      leaves.remove(leaf);
+      leaves.remove(/* element */ leaf);
       for (int node :
           tree.index().nodesOf(leaf).stream().filter(free::get).limit(missing).toArray()) {
         taken.add(node);

@@ -3,6 +3,7 @@ package baton.controller.dispatch.jobcomp.kafka;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ public final class KafkaProducer implements AutoCloseable {
     handle = library.rd_kafka_new(LibRdKafka.PRODUCER, conf, error, error.length);
     if (handle == null) {
       library.rd_kafka_conf_destroy(conf);
-      throw new IOException(properties + ": " + Native.toString(error, "UTF-8"));
+      throw new IOException(properties + ": " + Native.toString(error, StandardCharsets.UTF_8));
     }
   }
 

@@ -144,10 +144,9 @@ final class ScriptCall implements LuaCallbacks {
     return state()
         .reservations()
         .get(ReservationName.of(name))
-        .map(
-            stored ->
-                new ClusterFields.Reserved(
-                    state(), stored, ReservationAnswers.of(state(), stored, root())))
+        .map(stored ->
+            new ClusterFields.Reserved(
+                state(), stored, ReservationAnswers.of(state(), stored, root())))
         .map(reserved -> ClusterFields.RESERVATION.read(reserved, field, release))
         .orElse(null);
   }

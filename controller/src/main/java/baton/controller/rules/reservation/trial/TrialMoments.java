@@ -8,6 +8,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -40,14 +41,14 @@ public final class TrialMoments {
     List<Instant> moments = new ArrayList<>(List.of(Instant.MIN));
     for (long window = FIRST_WINDOW_SECONDS; !ends.isEmpty(); window *= 2) {
       Instant last = ends.floor(ends.first().plusSeconds(FIRST_WINDOW_SECONDS + window));
-      if (last.isAfter(moments.get(moments.size() - 1))) {
+      if (last.isAfter(moments.getLast())) {
         moments.add(last);
       }
       if (last.equals(ends.last())) {
         break;
       }
     }
-    return moments;
+    return Collections.unmodifiableList(moments);
   }
 
   /** True if the job's time is up at that moment. */

@@ -15,6 +15,7 @@ import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -112,7 +113,7 @@ public final class TrialNodes {
         new ArrayList<>(open.stream().filter(name -> weight(name) < weight).toList());
     TightestRuns runs = new TightestRuns(state.order(), name -> size(name, moment));
     chosen.addAll(runs.take(equals, count - chosen.size()));
-    return chosen;
+    return Collections.unmodifiableList(chosen);
   }
 
   /** How LLN or pack_serial_at_end orders nodes of equal weight; null if neither applies. */

@@ -207,14 +207,13 @@ public final class ConsecutiveNodeCache {
   /** Groups some nodes by the CPUs that they offer. No group is empty. */
   NavigableMap<Long, BitSet> bySize(BitSet among) {
     NavigableMap<Long, BitSet> groups = new TreeMap<>();
-    bySize.forEach(
-        (size, places) -> {
-          if (places.intersects(among)) {
-            BitSet group = (BitSet) places.clone();
-            group.and(among);
-            groups.put(size, group);
-          }
-        });
+    bySize.forEach((size, places) -> {
+      if (places.intersects(among)) {
+        BitSet group = (BitSet) places.clone();
+        group.and(among);
+        groups.put(size, group);
+      }
+    });
     return groups;
   }
 

@@ -98,10 +98,9 @@ public final class FeatureChoice {
     for (int alternative : wanted.alternativesWith(ofRequired)) {
       List<NodeOffer> fit =
           some.stream()
-              .filter(
-                  offer ->
-                      required.contains(offer.index())
-                          || wanted.isOf(alternative, features.apply(offer.node())))
+              .filter(offer ->
+                  required.contains(offer.index())
+                      || wanted.isOf(alternative, features.apply(offer.node())))
               .toList();
       NodeChoice choice =
           new NodeChoice(strategy, new Tally(request, exclusive, required, least, most, wish));

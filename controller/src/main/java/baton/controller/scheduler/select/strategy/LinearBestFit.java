@@ -89,7 +89,7 @@ public final class LinearBestFit implements SelectionStrategy {
         runs.add(new ConsecutiveNodes(new ArrayList<>()));
       }
       next = offer.index() + 1;
-      ConsecutiveNodes run = runs.get(runs.size() - 1);
+      ConsecutiveNodes run = runs.getLast();
       if (!tally.isRequired(offer)) {
         run.members.add(offer);
         run.cpus += offer.cpus();

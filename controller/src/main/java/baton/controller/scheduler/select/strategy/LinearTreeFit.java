@@ -38,11 +38,10 @@ public record LinearTreeFit(SwitchTree tree, boolean dragonfly) implements Selec
     List<Branch> branches = branches(tally, offers);
     Branch top =
         branches.stream()
-            .filter(
-                one ->
-                    one.taken == tally.required().size()
-                        && one.cpus >= tally.missingCpus()
-                        && tally.enoughNodes(one.free.size()))
+            .filter(one ->
+                one.taken == tally.required().size()
+                    && one.cpus >= tally.missingCpus()
+                    && tally.enoughNodes(one.free.size()))
             .min(
                 Comparator.<Branch>comparingInt(one -> one.level)
                     .thenComparingInt(one -> one.free.size()))
@@ -66,7 +65,7 @@ public record LinearTreeFit(SwitchTree tree, boolean dragonfly) implements Selec
   }
 
   private List<Branch> branches(Tally tally, List<NodeOffer> offers) {
-    NodeOffer[] byPlace = new NodeOffer[offers.get(offers.size() - 1).index() + 1];
+    NodeOffer[] byPlace = new NodeOffer[offers.getLast().index() + 1];
     offers.forEach(offer -> byPlace[offer.index()] = offer);
     List<Branch> branches = new ArrayList<>();
     for (SwitchTree.Switch one : tree.switches()) {

@@ -226,7 +226,7 @@ class JobSubmitLuaTest {
 
   /** Asks about a job while the script is busy with another, and waits for the verdict. */
   private Verdict queued(String code, Runnable meanwhile) {
-    var unused = plugin.submit(call("_ = job.user_name"));
+    var _ = plugin.submit(call("_ = job.user_name"));
     CompletionStage<Verdict> waiting = plugin.submit(call(code));
     meanwhile.run();
     userName.complete("alice");

@@ -60,13 +60,12 @@ class ConsecutiveNodeCacheTest {
         assertEquals(expected, taken);
       }
       if (expected != null) {
-        expected.forEach(
-            (place, cpus) -> {
-              int left = now[place].cpus() - cpus;
-              // for jobs that want GPUs, the weight of a node changes with its free ones
-              now[place] = left == 0 ? null : offer(place, left, 1 + random.nextInt(5) / 4);
-              standing.taken(place);
-            });
+        expected.forEach((place, cpus) -> {
+          int left = now[place].cpus() - cpus;
+          // for jobs that want GPUs, the weight of a node changes with its free ones
+          now[place] = left == 0 ? null : offer(place, left, 1 + random.nextInt(5) / 4);
+          standing.taken(place);
+        });
       }
     }
   }

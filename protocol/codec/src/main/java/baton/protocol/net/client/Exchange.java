@@ -207,13 +207,12 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     channel.write(head);
     channel
         .writeAndFlush(body)
-        .addListener(
-            done -> {
-              if (!options.replyExpected() && channel instanceof SocketChannel socket) {
-                // the peer's close says that it has read all
-                socket.shutdownOutput();
-              }
-            });
+        .addListener(done -> {
+          if (!options.replyExpected() && channel instanceof SocketChannel socket) {
+            // the peer's close says that it has read all
+            socket.shutdownOutput();
+          }
+        });
   }
 
   @Override

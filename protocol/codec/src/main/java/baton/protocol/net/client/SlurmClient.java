@@ -99,11 +99,10 @@ public final class SlurmClient implements AutoCloseable {
     exchanges.add(exchange);
     boolean taken =
         !closed
-            && queue.offer(
-                () -> {
-                  exchange.result().whenComplete((outcome, fault) -> queue.finished());
-                  exchange.start();
-                });
+            && queue.offer(() -> {
+              exchange.result().whenComplete((outcome, fault) -> queue.finished());
+              exchange.start();
+            });
     exchange.result().whenComplete((outcome, fault) -> exchanges.remove(exchange));
     if (!taken) {
       exchange.stop(

@@ -75,25 +75,23 @@ final class ReplyWriter {
     CompletionStage<Boolean> made = CompletableFuture.completedStage(true);
     for (Message message : answer.messages()) {
       made =
-          made.thenCompose(
-              going ->
-                  going
-                      ? frame(message, answer.release().orElse(release), buffers)
-                      : CompletableFuture.completedStage(false));
+          made.thenCompose(going ->
+              going
+                  ? frame(message, answer.release().orElse(release), buffers)
+                  : CompletableFuture.completedStage(false));
     }
-    made.whenComplete(
-        (all, fault) -> {
-          if (fault == null && all) {
-            channel.eventLoop().execute(() -> write(buffers));
-            return;
-          }
-          buffers.forEach(ByteBuf::release);
-          if (fault != null) {
-            log.error("{}: sending an answer failed", channel.remoteAddress(), fault);
-            context.counters().count(Event.HANDLER_FAULT);
-          }
-          channel.close();
-        });
+    made.whenComplete((all, fault) -> {
+      if (fault == null && all) {
+        channel.eventLoop().execute(() -> write(buffers));
+        return;
+      }
+      buffers.forEach(ByteBuf::release);
+      if (fault != null) {
+        log.error("{}: sending an answer failed", channel.remoteAddress(), fault);
+        context.counters().count(Event.HANDLER_FAULT);
+      }
+      channel.close();
+    });
   }
 
   private void write(List<ByteBuf> buffers) {
@@ -115,15 +113,14 @@ final class ReplyWriter {
     }
     channel
         .writeAndFlush(rest.readRetainedSlice(PIECE_BYTES))
-        .addListener(
-            written -> {
-              if (written.isSuccess()) {
-                channel.eventLoop().execute(() -> writeAndClose(rest));
-              } else {
-                rest.release();
-                channel.close();
-              }
-            });
+        .addListener(written -> {
+          if (written.isSuccess()) {
+            channel.eventLoop().execute(() -> writeAndClose(rest));
+          } else {
+            rest.release();
+            channel.close();
+          }
+        });
   }
 
   private CompletionStage<Boolean> frame(Message message, Release release, List<ByteBuf> buffers) {
@@ -163,24 +160,23 @@ final class ReplyWriter {
     return context
         .authenticator(flags)
         .sealReply(payload, peer)
-        .handle(
-            (outcome, fault) -> {
-              if (outcome instanceof AuthSection section) {
-                buffers.addAll(joined(release, header, Optional.of(section), body));
-                return true;
-              }
-              body.release();
-              if (outcome instanceof AuthRefusal refusal) {
-                log.warn(
-                    "cannot create a credential for a reply: {} {}",
-                    refusal.reason(),
-                    refusal.detail());
-                context.counters().count(refusal.reason());
-              } else {
-                log.error("cannot create a credential", fault);
-              }
-              return false;
-            });
+        .handle((outcome, fault) -> {
+          if (outcome instanceof AuthSection section) {
+            buffers.addAll(joined(release, header, Optional.of(section), body));
+            return true;
+          }
+          body.release();
+          if (outcome instanceof AuthRefusal refusal) {
+            log.warn(
+                "cannot create a credential for a reply: {} {}",
+                refusal.reason(),
+                refusal.detail());
+            context.counters().count(refusal.reason());
+          } else {
+            log.error("cannot create a credential", fault);
+          }
+          return false;
+        });
   }
 
   private List<ByteBuf> joined(

@@ -195,16 +195,15 @@ final class ServerRequest {
       fault("handling " + type.get(), fault);
       return;
     }
-    answer.whenComplete(
-        (given, fault) -> {
-          if (fault == null && given.goesOn().isPresent()) {
-            ctx.executor().execute(() -> goOn(message.release(), given));
-          } else if (fault == null) {
-            replies.send(given);
-          } else {
-            fault("handling " + type.get(), fault);
-          }
-        });
+    answer.whenComplete((given, fault) -> {
+      if (fault == null && given.goesOn().isPresent()) {
+        ctx.executor().execute(() -> goOn(message.release(), given));
+      } else if (fault == null) {
+        replies.send(given);
+      } else {
+        fault("handling " + type.get(), fault);
+      }
+    });
   }
 
   private void goOn(Release release, Answer answer) {
