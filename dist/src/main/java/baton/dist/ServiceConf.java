@@ -215,7 +215,10 @@ final class ServiceConf {
 
   /** Whether there is data, and not of a member: baton import and baton restore make such. */
   private boolean isOfOneAlone() {
-    Path data = Path.of(values.getOrDefault(DATA, ""));
+    if (!values.containsKey(DATA)) {
+      return false;
+    }
+    Path data = Path.of(values.get(DATA));
     String[] files = data.toFile().list();
     return files != null && files.length > 0 && !GroupOptions.isMember(data);
   }

@@ -85,4 +85,12 @@ final class ServiceConfTest {
     imported.completeGroup("ctl1.site");
     assertEquals(Optional.of("0=ctl1.site:6900"), imported.value("peers"));
   }
+
+  /** Java 25 reads an empty path as the working directory, which here has files. */
+  @Test
+  void withoutADataKeyTheWorkingDirectoryIsNotTakenForData() throws IOException {
+    ServiceConf conf = read("http: 127.0.0.1:8080");
+    conf.completeGroup("ctl1.site");
+    assertEquals(Optional.of("ctl1"), conf.value("id"));
+  }
 }
