@@ -5,11 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.process.Programs;
 import baton.protocol.type.Release;
+import com.sun.jna.Native;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +27,20 @@ final class RehearsalTest {
             .getMessage();
     assertTrue(why.contains("needs the right to make network and mount namespaces"), why);
     assertDoesNotThrow(() -> Rehearsal.requireNamespaces(List.of("true")));
+  }
+
+  /** Loads the libraries that use native code and sun.misc.Unsafe. */
+  public static void main(String[] arguments) {
+    System.out.println(Native.POINTER_SIZE > 0 && ByteString.copyFromUtf8("x").isValidUtf8());
+  }
+
+  @Test
+  void itsJvmsPrintNoWarnings(@TempDir Path work) throws IOException {
+    Path command = work.resolve("baton");
+    Rehearsal.writeCommand(command, RehearsalTest.class, work);
+    Programs.Result ran =
+        Programs.run(Duration.ofMinutes(5), Map.of(), List.of("sh", command.toString()), "");
+    assertEquals("true", ran.line());
   }
 
   /** From 24.05 on a later PrologSlurmctld adds to an earlier one. */
