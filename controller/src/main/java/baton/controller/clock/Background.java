@@ -3,6 +3,7 @@ package baton.controller.clock;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -12,7 +13,26 @@ import java.util.concurrent.TimeUnit;
 public final class Background {
   private static final long IDLE_SECONDS = 10;
 
+  /** Enough that a few slow requests leave threads for the others. */
+  static final int LEAST_COMMON_THREADS = 8;
+
+  private static final String COMMON_THREADS =
+      "java.util.concurrent.ForkJoinPool.common.parallelism";
+
   private Background() {}
+
+  /**
+   * Asynchronous stages without an executor run on the JVM's common pool. On two processors it has
+   * one thread, so one slow {@code sbatch --test-only} would hold up every allocation and update. A
+   * size from the command line stays.
+   */
+  public static void widenCommonPool() {
+    ForkJoinPool common = ForkJoinPool.commonPool();
+    if (System.getProperty(COMMON_THREADS) == null
+        && common.getParallelism() < LEAST_COMMON_THREADS) {
+      common.setParallelism(LEAST_COMMON_THREADS);
+    }
+  }
 
   public static ExecutorService thread(String name) {
     return Executors.newSingleThreadExecutor(task -> daemon(task, name));

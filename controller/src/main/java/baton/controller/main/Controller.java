@@ -217,6 +217,7 @@ public final class Controller implements AutoCloseable {
   }
 
   private void start() throws StartRefused, IOException, InterruptedException {
+    Background.widenCommonPool();
     NameService names =
         new NameService(time, () -> Settings.ENABLE_NSS_SLURM.in(log.state().config()));
     SlurmUser user = configuration.conf().slurmUser();
