@@ -1,20 +1,23 @@
 # Baton's image: a Java runtime with what Baton needs of it, and munged. What was built in dist/target is used,
 # else it is built here. From the top of the repository: bin/package image
-FROM debian:bookworm-slim AS build
+FROM debian:trixie-slim AS runtime
 RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-17-jdk-headless \
- && jlink --output /opt/baton/runtime --strip-java-debug-attributes --no-header-files --no-man-pages --compress=2 \
-      --add-modules java.desktop,java.logging,java.management,java.naming,java.net.http,java.sql,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.net,jdk.security.auth,jdk.unsupported
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-25-jdk-headless
+COPY dist/java /java
+RUN /java/make-runtime /opt/baton/runtime
+
+FROM runtime AS build
 COPY . /src
 RUN [ -d /src/dist/target/baton/lib ] || { \
-      DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends maven \
-      && cd /src && mvn -B -q -ntp -P fast -DskipTests package; }
+      apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends maven \
+      && /src/bin/tools/fetch-maven /opt/maven \
+      && cd /src && /opt/maven/bin/mvn -B -q -ntp -P fast -DskipTests package; }
 # Only bin/package puts the list of classes there, with the licences and the SBOM.
 RUN cp -r /src/dist/target/baton/. /src/dist/src/main/bin /opt/baton \
  && rm -rf /opt/baton/classes.jsa /opt/baton/man \
  && if [ -e /opt/baton/classes.list ]; then /opt/baton/bin/make-class-archive; fi
 
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 # The number that Debian's Slurm has for its user; munge's is known to image-entry.
 RUN groupadd -g 64030 slurm && useradd -u 64030 -g slurm -d /var/lib/slurm -s /usr/sbin/nologin slurm \
  && groupadd -g 64031 munge && useradd -u 64031 -g munge -d /nonexistent -s /usr/sbin/nologin munge \
