@@ -1,6 +1,6 @@
 /** The parts that views are made of. Their looks are in style.css. */
 import { count, dateTime, NONE, relative, words } from './format.js';
-import { html, useEffect, useRef, useState } from './ui.js';
+import { html, useEffect, useLayoutEffect, useRef, useState } from './ui.js';
 
 /**
  * Each tone has a colour and a shape, so that none depends on colour alone.
@@ -200,7 +200,8 @@ export function Search({ label, value = '', onChange }) {
   useEffect(() => {
     if (value !== reported.current) setText((reported.current = value));
   }, [value]);
-  useEffect(() => () => clearTimeout(timer.current), []);
+  // useEffect would clean up only after the next paint, and a late report would reach the next view.
+  useLayoutEffect(() => () => clearTimeout(timer.current), []);
   const type = ({ target }) => {
     setText(target.value);
     clearTimeout(timer.current);

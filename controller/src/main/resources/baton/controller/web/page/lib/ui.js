@@ -3,5 +3,5 @@ import { h } from '../vendor/preact.js';
 import htm from '../vendor/htm.js';
 
 export { render } from '../vendor/preact.js';
-export { useEffect, useErrorBoundary, useMemo, useRef, useState } from '../vendor/hooks.js';
+export { useEffect, useErrorBoundary, useLayoutEffect, useMemo, useRef, useState } from '../vendor/hooks.js';
 export const html = htm.bind(h);
