@@ -55,7 +55,9 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.54.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
+    <!-- Only for java-jwt, which still needs Jackson 2. Both are shipped: their packages differ. -->
+    <jackson2.version>2.23.1</jackson2.version>
     <java-jwt.version>4.6.2</java-jwt.version>
     <jline.version>4.7.1</jline.version>
     <jna.version>5.19.1</jna.version>
@@ -95,9 +97,16 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson2.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -113,8 +113,8 @@ final class AgentCommand implements Runnable {
                   Json.print(
                       out,
                       json -> {
-                        json.writeStringField("name", name);
-                        json.writeStringField("token", token);
+                        json.writeStringProperty("name", name);
+                        json.writeStringProperty("token", token);
                       });
                 } else if (!token.equals(shared.get())) {
                   out.println(name + ": " + howToJoin(token));

@@ -14,7 +14,6 @@ import baton.controller.replication.control.ControlField;
 import baton.dist.console.Columns;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -28,6 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Help.Ansi.Text;
 import picocli.CommandLine.Mixin;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code baton agent status}. */
 @Command(
@@ -190,32 +190,32 @@ final class AgentStatusCommand implements Callable<Integer> {
     Json.print(
         out,
         json -> {
-          json.writeStringField("munge_keys", keys(settings.mungeKeys()));
-          json.writeStringField("mesh_keys", keys(settings.meshKeys()));
+          json.writeStringProperty("munge_keys", keys(settings.mungeKeys()));
+          json.writeStringProperty("mesh_keys", keys(settings.meshKeys()));
           Json.array(json, "machines", machines, this::write);
         });
   }
 
-  private void write(JsonGenerator json, MachineStatus status) throws IOException {
+  private void write(JsonGenerator json, MachineStatus status) {
     Machine machine = status.machine();
-    json.writeStringField("name", machine.name().value());
-    json.writeStringField("roles", machine.roles().toString());
-    json.writeStringField("address", address(machine));
-    json.writeStringField("endpoint", machine.endpoint());
-    json.writeNumberField("heard_millis_ago", status.heardMillisAgo());
-    json.writeStringField("state", state(status));
-    json.writeStringField("agent_version", status.report().agentVersion());
+    json.writeStringProperty("name", machine.name().value());
+    json.writeStringProperty("roles", machine.roles().toString());
+    json.writeStringProperty("address", address(machine));
+    json.writeStringProperty("endpoint", machine.endpoint());
+    json.writeNumberProperty("heard_millis_ago", status.heardMillisAgo());
+    json.writeStringProperty("state", state(status));
+    json.writeStringProperty("agent_version", status.report().agentVersion());
     Json.array(
         json,
         "checks",
         status.report().checks(),
         (one, check) -> {
-          one.writeStringField("name", check.name());
-          one.writeStringField("state", check.state().name().toLowerCase(Locale.ROOT));
-          one.writeStringField("detail", check.detail());
-          one.writeStringField("advice", check.advice());
+          one.writeStringProperty("name", check.name());
+          one.writeStringProperty("state", check.state().name().toLowerCase(Locale.ROOT));
+          one.writeStringProperty("detail", check.detail());
+          one.writeStringProperty("advice", check.advice());
         });
-    json.writeArrayFieldStart("unreachable");
+    json.writeArrayPropertyStart("unreachable");
     for (String name : status.report().unreachable()) {
       json.writeString(name);
     }

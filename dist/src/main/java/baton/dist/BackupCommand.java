@@ -115,10 +115,10 @@ final class BackupCommand implements Callable<Integer> {
       Json.print(
           out,
           json -> {
-            json.writeStringField("file", file.toString());
-            json.writeNumberField("jobs", state.jobs().size());
-            json.writeNumberField("contents", contents);
-            json.writeNumberField("bytes", bytes);
+            json.writeStringProperty("file", file.toString());
+            json.writeNumberProperty("jobs", state.jobs().size());
+            json.writeNumberProperty("contents", contents);
+            json.writeNumberProperty("bytes", bytes);
           });
     } else {
       out.printf(

@@ -2,14 +2,13 @@ package baton.dist;
 
 import baton.dist.console.Columns;
 import baton.dist.console.Json;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Help.Ansi;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints a group's status as text or JSON. */
 final class GroupReport {
@@ -148,8 +147,8 @@ final class GroupReport {
         });
   }
 
-  private static void write(JsonGenerator json, String name, String value) throws IOException {
-    json.writeFieldName(name.replace('-', '_'));
+  private static void write(JsonGenerator json, String name, String value) {
+    json.writeName(name.replace('-', '_'));
     if (value.matches("[0-9]{1,18}") && !name.equals("id") && !name.equals("leader")) {
       json.writeNumber(Long.parseLong(value));
     } else if (value.isEmpty()) {

@@ -294,7 +294,7 @@ final class MovedCluster {
   private void tell(String step) {
     PrintWriter out = spec.commandLine().getOut();
     if (access.json()) {
-      Json.print(out, json -> json.writeStringField("step", step));
+      Json.print(out, json -> json.writeStringProperty("step", step));
     } else {
       out.println(step);
     }

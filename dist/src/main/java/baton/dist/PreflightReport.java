@@ -6,13 +6,12 @@ import baton.dist.console.Columns;
 import baton.dist.console.Json;
 import baton.shadow.preflight.Finding;
 import baton.shadow.preflight.Verdict;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.StringJoiner;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Help.Ansi.Text;
+import tools.jackson.core.JsonGenerator;
 
 /** Findings for people and for programs. */
 final class PreflightReport {
@@ -68,17 +67,17 @@ final class PreflightReport {
     Json.print(
         out,
         json -> {
-          json.writeStringField("verdict", Verdict.of(findings).label());
+          json.writeStringProperty("verdict", Verdict.of(findings).label());
           Json.array(json, "findings", findings, PreflightReport::write);
         });
   }
 
   /** The fields of a finding. */
-  static void write(JsonGenerator json, Finding finding) throws IOException {
-    json.writeStringField("check", finding.check());
-    json.writeStringField("verdict", finding.verdict().label());
-    json.writeStringField("found", finding.found());
-    json.writeStringField("otherwise", finding.otherwise());
-    json.writeStringField("remedy", finding.remedy());
+  static void write(JsonGenerator json, Finding finding) {
+    json.writeStringProperty("check", finding.check());
+    json.writeStringProperty("verdict", finding.verdict().label());
+    json.writeStringProperty("found", finding.found());
+    json.writeStringProperty("otherwise", finding.otherwise());
+    json.writeStringProperty("remedy", finding.remedy());
   }
 }

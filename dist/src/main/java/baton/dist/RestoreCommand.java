@@ -215,8 +215,8 @@ final class RestoreCommand implements Callable<Integer> {
       Json.print(
           out,
           fields -> {
-            fields.writeNumberField("jobs", jobs);
-            fields.writeNumberField("next_job_id", next);
+            fields.writeNumberProperty("jobs", jobs);
+            fields.writeNumberProperty("next_job_id", next);
           });
     } else {
       out.printf("%d jobs are in %s: %s. New jobs begin with %d.%n", jobs, data, then, next);

@@ -7,8 +7,6 @@ import baton.importer.state.Fault;
 import baton.shadow.preflight.Finding;
 import baton.shadow.takeover.ClusterImport;
 import baton.shadow.takeover.danger.Danger;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +16,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import picocli.CommandLine.Help.Ansi;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints a saved state as text or JSON. */
 final class SavedStateReport {
@@ -83,7 +82,7 @@ final class SavedStateReport {
     Json.print(
         out,
         json -> {
-          json.writeNumberField("jobs", jobs);
+          json.writeNumberProperty("jobs", jobs);
           Json.array(json, "behind", behind, SavedStateReport::write);
           Json.array(json, "dangers", dangers, SavedStateReport::write);
         });
@@ -102,48 +101,48 @@ final class SavedStateReport {
     Json.print(
         out,
         json -> {
-          json.writeStringField("cluster", saved.cluster());
-          json.writeStringField("release", saved.release().toString());
+          json.writeStringProperty("cluster", saved.cluster());
+          json.writeStringProperty("release", saved.release().toString());
           Json.array(json, "files", files(saved), (one, file) -> write(one, saved, file));
           Json.array(json, "differences", differences, PreflightReport::write);
           Json.array(json, "faults", saved.faults(), SavedStateReport::write);
           if (made.isPresent()) {
-            json.writeNumberField("jobs", made.get().jobs());
+            json.writeNumberProperty("jobs", made.get().jobs());
             Json.array(json, "left", made.get().left(), SavedStateReport::write);
             Json.array(json, "changes", made.get().changes(), SavedStateReport::write);
           }
         });
   }
 
-  private static void write(JsonGenerator json, SavedState saved, String file) throws IOException {
-    json.writeStringField("file", file);
-    json.writeStringField("release", release(saved, file, null));
-    json.writeObjectFieldStart("holds");
+  private static void write(JsonGenerator json, SavedState saved, String file) {
+    json.writeStringProperty("file", file);
+    json.writeStringProperty("release", release(saved, file, null));
+    json.writeObjectPropertyStart("holds");
     for (Map.Entry<String, Long> count : saved.counts().getOrDefault(file, Map.of()).entrySet()) {
-      json.writeNumberField(count.getKey(), count.getValue());
+      json.writeNumberProperty(count.getKey(), count.getValue());
     }
     json.writeEndObject();
   }
 
-  private static void write(JsonGenerator json, Fault fault) throws IOException {
-    json.writeStringField("file", fault.file());
-    json.writeFieldName("offset");
+  private static void write(JsonGenerator json, Fault fault) {
+    json.writeStringProperty("file", fault.file());
+    json.writeName("offset");
     if (fault.offset() == Fault.NOWHERE) {
       json.writeNull();
     } else {
       json.writeNumber(fault.offset());
     }
-    json.writeStringField("reason", fault.reason());
+    json.writeStringProperty("reason", fault.reason());
   }
 
-  private static void write(JsonGenerator json, Danger danger) throws IOException {
-    json.writeArrayFieldStart("jobs");
+  private static void write(JsonGenerator json, Danger danger) {
+    json.writeArrayPropertyStart("jobs");
     for (String job : danger.jobs()) {
       json.writeNumber(Long.parseLong(job));
     }
     json.writeEndArray();
-    json.writeStringField("reason", danger.reason());
-    json.writeStringField("remedy", danger.remedy());
+    json.writeStringProperty("reason", danger.reason());
+    json.writeStringProperty("remedy", danger.remedy());
   }
 
   private static Set<String> files(SavedState saved) {

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.shadow.preflight.Finding;
 import baton.shadow.preflight.Verdict;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Help.Ansi;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Findings as people and programs are told them, whatever stands in a site's files. */
 final class PreflightReportTest {
@@ -58,8 +58,8 @@ final class PreflightReportTest {
     String text = printed(out -> PreflightReport.json(out, FINDINGS));
     assertEquals(1, text.lines().count());
     JsonNode report = new ObjectMapper().readTree(text);
-    assertEquals("warn", report.get("verdict").textValue());
-    assertEquals(NASTY + " and all", report.get("findings").get(1).get("found").textValue());
-    assertEquals("", report.get("findings").get(0).get("remedy").textValue());
+    assertEquals("warn", report.get("verdict").stringValue());
+    assertEquals(NASTY + " and all", report.get("findings").get(1).get("found").stringValue());
+    assertEquals("", report.get("findings").get(0).get("remedy").stringValue());
   }
 }

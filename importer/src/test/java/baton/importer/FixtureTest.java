@@ -15,8 +15,6 @@ import baton.importer.state.StateFormats;
 import baton.importer.write.RecordWriter;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +31,8 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * What real slurmctlds left behind, read and written again in the same release: every byte of every
@@ -62,8 +62,8 @@ class FixtureTest {
     assertEquals(fixture.paths().size(), told.size());
     for (JsonNode file : told) {
       byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(fixture.bytes(file.get("path").asText()));
-      assertEquals(file.get("sha256").asText(), HexFormat.of().formatHex(hash));
+          MessageDigest.getInstance("SHA-256").digest(fixture.bytes(file.get("path").asString()));
+      assertEquals(file.get("sha256").asString(), HexFormat.of().formatHex(hash));
     }
   }
 

@@ -1,22 +1,24 @@
 package baton.shadow;
 
+import baton.controller.rules.JsonDialect;
 import baton.controller.snapshot.DurableFile;
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.deser.std.StdScalarDeserializer;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.deser.std.StdScalarDeserializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /** The latest report: {@code report.json} in the data directory, private to its owner. */
 public final class ReportFile {
@@ -24,7 +26,7 @@ public final class ReportFile {
 
   private final Path directory;
   private final ObjectMapper json =
-      JsonMapper.builder()
+      JsonDialect.builder()
           .addModule(
               new SimpleModule()
                   .addSerializer(Instant.class, ToStringSerializer.instance)
@@ -35,19 +37,16 @@ public final class ReportFile {
 
   /** Times as ISO 8601 has them. */
   private static final class InstantReader extends StdScalarDeserializer<Instant> {
-    private static final long serialVersionUID = 1L;
-
     InstantReader() {
       super(Instant.class);
     }
 
     @Override
-    public Instant deserialize(JsonParser parser, DeserializationContext context)
-        throws IOException {
+    public Instant deserialize(JsonParser parser, DeserializationContext context) {
       try {
-        return Instant.parse(parser.getText());
+        return Instant.parse(parser.getString());
       } catch (DateTimeException e) {
-        throw new IOException(parser.getText() + " is not a valid time", e);
+        throw context.weirdStringException(parser.getString(), Instant.class, "not a valid time");
       }
     }
   }
@@ -66,9 +65,14 @@ public final class ReportFile {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
+    // Read apart from the parsing: a file that cannot be read is not damaged.
+    byte[] content;
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      content = in.readAllBytes();
+    }
     String damaged = file + " is damaged. Remove it to restart the comparison.";
     try {
-      Report report = json.readValue(file.toFile(), Report.class);
+      Report report = json.readValue(content, Report.class);
       if (report == null || report.cluster() == null || report.decisions() == null) {
         throw new IOException(damaged);
       }
@@ -81,11 +85,15 @@ public final class ReportFile {
   /** Puts a report in the place of the last one, whole or not at all. */
   void write(Report report) throws IOException {
     Files.createDirectories(directory);
-    DurableFile.write(directory.resolve(NAME), json.writeValueAsBytes(report));
+    DurableFile.write(directory.resolve(NAME), text(report));
   }
 
   /** A report as it stands in the file. */
   public byte[] text(Report report) throws IOException {
-    return json.writeValueAsBytes(report);
+    try {
+      return json.writeValueAsBytes(report);
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 }

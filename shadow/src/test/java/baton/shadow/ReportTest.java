@@ -12,8 +12,6 @@ import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
 import baton.shadow.compare.DifferenceGroup;
 import baton.shadow.compare.Totals;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What is told of a cluster whose users may not see each other's jobs. */
 final class ReportTest {
@@ -113,11 +113,18 @@ final class ReportTest {
     JsonNode json = new ObjectMapper().readTree(new ReportFile(Path.of("/")).text(report()));
     assertEquals(1, json.at("/decisions/started").asLong());
     assertEquals(5, json.at("/decisions/wouldHaveWaitedSeconds").asLong());
-    assertEquals("OTHER_VALUE", json.at("/state/findings/0/meaning").asText());
+    assertEquals("OTHER_VALUE", json.at("/state/findings/0/meaning").asString());
+  }
+
+  @Test
+  void aFileThatCannotBeReadIsNotCalledDamaged(@TempDir Path data) throws IOException {
+    Files.createDirectory(data.resolve("report.json"));
+    String message = assertThrows(IOException.class, new ReportFile(data)::read).getMessage();
+    assertFalse(message.contains("damaged"), message);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "null", "{}", "{\"cluster\": \"a"})
+  @ValueSource(strings = {"", "null", "{}", "{\"cluster\": \"a", "{\"at\": \"noon\"}"})
   void aDamagedFileIsNamedWithWhatToDo(String text, @TempDir Path data) throws IOException {
     Path file = Files.writeString(data.resolve("report.json"), text);
     assertEquals(

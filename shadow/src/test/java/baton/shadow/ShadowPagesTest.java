@@ -7,8 +7,6 @@ import baton.controller.http.HttpRoutes.Page;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
 import baton.shadow.compare.Totals;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,6 +14,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What a shadow tells over HTTP. */
 final class ShadowPagesTest {

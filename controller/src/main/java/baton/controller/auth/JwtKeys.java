@@ -3,7 +3,6 @@ package baton.controller.auth;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import com.auth0.jwt.algorithms.Algorithm;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** The keys of auth/jwt as read at one time. One unusable file does not disable the other. */
 public final class JwtKeys {
@@ -84,9 +84,9 @@ public final class JwtKeys {
 
   private static boolean isRs256(JsonNode key, Release release) {
     return key.has("alg")
-        ? key.get("alg").asText().equalsIgnoreCase("RS256")
+        ? key.get("alg").asString("").equalsIgnoreCase("RS256")
         : Behaviour.TOKEN_KEYS_NEED_NO_ALGORITHM.in(release)
-            && key.path("kty").asText("RSA").equals("RSA");
+            && (!key.hasNonNull("kty") || key.get("kty").asString("").equals("RSA"));
   }
 
   private static Algorithm rs256(Path file, JsonNode key) throws UnusableKey {
@@ -110,7 +110,7 @@ public final class JwtKeys {
     if (!key.hasNonNull(name)) {
       throw new UnusableKey(file, "has a key without \"" + name + "\"");
     }
-    return key.get(name).asText();
+    return key.get(name).asString("");
   }
 
   /** Some providers use the standard alphabet of base64 instead of the one for URLs. */

@@ -1,7 +1,6 @@
 package baton.controller.auth;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import baton.controller.rules.JsonDialect;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -12,6 +11,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Reads a key or a key set from disk. Blocks. */
 public final class KeyFile {
@@ -54,12 +55,12 @@ public final class KeyFile {
   /** The array {@code keys} of a JSON web key set (RFC 7517). */
   public static JsonNode keySet(Path file, Set<PosixFilePermission> forbidden) throws UnusableKey {
     try {
-      JsonNode keys = new ObjectMapper().readTree(bytes(file, forbidden)).path("keys");
+      JsonNode keys = JsonDialect.builder().build().readTree(bytes(file, forbidden)).path("keys");
       if (!keys.isArray()) {
         throw new UnusableKey(file, "has no array \"keys\"");
       }
       return keys;
-    } catch (IOException malformed) {
+    } catch (JacksonException malformed) {
       throw new UnusableKey(file, "is not valid JSON");
     }
   }

@@ -1,7 +1,6 @@
 package baton.controller.lua;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import baton.controller.rules.JsonDialect;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,10 +13,12 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /** {@code slurm.to_json} and its relatives. The text may come from a user, such as a comment. */
 final class Serializers {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDialect.builder().build();
   private static final int MOST_DEPTH = 64;
 
   private Serializers() {}
@@ -25,7 +26,7 @@ final class Serializers {
   static Object fromJson(String text) {
     try {
       return copy(JSON.readValue(text, Object.class), 0);
-    } catch (JsonProcessingException malformed) {
+    } catch (JacksonException malformed) {
       throw failed("from application/json");
     }
   }
@@ -42,7 +43,7 @@ final class Serializers {
   static String toJson(Object value) {
     try {
       return JSON.writeValueAsString(copy(value, 0));
-    } catch (JsonProcessingException unwritable) {
+    } catch (JacksonException unwritable) {
       throw failed("to application/json");
     }
   }

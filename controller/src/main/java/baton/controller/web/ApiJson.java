@@ -1,14 +1,14 @@
 package baton.controller.web;
 
 import baton.controller.http.HttpAnswer;
+import baton.controller.rules.JsonDialect;
 import baton.protocol.type.Bytes;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyNamingStrategies;
 
 /**
  * The API's JSON, mapped from and to records. Keys are in snake case, and null values are left out.
@@ -16,9 +16,9 @@ import java.io.IOException;
  */
 public final class ApiJson {
   private static final ObjectMapper MAPPER =
-      JsonMapper.builder()
+      JsonDialect.builder()
           .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-          .defaultPropertyInclusion(
+          .changeDefaultPropertyInclusion(any ->
               JsonInclude.Value.construct(
                   JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -29,7 +29,7 @@ public final class ApiJson {
   public static Bytes write(Object value) {
     try {
       return Bytes.owning(MAPPER.writeValueAsBytes(value));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException(value.getClass() + " has no JSON form", e);
     }
   }
@@ -40,7 +40,12 @@ public final class ApiJson {
    * @throws IOException if the text is not JSON of that type
    */
   public static <T> T read(Bytes json, Class<T> type) throws IOException {
-    T value = MAPPER.readValue(json.toByteArray(), type);
+    T value;
+    try {
+      value = MAPPER.readValue(json.toByteArray(), type);
+    } catch (JacksonException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
+    }
     if (value == null) {
       throw new IOException("expected an object, but found null");
     }

@@ -1,15 +1,15 @@
 package baton.dist.console;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter.NopIndenter;
-import com.fasterxml.jackson.core.util.Separators;
-import com.fasterxml.jackson.core.util.Separators.Spacing;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.DefaultPrettyPrinter.NopIndenter;
+import tools.jackson.core.util.Separators;
+import tools.jackson.core.util.Separators.Spacing;
 
 /**
  * What commands print for programs: an object on a line of its own. Written as a stream, since to
@@ -19,47 +19,51 @@ public final class Json {
   private static final JsonFactory FACTORY = new JsonFactory();
   private static final Separators SPACED =
       Separators.createDefaultInstance()
-          .withObjectFieldValueSpacing(Spacing.AFTER)
+          .withObjectNameValueSpacing(Spacing.AFTER)
           .withObjectEntrySpacing(Spacing.AFTER)
           .withObjectEmptySeparator("")
-          .withArrayValueSpacing(Spacing.AFTER)
+          .withArrayElementSpacing(Spacing.AFTER)
           .withArrayEmptySeparator("");
 
   private Json() {}
 
+  private static final class OnOneLine extends ObjectWriteContext.Base {
+    @Override
+    public PrettyPrinter getPrettyPrinter() {
+      DefaultPrettyPrinter printer = new DefaultPrettyPrinter(SPACED);
+      printer.indentObjectsWith(NopIndenter.instance());
+      printer.indentArraysWith(NopIndenter.instance());
+      return printer;
+    }
+  }
+
   /** Writes the fields of an object. */
   @FunctionalInterface
   public interface Fields {
-    void write(JsonGenerator json) throws IOException;
+    void write(JsonGenerator json);
   }
 
   /** Writes the fields of an object that tells of a value. */
   @FunctionalInterface
   public interface FieldsOf<T> {
-    void write(JsonGenerator json, T value) throws IOException;
+    void write(JsonGenerator json, T value);
   }
 
   /** Prints an object. */
   public static void print(PrintWriter out, Fields fields) {
     StringWriter line = new StringWriter();
-    try (JsonGenerator json = FACTORY.createGenerator(line)) {
-      DefaultPrettyPrinter onOneLine = new DefaultPrettyPrinter(SPACED);
-      onOneLine.indentObjectsWith(NopIndenter.instance);
-      onOneLine.indentArraysWith(NopIndenter.instance);
-      json.setPrettyPrinter(onOneLine);
+    try (JsonGenerator json = FACTORY.createGenerator(new OnOneLine(), line)) {
       json.writeStartObject();
       fields.write(json);
       json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     out.println(line);
   }
 
   /** Writes a field with an array: an object for each value. */
   public static <T> void array(
-      JsonGenerator json, String name, Iterable<T> values, FieldsOf<T> fields) throws IOException {
-    json.writeArrayFieldStart(name);
+      JsonGenerator json, String name, Iterable<T> values, FieldsOf<T> fields) {
+    json.writeArrayPropertyStart(name);
     for (T value : values) {
       json.writeStartObject();
       fields.write(json, value);

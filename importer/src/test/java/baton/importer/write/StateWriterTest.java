@@ -15,8 +15,6 @@ import baton.protocol.buffer.WireException;
 import baton.protocol.state.ConfigStateLite;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
@@ -29,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A StateSaveLocation appears whole or not at all, with slurmctld's modes. */
 class StateWriterTest {
@@ -80,8 +80,8 @@ class StateWriterTest {
         new ObjectMapper().readTree(Fixture.ROOT.resolve(label + ".json").toFile()).get("files");
     for (JsonNode file : files) {
       Set<PosixFilePermission> mode =
-          Files.getPosixFilePermissions(target.resolve(file.get("path").asText()));
-      assertEquals(file.get("mode").asText(), octal(mode), file.get("path").asText());
+          Files.getPosixFilePermissions(target.resolve(file.get("path").asString()));
+      assertEquals(file.get("mode").asString(), octal(mode), file.get("path").asString());
     }
   }
 

@@ -3,7 +3,6 @@ package baton.controller.auth.slurm;
 import baton.controller.auth.KeyFile;
 import baton.controller.auth.UnusableKey;
 import com.auth0.jwt.algorithms.Algorithm;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -11,6 +10,8 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.io.NumberInput;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The keys of slurm.jwks, or the one of slurm.key.
@@ -77,7 +78,7 @@ record SlurmKeys(Key signing, Map<String, Key> byId) {
       if (keys.put(key.id(), key) != null) {
         throw new UnusableKey(file, "has two keys with the kid " + key.id());
       }
-      if (entry.path("use").asText().equalsIgnoreCase("default")) {
+      if (entry.path("use").asString("").equalsIgnoreCase("default")) {
         if (marked != null) {
           throw new UnusableKey(file, "has more than one default key");
         }
@@ -88,18 +89,18 @@ record SlurmKeys(Key signing, Map<String, Key> byId) {
   }
 
   private static Key key(JsonNode entry, Path file) throws UnusableKey {
-    String id = entry.path("kid").textValue();
+    String id = entry.path("kid").stringValue(null);
     if (id == null) {
       throw new UnusableKey(file, "has a key without \"kid\"");
     }
     String place = "has a key " + id;
-    if (!entry.path("kty").asText().equalsIgnoreCase("oct")
-        || !entry.path("alg").asText().equalsIgnoreCase("HS256")) {
+    if (!entry.path("kty").asString("").equalsIgnoreCase("oct")
+        || !entry.path("alg").asString("").equalsIgnoreCase("HS256")) {
       throw new UnusableKey(file, place + " without \"kty\": \"oct\" and \"alg\": \"HS256\"");
     }
     byte[] secret;
     try {
-      String text = entry.path("k").asText().strip();
+      String text = entry.path("k").asString("").strip();
       secret = Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));
     } catch (IllegalArgumentException malformed) {
       throw new UnusableKey(file, place + " whose \"k\" is not base64");
@@ -107,10 +108,21 @@ record SlurmKeys(Key signing, Map<String, Key> byId) {
     if (secret.length < LEAST_KEY_BYTES) {
       throw new UnusableKey(file, place + " of less than " + LEAST_KEY_BYTES + " bytes");
     }
-    long expires = entry.hasNonNull("exp") ? entry.get("exp").asLong(-1) : 0;
+    long expires = seconds(entry.path("exp"));
     if (expires < 0) {
       throw new UnusableKey(file, place + " whose \"exp\" is not a time in seconds");
     }
     return new Key(id, Algorithm.HMAC256(secret), expires);
+  }
+
+  /** Negative for what is no time. */
+  private static long seconds(JsonNode time) {
+    return switch (time.getNodeType()) {
+      case MISSING, NULL -> 0;
+      case NUMBER -> time.numberValue().longValue();
+      case STRING -> NumberInput.parseAsLong(time.stringValue(), -1);
+      case BOOLEAN -> time.booleanValue() ? 1 : 0;
+      default -> -1;
+    };
   }
 }

@@ -1,19 +1,20 @@
 package baton.controller.rules.fit;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import baton.controller.rules.JsonDialect;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** A node's Extra as JSON. Only the strings, numbers and booleans of the top object count. */
 public final class NodeExtra {
   public static final NodeExtra NONE = new NodeExtra(MissingNode.getInstance());
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDialect.builder().build();
   private static final double TOLERANCE = 0.00001;
   private static final Pattern NUMBER =
       Pattern.compile("[-+]?(\\d++\\.?\\d*+|\\.\\d++)([eE][-+]?\\d++)?");
@@ -31,7 +32,7 @@ public final class NodeExtra {
     }
     try {
       return Optional.of(new NodeExtra(JSON.readTree(text)));
-    } catch (JsonProcessingException malformed) {
+    } catch (JacksonException malformed) {
       return Optional.empty();
     }
   }
@@ -40,8 +41,9 @@ public final class NodeExtra {
   OptionalInt compare(String key, String operand) {
     JsonNode value = values.path(key);
     return switch (value.getNodeType()) {
-      case STRING -> OptionalInt.of(value.textValue().compareTo(operand));
-      case NUMBER -> compareNumber(value.doubleValue(), operand);
+      case STRING -> OptionalInt.of(value.stringValue().compareTo(operand));
+      // The node's own doubleValue() throws for an integer beyond the range of a double.
+      case NUMBER -> compareNumber(value.numberValue().doubleValue(), operand);
       case BOOLEAN -> compareBoolean(value.booleanValue(), operand);
       default -> OptionalInt.empty();
     };

@@ -8,12 +8,12 @@ import baton.controller.clock.TimeSource;
 import baton.controller.startup.WebOptions;
 import baton.controller.web.ApiJson;
 import baton.protocol.type.Bytes;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.URL;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -190,13 +190,19 @@ public final class Provider {
         throw new IOException(connection.getURL() + " answered " + connection.getResponseCode());
       }
       try (InputStream in = connection.getInputStream()) {
-        return ApiJson.read(Bytes.owning(in.readNBytes(MAX_ANSWER_BYTES)), type);
+        return parse(connection.getURL(), in.readNBytes(MAX_ANSWER_BYTES), type);
       }
-    } catch (JsonProcessingException malformed) {
-      // Its message quotes the answer, which may hold tokens.
-      throw new IOException(connection.getURL() + " did not answer with the expected JSON");
     } finally {
       connection.disconnect();
+    }
+  }
+
+  private static <T> T parse(URL source, byte[] answer, Class<T> type) throws IOException {
+    try {
+      return ApiJson.read(Bytes.owning(answer), type);
+    } catch (IOException malformed) {
+      // Its message quotes the answer, which may hold tokens.
+      throw new IOException(source + " did not answer with the expected JSON");
     }
   }
 

@@ -30,8 +30,6 @@ import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.setting.JobCompSettings;
 import baton.controller.startup.LoadedConfiguration;
 import baton.protocol.type.JobId;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.ByteArrayInputStream;
@@ -56,6 +54,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Records reach an Elasticsearch server of the test's own, in order and once, whatever fails. */
 class JobCompAgentTest {
@@ -94,7 +94,7 @@ class JobCompAgentTest {
     requests.incrementAndGet();
     authorization = exchange.getRequestHeaders().getFirst("Authorization");
     JsonNode document = new ObjectMapper().readTree(exchange.getRequestBody());
-    String name = document.get("job_name").asText();
+    String name = document.get("job_name").asString();
     boolean isBad = name.equals("bad");
     int status = isBad ? 400 : failure;
     if (status == 0) {

@@ -24,8 +24,6 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** ResumeProgram, when many jobs wake nodes. */
 final class PowerProgramsTest {
@@ -136,14 +136,14 @@ final class PowerProgramsTest {
     wake(2);
     work();
     JsonNode file = new ObjectMapper().readTree(runs.get(0).environment().get(1).split("=", 2)[1]);
-    assertEquals("n[1-2]", file.get("all_nodes_resume").asText());
+    assertEquals("n[1-2]", file.get("all_nodes_resume").asString());
     JsonNode job = file.get("jobs").get(1);
     assertEquals(2, job.get("job_id").asLong());
-    assertEquals("n2", job.get("nodes_resume").asText());
-    assertEquals("n2", job.get("nodes_alloc").asText());
-    assertEquals("main", job.get("partition").asText());
-    assertEquals("a \"b\"", job.get("extra").asText());
-    assertEquals("OK", job.get("oversubscribe").asText());
+    assertEquals("n2", job.get("nodes_resume").asString());
+    assertEquals("n2", job.get("nodes_alloc").asString());
+    assertEquals("main", job.get("partition").asString());
+    assertEquals("a \"b\"", job.get("extra").asString());
+    assertEquals("OK", job.get("oversubscribe").asString());
   }
 
   /** A new leader finds SuspendProgram pending, because it outlasted SuspendTimeout. */

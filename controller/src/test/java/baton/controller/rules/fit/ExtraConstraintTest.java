@@ -39,6 +39,16 @@ final class ExtraConstraintTest {
     assertTrue(ExtraConstraint.parse(expression).isEmpty());
   }
 
+  /** A log replays only if every version accepts the same texts. */
+  @Test
+  void theJsonOfANodeIsReadAsInReleasedLogs() {
+    assertTrue(NodeExtra.parse("{\"a\": 1} and more").isPresent());
+    assertTrue(NodeExtra.parse("[".repeat(1000) + "]".repeat(1000)).isPresent());
+    assertTrue(NodeExtra.parse("[".repeat(1001) + "]".repeat(1001)).isEmpty());
+    NodeExtra huge = NodeExtra.parse("{\"a\": " + "9".repeat(400) + "}").orElseThrow();
+    assertTrue(ExtraConstraint.parse("a>1").orElseThrow().test(huge));
+  }
+
   @Test
   void nestingAndLengthAreBounded() {
     assertTrue(ExtraConstraint.parse("(".repeat(33) + "x=1" + ")".repeat(33)).isEmpty());

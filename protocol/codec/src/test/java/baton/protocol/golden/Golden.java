@@ -12,8 +12,6 @@ import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.Release;
 import baton.protocol.wire.MessageCodec;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -25,6 +23,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * One recorded message: see docs/engineer/goldens.md.
@@ -65,9 +65,9 @@ record Golden(String name, Release release, String type, int number, Bytes body)
       return new Golden(
           DIRECTORY.relativize(file).toString(),
           release,
-          json.path("type").asText(),
+          json.path("type").asString(),
           json.path("number").asInt(-1),
-          Bytes.ofHex(json.path("bodyHex").asText()));
+          Bytes.ofHex(json.path("bodyHex").asString()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

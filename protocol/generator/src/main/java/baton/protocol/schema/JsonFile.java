@@ -1,11 +1,5 @@
 package baton.protocol.schema;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the JSON of schemas, strictly but for comments. Fails with IllegalArgumentException. */
 final class JsonFile {
@@ -21,7 +20,6 @@ final class JsonFile {
       JsonMapper.builder()
           .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
 
   private JsonFile() {}
@@ -31,7 +29,7 @@ final class JsonFile {
     JsonNode root;
     try {
       root = MAPPER.readTree(Files.readString(file));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       String place = e.getLocation() == null ? "" : " at line " + e.getLocation().getLineNr();
       throw new IllegalArgumentException("not JSON" + place + ": " + e.getOriginalMessage(), e);
     }
@@ -48,8 +46,8 @@ final class JsonFile {
   }
 
   static void onlyKeys(JsonNode node, Set<String> known) {
-    node.fieldNames()
-        .forEachRemaining(key -> {
+    node.propertyNames()
+        .forEach(key -> {
           if (!known.contains(key)) {
             throw new IllegalArgumentException("unknown key \"" + key + "\"");
           }
@@ -62,10 +60,10 @@ final class JsonFile {
     if (value == null) {
       return null;
     }
-    if (!value.isTextual()) {
+    if (!value.isString()) {
       throw new IllegalArgumentException("\"" + key + "\" must be a string");
     }
-    return value.textValue();
+    return value.stringValue();
   }
 
   /** A string that must be there. */
@@ -97,10 +95,10 @@ final class JsonFile {
       return texts;
     }
     for (JsonNode item : value) {
-      if (!item.isTextual()) {
+      if (!item.isString()) {
         throw new IllegalArgumentException("\"" + key + "\" must hold strings");
       }
-      texts.add(item.textValue());
+      texts.add(item.stringValue());
     }
     if (!value.isArray()) {
       throw new IllegalArgumentException("\"" + key + "\" must be an array");

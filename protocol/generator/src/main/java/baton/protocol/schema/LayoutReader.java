@@ -1,12 +1,12 @@
 package baton.protocol.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** Turns the JSON of one layout into a {@link Layout}, noting every fault. */
 final class LayoutReader {
@@ -28,7 +28,7 @@ final class LayoutReader {
 
   /** The layout; null if it cannot be made sense of. */
   Layout read(JsonNode node) {
-    String name = node.path("layout").asText("");
+    String name = node.path("layout").asString("");
     try {
       JsonFile.onlyKeys(node, LAYOUT_KEYS);
       name = JsonFile.required(node, "layout");
@@ -61,7 +61,7 @@ final class LayoutReader {
     }
     List<Field> fields = new ArrayList<>();
     for (JsonNode entry : entries) {
-      String name = entry.path("name").asText("");
+      String name = entry.path("name").asString("");
       try {
         fields.add(field(entry, own));
       } catch (IllegalArgumentException e) {
@@ -91,7 +91,7 @@ final class LayoutReader {
         defaultValue(node.get("default")),
         older(JsonFile.text(node, "older")),
         JsonFile.text(node, "as"),
-        sentinels != null && sentinels.asBoolean());
+        sentinels != null && sentinels.asBoolean(false));
   }
 
   private static DefaultValue defaultValue(JsonNode node) {
@@ -99,18 +99,18 @@ final class LayoutReader {
       return null;
     }
     if (node.isIntegralNumber()) {
-      return new DefaultValue.Numeric(node.bigIntegerValue().longValue(), node.asText());
+      return new DefaultValue.Numeric(node.bigIntegerValue().longValue(), node.asString());
     }
     if (node.isNumber()) {
       return new DefaultValue.Decimal(node.doubleValue());
     }
     if (node.isBoolean()) {
-      return new DefaultValue.Numeric(node.booleanValue() ? 1 : 0, node.asText());
+      return new DefaultValue.Numeric(node.booleanValue() ? 1 : 0, node.asString());
     }
-    if (!node.isTextual()) {
+    if (!node.isString()) {
       throw new IllegalArgumentException("\"default\" must be a number, string or boolean");
     }
-    String text = node.textValue();
+    String text = node.stringValue();
     if (text.equals("true") || text.equals("false")) {
       return new DefaultValue.Numeric(text.equals("true") ? 1 : 0, text);
     }

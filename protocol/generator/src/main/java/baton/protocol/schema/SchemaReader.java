@@ -1,6 +1,5 @@
 package baton.protocol.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Reads a schema directory: {@code releases.json}, layouts by directory, tables of messages. */
 public final class SchemaReader {
@@ -105,7 +105,7 @@ public final class SchemaReader {
 
   private void readTypes(String file, List<JsonNode> objects) {
     for (JsonNode node : objects) {
-      String name = node.path("type").asText("");
+      String name = node.path("type").asString("");
       try {
         types.add(type(file, node));
       } catch (IllegalArgumentException e) {
@@ -148,8 +148,8 @@ public final class SchemaReader {
     if (layout == null) {
       return bodies;
     }
-    if (layout.isTextual()) {
-      bodies.put(set, layout.textValue());
+    if (layout.isString()) {
+      bodies.put(set, layout.stringValue());
       return bodies;
     }
     if (!layout.isObject()) {
@@ -163,7 +163,7 @@ public final class SchemaReader {
       }
       seen = seen.or(part);
       if (!part.and(set).isEmpty()) {
-        bodies.put(part.and(set), entry.getValue().asText());
+        bodies.put(part.and(set), entry.getValue().asString(""));
       }
     }
     return bodies;
