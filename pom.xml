@@ -66,7 +66,7 @@
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.10</logback.version>
     <luajava.version>4.0.2</luajava.version>
-    <mariadb.version>3.5.11</mariadb.version>
+    <mariadb.version>4.0.0</mariadb.version>
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>

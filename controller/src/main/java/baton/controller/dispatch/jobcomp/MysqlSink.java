@@ -101,10 +101,8 @@ final class MysqlSink implements JobCompSink {
     }
   }
 
-  /** Without the connection's number, so that a lasting failure is logged once. */
   private IOException described(SQLException failure) {
-    String why = String.valueOf(failure.getMessage()).replaceAll("\\(conn=-?[0-9]+\\) ", "");
-    return new IOException(server + ": " + why);
+    return new IOException(server + ": " + server.reason(failure));
   }
 
   @Override

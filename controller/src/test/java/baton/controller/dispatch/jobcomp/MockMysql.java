@@ -10,12 +10,22 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 
 /** A database server that takes one connection and agrees to everything until a ping. */
 final class MockMysql {
   private static final int PATIENCE_MILLIS = 20_000;
   private static final byte PING = 14;
   private static final byte[] OK = {0, 0, 0, 2, 0, 0, 0};
+  private static final byte[] END = {(byte) 0xfe, 0, 0, 2, 0};
+
+  /** A result with one column of text. */
+  private static final List<byte[]> NO_ROWS =
+      List.of(
+          new byte[] {1},
+          "\3def\0\0\0\1c\0\14\55\0\0\1\0\0\375\0\0\0\0\0".getBytes(ISO_8859_1),
+          END,
+          END);
 
   /** Protocol 10, with the capabilities PROTOCOL_41, SECURE_CONNECTION and PLUGIN_AUTH. */
   private static final byte[] GREETING =
@@ -56,7 +66,11 @@ final class MockMysql {
       if (request.length == 1 && request[0] == PING) {
         return;
       }
-      send(client, (header >>> 24) + 1, OK);
+      int sequence = header >>> 24;
+      boolean wantsRows = new String(request, ISO_8859_1).contains("show columns");
+      for (byte[] packet : wantsRows ? NO_ROWS : List.of(OK)) {
+        send(client, ++sequence, packet);
+      }
     }
   }
 

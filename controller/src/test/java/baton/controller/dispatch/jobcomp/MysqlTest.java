@@ -137,6 +137,15 @@ class MysqlTest {
   }
 
   @Test
+  void aMissingUnixSocketIsNamed() {
+    Path socket = directory.resolve("socket");
+    for (String port : List.of("JobCompPort=3306", "JobCompPort=3307")) {
+      String failure = failureWith("JobCompHost=unix:" + socket, port);
+      assertTrue(failure.contains("connect to " + socket + ". "), failure);
+    }
+  }
+
+  @Test
   void aClientCertificateIsNotSilentlyLeftOut() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       String failure =

@@ -11,8 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.mariadb.jdbc.Configuration;
 import org.mariadb.jdbc.Driver;
 import org.mariadb.jdbc.HostAddress;
@@ -22,6 +25,9 @@ public final class MysqlServer {
   private static final int NO_SUCH_DATABASE = 1049;
   private static final String SOCKET_PREFIX = "unix:";
   private static final String CERTIFICATE_AUTHORITY = "SSL_CA";
+
+  /** The driver resolves a host even for a Unix socket, but does not connect to it. */
+  private static final String UNUSED_HOST = "127.0.0.1";
 
   /** The C library has one of these compiled in: Debian's, Red Hat's, SUSE's. */
   private static final List<Path> USUAL_SOCKETS =
@@ -83,10 +89,27 @@ public final class MysqlServer {
     return connection.isValid((int) Math.max(1, timeout.toSeconds()));
   }
 
+  /**
+   * The driver's message without the connection's number, so that a lasting failure is logged once,
+   * and without advice on options that slurm.conf lacks. A Unix socket is named by its path.
+   */
+  public String reason(SQLException failure) {
+    String why =
+        String.valueOf(failure.getMessage())
+            .replaceAll("\\(conn=-?[0-9]+\\) |\\. TLS is enabled by default.*", "");
+    String address = Pattern.quote(UNUSED_HOST) + "(:[0-9]+)?( \\[[0-9.]+\\])?";
+    return socket()
+        .map(path -> why.replaceAll(address, Matcher.quoteReplacement(path.toString())))
+        .orElse(why);
+  }
+
   private Configuration.Builder login() throws SQLException {
+    Optional<Path> socket = socket();
+    Properties options = new Properties();
+    socket.ifPresent(path -> options.setProperty(UnixSocketFactory.PATH, path.toString()));
     Configuration.Builder login =
         // An empty builder lacks the properties that the driver reads at a login.
-        Configuration.parse("jdbc:mariadb://").toBuilder()
+        Configuration.parse("jdbc:mariadb://", options).toBuilder()
             .user(user)
             .database(database)
             .connectTimeout((int) timeout.toMillis())
@@ -98,12 +121,15 @@ public final class MysqlServer {
             .initSql("set session sql_mode='NO_ENGINE_SUBSTITUTION'")
             // MySQL 8's default login needs this without TLS, and the C library allows it too.
             .allowPublicKeyRetrieval(true)
+            // The driver demands TLS by default, slurmctld only with SSL_CA.
+            .sslMode("disable")
+            // With SSL_CA, a password must not stand in for the authority's signature.
+            .deferCertificateValidation(false)
             .allowLocalInfile(false)
             .permitRedirect(false);
-    Optional<Path> socket = socket();
     if (socket.isPresent()) {
       return login
-          .addresses(HostAddress.from(socket.get().toString(), port))
+          .addresses(HostAddress.from(UNUSED_HOST, port))
           .socketFactory(UnixSocketFactory.class.getName());
     }
     return encrypted(login.addresses(HostAddress.from(host, port)));

@@ -10,17 +10,19 @@ import org.mariadb.jdbc.util.ConfigurableSocketFactory;
 
 /**
  * Gives the driver a {@link UnixSocket}, because its own has no timeouts: a server that hangs would
- * hold the sender forever. The socket's path is given as the host. Public, because the driver
- * creates it by name.
+ * hold the sender forever. Public, because the driver creates it by name.
  */
 public final class UnixSocketFactory extends ConfigurableSocketFactory {
+  /** The option of the connection that has the socket's path. */
+  static final String PATH = "batonSocket";
+
   private Path path;
 
   public UnixSocketFactory() {}
 
   @Override
   public void setConfiguration(Configuration configuration, String host) {
-    path = Path.of(host);
+    path = Path.of(configuration.nonMappedOptions().getProperty(PATH));
   }
 
   @Override
