@@ -34,6 +34,21 @@ final class LauncherTest {
     assertTrue(said.contains(" -XX:+VerifySharedSpaces "), said);
   }
 
+  /** Java encodes the arguments and variables of site programs as its locale says. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "C", "de_DE.ISO-8859-1", "xx_XX.UTF-8"})
+  void aControllerRunsInUtf8(String locale) throws Exception {
+    Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
+    TestProgram.write(java, "#!/bin/sh\nlocale charmap\n");
+    ProcessBuilder shell = new ProcessBuilder("/bin/sh", "src/main/bin/baton", "controller");
+    shell.environment().keySet().retainAll(List.of("PATH"));
+    shell.environment().put("BATON_HOME", home.toString());
+    shell.environment().put("JAVA_HOME", home.toString());
+    shell.environment().put("LC_ALL", locale);
+    byte[] said = shell.start().getInputStream().readAllBytes();
+    assertEquals("UTF-8\n", new String(said, StandardCharsets.UTF_8));
+  }
+
   @Test
   void theClassArchiveIsMadeAndUsedInADirectoryWithASpace() throws Exception {
     Path bin = install("my apps");
