@@ -32,8 +32,7 @@ import java.util.stream.Collectors;
 /** What one command has put, replaced or removed so far, by key. */
 final class ChangedKeys {
   // Some follow-ups number their effects in this set's order, so released logs depend on it.
-  // Another
-  // kind of set, a copy or an initial size would change it (docs/engineer/formats.md).
+  // Another kind of set, a copy or an initial size would change it (docs/engineer/formats.md).
   private final Set<JobId> jobs = new HashSet<>();
   private final Set<NodeName> nodes = new HashSet<>();
   private final Set<PartitionName> partitions = new HashSet<>();
