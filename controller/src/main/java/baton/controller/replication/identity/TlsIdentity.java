@@ -31,8 +31,8 @@ public record TlsIdentity(Optional<MemberIdentity> member, SslContext server, Ss
   private static final String VERSION = "TLSv1.3";
 
   /**
-   * Who is connected to decides: on Java 17 the first is four times as fast as AES, which takes
-   * seconds for the state of 100,000 jobs.
+   * The server's order decides. AES is slow until the JVM has compiled it, and a new member gets
+   * its snapshot before that.
    */
   private static final List<String> CIPHERS =
       List.of("TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
