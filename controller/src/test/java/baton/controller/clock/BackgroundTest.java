@@ -16,7 +16,7 @@ final class BackgroundTest {
     Semaphore done = new Semaphore(0);
     try {
       for (int i = 0; i < slow; i++) {
-        var unused = CompletableFuture.runAsync(done::acquireUninterruptibly);
+        var _ = CompletableFuture.runAsync(done::acquireUninterruptibly);
       }
       assertEquals("ran", CompletableFuture.supplyAsync(() -> "ran").get(2, TimeUnit.MINUTES));
     } finally {
