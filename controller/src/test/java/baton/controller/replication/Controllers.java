@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.replication.group.GroupMember;
 import baton.controller.replication.group.ReplicationSettings;
+import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.identity.Trust;
 import baton.controller.replication.membership.ControllerGroup;
 import baton.controller.replication.membership.GroupOptions;
@@ -16,6 +17,7 @@ import baton.controller.replication.peer.SharedSeal;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.state.ReplicatedState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,6 +110,22 @@ public final class Controllers {
       start(id, states.apply(id));
     }
     await("all are in", () -> names(leaderQuietly()).size() == ids.size());
+  }
+
+  /** A damaged member asks for a quorum of the voters that it has noted, which takes it a tick. */
+  void formAndNoteVoters(String... ids) throws Exception {
+    form(ids);
+    for (String id : ids) {
+      await(id + " notes the voters", () -> notedVoters(id).size() == ids.length);
+    }
+  }
+
+  private List<String> notedVoters(String id) {
+    try {
+      return MemberIdentity.load(data(id)).map(MemberIdentity::voters).orElse(List.of());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   Path data(String id) {

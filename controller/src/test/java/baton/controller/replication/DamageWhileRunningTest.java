@@ -33,7 +33,7 @@ final class DamageWhileRunningTest {
   @BeforeEach
   void open() throws Exception {
     group = new Controllers(directory, Controllers.CALM_ELECTION_MILLIS);
-    group.form("a", "b", "c");
+    group.formAndNoteVoters("a", "b", "c");
     group.append();
     group.appendBlob();
     group.awaitSame();

@@ -127,7 +127,7 @@ final class DamagedMemberTest {
   @ParameterizedTest
   @EnumSource(names = {"CUT_TERM", "FLIPPED_MEMBERS", "CUT_MEMBERS"})
   void whatMarkAndLogStillTellIsRestored(Damage damage) throws Exception {
-    group.form("a", "b", "c");
+    group.formAndNoteVoters("a", "b", "c");
     group.append();
     group.awaitSame();
     String victim = group.follower();
@@ -146,7 +146,7 @@ final class DamagedMemberTest {
       mode = EnumSource.Mode.EXCLUDE,
       names = {"CUT_TERM", "FLIPPED_MEMBERS", "CUT_MEMBERS"})
   void itComesBackAsAnotherMemberWithTheSameState(Damage damage) throws Exception {
-    group.form("a", "b", "c");
+    group.formAndNoteVoters("a", "b", "c");
     for (int i = 0; i < 30; i++) {
       group.append();
     }
@@ -194,7 +194,7 @@ final class DamagedMemberTest {
   /** One that was behind, and one that lost what it acknowledged, must not go on without it. */
   @Test
   void whoLostItsLogElectsNobodyThatLacksIt() throws Exception {
-    group.form("a", "b", "c");
+    group.formAndNoteVoters("a", "b", "c");
     group.append();
     group.awaitSame();
     String behind = group.follower();
@@ -244,7 +244,7 @@ final class DamagedMemberTest {
 
   @Test
   void aDamagedMajorityRefusesAndChangesNothing() throws Exception {
-    group.form("a", "b", "c");
+    group.formAndNoteVoters("a", "b", "c");
     group.append();
     group.awaitSame();
     Map<Path, byte[]> sound = new LinkedHashMap<>();
@@ -277,10 +277,8 @@ final class DamagedMemberTest {
 
   @Test
   void theOnlyMemberRefuses() throws Exception {
-    group.form("a");
+    group.formAndNoteVoters("a");
     group.append();
-    group.await(
-        "it is noted", () -> text(group.data("a").resolve("member")).contains("voters=a\n"));
     group.end("a");
     Damage.FLIPPED_LOG.apply(group.data("a"));
     group.start("a");
@@ -300,7 +298,7 @@ final class DamagedMemberTest {
   /** The moments at which it may die while it is replaced. */
   @Test
   void whoDiesWhileItIsReplacedComesBackAllTheSame() throws Exception {
-    group.form("a", "b", "c");
+    group.formAndNoteVoters("a", "b", "c");
     group.append();
     group.awaitSame();
     group.end("c");
@@ -328,7 +326,7 @@ final class DamagedMemberTest {
    */
   @Test
   void whoWasKilledWhileItReadItsLogIsNotDamaged() throws Exception {
-    group.form("a", "b", "c");
+    group.formAndNoteVoters("a", "b", "c");
     group.append();
     group.awaitSame();
     String victim = group.leader();
@@ -412,14 +410,6 @@ final class DamagedMemberTest {
       return all.filter(file -> file.getFileName().toString().startsWith("log_"))
           .filter(file -> !file.toString().contains("/damaged/"))
           .toList();
-    }
-  }
-
-  private static String text(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }
