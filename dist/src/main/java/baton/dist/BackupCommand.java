@@ -14,7 +14,6 @@ import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
 import baton.dist.console.Progress;
 import baton.importer.UnreadableContent;
-import baton.protocol.type.Release;
 import baton.shadow.takeover.ClusterContents;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -63,7 +62,7 @@ final class BackupCommand implements Callable<Integer> {
           spec.commandLine(), "no backup was made: there is no directory " + directory);
     }
     try (RunningControllers controllers =
-        RunningControllers.open(access.addresses(), access.slurmConf().file(), Release.NEWEST)) {
+        RunningControllers.open(access.addresses(), access.slurmConf().file())) {
       ClusterState state = controllers.state();
       if (!state.facts().ownership().runs()) {
         err.println(

@@ -12,7 +12,6 @@ import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.identity.Trust;
 import baton.controller.replication.membership.GroupOptions;
 import baton.dist.console.ExitCode;
-import baton.protocol.type.Release;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -80,7 +79,7 @@ final class GroupAccess {
   int ask(Map<String, String> fields, BiConsumer<PrintWriter, Map<String, String>> print) {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    try (Trust trust = Authentication.trust(slurmConf.file(), Release.NEWEST)) {
+    try (Trust trust = Authentication.trust(slurmConf.file())) {
       Map<String, String> answer = GroupClient.ask(addresses(), fields, trust);
       String outcome = answer.getOrDefault(ControlField.OUTCOME, "");
       if (outcome.equals(ControlField.DONE)) {

@@ -107,7 +107,7 @@ final class MovedCluster {
 
   /** Says what is missing where too few controllers run, before anything else is looked for. */
   private boolean isLed() {
-    try (Trust trust = Authentication.trust(access.slurmConf().file(), Release.NEWEST)) {
+    try (Trust trust = Authentication.trust(access.slurmConf().file())) {
       Map<String, String> status = GroupClient.awaitLeader(access.addresses(), trust);
       PrintWriter err = spec.commandLine().getErr();
       GroupReport.outdatedCopies(status).forEach(err::println);
@@ -259,8 +259,7 @@ final class MovedCluster {
   private int on(Locator finding, Work work) throws InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
     Optional<Release> told = Optional.ofNullable(slurmRelease).map(this::release);
-    // the newest release knows all keys
-    Optional<SlurmConf> first = access.slurmConf().load(Release.NEWEST);
+    Optional<SlurmConf> first = access.slurmConf().loadAny();
     if (first.isEmpty()) {
       return ExitCode.USAGE;
     }

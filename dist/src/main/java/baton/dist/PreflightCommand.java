@@ -143,7 +143,7 @@ final class PreflightCommand implements Callable<Integer> {
     if (!GroupOptions.isMember(data)) {
       return List.of();
     }
-    try (Trust trust = Authentication.trust(slurmConf.file(), Release.NEWEST)) {
+    try (Trust trust = Authentication.trust(slurmConf.file())) {
       Map<String, String> status =
           GroupClient.ask(
               GroupClient.addresses(data),

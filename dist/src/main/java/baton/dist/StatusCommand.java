@@ -41,7 +41,7 @@ final class StatusCommand implements Callable<Integer> {
   private Optional<String> slurmctld() {
     return access
         .slurmConf()
-        .load(Release.NEWEST)
+        .loadAny()
         .flatMap(conf -> RunningController.look(conf, Release.OLDEST).live())
         .map(RunningController.Response::place);
   }

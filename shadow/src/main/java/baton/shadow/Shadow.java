@@ -125,8 +125,7 @@ public final class Shadow implements AutoCloseable {
   }
 
   private void start() throws StartRefused, IOException {
-    // the newest release knows all keys
-    SlurmConf conf = LoadedConfiguration.quietly(options.slurmConf(), Release.NEWEST);
+    SlurmConf conf = LoadedConfiguration.ofAnyRelease(options.slurmConf());
     Privileges.become(conf.slurmUser(), options.data());
     saveLocation = Path.of(conf.values().text("StateSaveLocation", Release.NEWEST));
     SavedStates saved = new SavedStates(saveLocation);

@@ -74,6 +74,13 @@ public final class RunningControllers implements ClusterAccess {
     return open(addresses, trust, trust::close);
   }
 
+  /** The same where the cluster's release is not known. */
+  public static RunningControllers open(Collection<String> addresses, Path slurmConf)
+      throws StartRefused, IOException {
+    Trust trust = Authentication.trust(slurmConf);
+    return open(addresses, trust, trust::close);
+  }
+
   public static RunningControllers open(
       Collection<String> addresses, Trust trust, Runnable closeTrust) throws IOException {
     RunningControllers controllers =

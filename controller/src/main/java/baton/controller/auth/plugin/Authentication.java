@@ -102,6 +102,11 @@ public final class Authentication {
     return of(LoadedConfiguration.quietly(slurmConf, release)).trust();
   }
 
+  /** The same where the cluster's release is not known. */
+  public static Trust trust(Path slurmConf) throws StartRefused {
+    return of(LoadedConfiguration.ofAnyRelease(slurmConf)).trust();
+  }
+
   /** How controllers and commands know each other. The caller closes it. */
   public Trust trust() {
     Uid slurmUser = conf.slurmUser().uid();

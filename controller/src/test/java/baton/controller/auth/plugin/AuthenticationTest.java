@@ -97,6 +97,25 @@ final class AuthenticationTest {
     return AuthSection.decode(new WireReader(wire)).orElseThrow();
   }
 
+  @Test
+  void commandsReadAConfThatOnlyOldReleasesAllow() throws IOException, StartRefused {
+    Files.writeString(directory.resolve("topology.conf"), "SwitchName=top Nodes=n1\n");
+    Path file =
+        Files.writeString(
+            directory.resolve("slurm.conf"),
+            """
+            ClusterName=c
+            SlurmctldHost=ctl
+            SlurmUser=root
+            SelectType=select/linear
+            TopologyPlugin=topology/tree
+            NodeName=n1
+            PartitionName=p Nodes=ALL
+            """);
+    assertThrows(StartRefused.class, () -> Authentication.trust(file, Release.NEWEST));
+    Authentication.trust(file).close();
+  }
+
   private Authentication of(String authType) throws IOException, StartRefused {
     TestTokens.write(directory.resolve("slurm.key"), TestTokens.KEY);
     Path file =
