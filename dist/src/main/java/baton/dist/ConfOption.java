@@ -8,7 +8,6 @@ import baton.protocol.type.Release;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -35,32 +34,25 @@ final class ConfOption {
         : FROM_CONTROLLERS;
   }
 
-  /**
-   * Reads it as the newest release does, or else as the oldest, which seeks some files elsewhere;
-   * if neither can use it, its faults are printed by file and line.
-   */
+  /** Reads it for an unknown release; if it cannot be used, its faults are printed. */
   Optional<SlurmConf> loadAny() {
-    Optional<SlurmConf> usable = tryAny();
-    return usable.isPresent() ? usable : loaded(outcome(Release.NEWEST));
+    return loaded(SlurmConf.loadAny(file(), host()));
   }
 
   /** The same without a word, for who will be told its faults by another. */
   Optional<SlurmConf> tryAny() {
-    for (Release release : List.of(Release.NEWEST, Release.OLDEST)) {
-      if (outcome(release) instanceof ConfOutcome.Loaded good) {
-        return Optional.of(good.conf());
-      }
-    }
-    return Optional.empty();
+    return SlurmConf.loadAny(file(), host()) instanceof ConfOutcome.Loaded good
+        ? Optional.of(good.conf())
+        : Optional.empty();
   }
 
   /** Reads it; if it cannot be used, its faults are printed by file and line. */
   Optional<SlurmConf> load(Release release) {
-    return loaded(outcome(release));
+    return loaded(SlurmConf.load(file(), release, host()));
   }
 
-  private ConfOutcome outcome(Release release) {
-    return SlurmConf.load(file(), release, new SlurmConf.Host("localhost", new SystemUsers()));
+  private static SlurmConf.Host host() {
+    return new SlurmConf.Host("localhost", new SystemUsers());
   }
 
   private Optional<SlurmConf> loaded(ConfOutcome outcome) {

@@ -143,6 +143,20 @@ public final class SlurmConf {
         : new ConfOutcome.Loaded(conf, problems.all());
   }
 
+  /**
+   * Reads it where the cluster's release is not known. The newest knows all keys, but the oldest
+   * allows other settings and seeks some files elsewhere. If both fail, the faults are the
+   * newest's.
+   */
+  public static ConfOutcome loadAny(Path file, Host host) {
+    ConfOutcome newest = load(file, Release.NEWEST, host);
+    if (newest instanceof ConfOutcome.Loaded) {
+      return newest;
+    }
+    ConfOutcome oldest = load(file, Release.OLDEST, host);
+    return oldest instanceof ConfOutcome.Loaded ? oldest : newest;
+  }
+
   /** The file itself. */
   public Path file() {
     return file;

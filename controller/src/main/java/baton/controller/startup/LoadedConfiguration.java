@@ -181,21 +181,17 @@ public final class LoadedConfiguration implements SharedConfiguration {
     return usable(load(file, release));
   }
 
-  /**
-   * The same where the cluster's release is not known yet. The newest knows all keys, but refuses
-   * some settings that the oldest allows.
-   */
+  /** The same where the cluster's release is not known yet. */
   public static SlurmConf ofAnyRelease(Path file) throws StartRefused {
-    ConfOutcome newest = load(file, Release.NEWEST);
-    return !(newest instanceof ConfOutcome.Loaded)
-            && load(file, Release.OLDEST) instanceof ConfOutcome.Loaded oldest
-        ? oldest.conf()
-        : usable(newest);
+    return usable(SlurmConf.loadAny(file, host()));
   }
 
   private static ConfOutcome load(Path file, Release release) {
-    SlurmConf.Host host = new SlurmConf.Host(HOSTNAME, new SystemUsers());
-    return SlurmConf.load(file, release, host);
+    return SlurmConf.load(file, release, host());
+  }
+
+  private static SlurmConf.Host host() {
+    return new SlurmConf.Host(HOSTNAME, new SystemUsers());
   }
 
   private static SlurmConf usable(ConfOutcome outcome) throws StartRefused {
