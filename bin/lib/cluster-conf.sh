@@ -75,17 +75,28 @@ print_slurm_conf() {
     echo "PartitionName=main Nodes=ALL Default=YES MaxTime=INFINITE State=UP"
 }
 
+# Sets `releases` to Debian's, and to the others whose roots this machine has.
+find_releases() {
+  local release root
+  releases=(22.05 24.11 26.05)
+  for release in "${unpackaged_releases[@]}"; do
+    find_root "$release"
+    [ ! -e "$root" ] || releases+=("$release")
+  done
+}
+
 # write_release_conf GRES-LINE...: one directory per release, because cgroup.conf is looked for beside
 # slurm.conf and its keys differ: CgroupPlugin=disabled came with 24.05, before that an empty file serves.
 # Lines of gres.conf name devices without a path: eight of each node are made, which are no real ones.
 write_release_conf() {
-  local release line number
+  local release releases line number
   [ $# = 0 ] || mkdir -p "$dir/devices"
   for ((number = 0; $# > 0 && number < 8; number++)); do mknod -m 666 "$dir/devices/gpu$number" c 240 "$number"; done
-  mkdir -p "$dir"/conf/{22.05,24.11,26.05}
-  for release in 22.05 24.11 26.05; do
+  find_releases
+  mkdir -p "${releases[@]/#/$dir/conf/}"
+  for release in "${releases[@]}"; do
     ln -sfn ../slurm.conf "$dir/conf/$release/slurm.conf"
-    if [ "$release" = 22.05 ]; then : >"$dir/conf/$release/cgroup.conf"; else
+    if [[ $release < 24.05 ]]; then : >"$dir/conf/$release/cgroup.conf"; else
       echo "CgroupPlugin=disabled" >"$dir/conf/$release/cgroup.conf"
     fi
     for line in "$@"; do echo "${line/File=/File=$dir/devices/}"; done >"$dir/conf/$release/gres.conf"
@@ -104,9 +115,10 @@ write_hosts() {
 
 # Users alice and bob exist inside the cluster only: the machine's own files stay as they are.
 write_users() {
-  local release root user
-  for release in 22.05 24.11 26.05; do
-    root=$(root_of "$release")
+  local release releases root user
+  find_releases
+  for release in "${releases[@]}"; do
+    find_root "$release"
     [ -e "$root/etc/passwd" ] || continue
     cp "$root/etc/passwd" "$dir/etc/passwd-$release"
     cp "$root/etc/group" "$dir/etc/group-$release"

@@ -58,7 +58,7 @@ need_root() {
   [ "$EUID" = 0 ] || die -2 "namespaces, chroot and several users need root"
 }
 
-# The Debian suite that carries a Slurm release; empty for the one installed on this machine.
+# The name of a Slurm release's root: its Debian suite if it has one, and empty for the release installed on this machine.
 suite_of() {
   local root
   find_root "$1"
@@ -78,9 +78,16 @@ find_root() {
     22.05) root=/ ;;
     24.11) root=$BATON_CACHE/roots/trixie ;;
     26.05) root=$BATON_CACHE/roots/sid ;;
-    *) die -2 "no Debian suite carries Slurm $1 (22.05, 24.11, 26.05 are known)" ;;
+    *)
+      [[ " ${unpackaged_releases[*]} " = *" $1 "* ]] ||
+        die -2 "unknown Slurm release $1; Debian has 22.05, 24.11 and 26.05, and you can supply a root for ${unpackaged_releases[*]}"
+      root=$BATON_CACHE/roots/slurm-$1
+      ;;
   esac
 }
+
+# No Debian suite carries these, so no script can make their roots (docs/engineer/test-clusters.md).
+unpackaged_releases=(23.02 23.11 24.05 25.05 25.11)
 
 # run_test_class MODULE CLASS ARGUMENT...: replaces this shell by a program that lies among a module's tests; builds it if need be.
 java_options=() # the JVM's

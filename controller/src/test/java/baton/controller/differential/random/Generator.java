@@ -46,7 +46,7 @@ final class Generator {
     this.random = new SplittableRandom(seed);
     this.onlyArea = onlyArea;
     this.favoured = onlyArea.stream().toList();
-    facts.add(release);
+    facts.addAll(Grammar.factsOf(release));
     Session parsed = Session.parse(lines("site"));
     if (!parsed.steps().isEmpty()) {
       throw new IllegalArgumentException("the rule site gives a command: " + parsed.last().text());

@@ -91,6 +91,27 @@ final class GeneratorTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"22.05,old", "23.02,old", "23.11,new", "24.05,new", "26.05,new"})
+  void aLineCanNameItsFirstRelease(String release, String option, @TempDir Path folder)
+      throws IOException {
+    Files.writeString(
+        folder.resolve("a.grammar"),
+        """
+        site:
+          1 @any
+        opening:
+          1 [23.11+] alice sinfo --new
+          1 [!23.11+] alice sinfo --old
+        step:
+          1
+        closing:
+          1
+        """);
+    Generator generator = new Generator(Grammar.read(folder), 1, release, Optional.empty());
+    assertEquals(List.of(new Step("alice sinfo --" + option)), generator.next(1).steps());
+  }
+
   @Test
   void anAreaIsFavoured() throws IOException {
     Grammar grammar = Grammar.read(RULES);

@@ -51,7 +51,9 @@ final class Grammar {
   private final Set<String> facts = new HashSet<>(Set.of("jobs"));
   private final Map<String, String> firstNeeds = new TreeMap<>();
 
-  private Grammar() {}
+  private Grammar() {
+    Session.RELEASES.forEach(release -> facts.addAll(factsOf(release)));
+  }
 
   /**
    * @throws IllegalArgumentException naming the file and line of a mistake
@@ -73,7 +75,7 @@ final class Grammar {
       }
     });
     grammar.firstNeeds.forEach((fact, place) -> {
-      if (!grammar.facts.contains(fact) && !Session.RELEASES.contains(fact)) {
+      if (!grammar.facts.contains(fact)) {
         throw new IllegalArgumentException(place + ": no line sets the fact " + fact);
       }
     });
@@ -110,6 +112,12 @@ final class Grammar {
   /** The fact that holds in a session that favours this area. */
   static String favouring(String area) {
     return "favours-" + area;
+  }
+
+  /** The release itself, and {@code RELEASE+} for it and each earlier one. */
+  static List<String> factsOf(String release) {
+    List<String> reached = Session.RELEASES.subList(0, Session.RELEASES.indexOf(release) + 1);
+    return Stream.concat(Stream.of(release), reached.stream().map(first -> first + "+")).toList();
   }
 
   List<Alternative> alternatives(String rule) {

@@ -1,5 +1,6 @@
 package baton.controller.differential.random;
 
+import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A session in the syntax of docs/engineer/differential.md.
@@ -23,7 +25,8 @@ record Session(List<String> site, List<Step> steps) {
   /** Shared clusters run this once, so it is in a session's file but is not one of its steps. */
   static final Step CREATE_ACCOUNTS = new Step("root programs/accounts");
 
-  static final Set<String> RELEASES = Set.of("22.05", "24.11", "26.05");
+  /** Oldest first. */
+  static final List<String> RELEASES = Stream.of(Release.values()).map(Release::label).toList();
 
   private static final int DEFAULT_NODES = 3;
   private static final Pattern SITE_LINE =
