@@ -22,7 +22,6 @@ import baton.controller.model.machine.MachineSettings;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.GroupClient;
 import baton.controller.startup.MungeTrust;
-import baton.protocol.type.Release;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ServerSocket;
@@ -177,7 +176,7 @@ public final class ClusterBootstrap {
       if (!controller.isRunning()) {
         break;
       }
-      try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
+      try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF)) {
         Map<String, String> status =
             GroupClient.ask(
                 List.of(control), Map.of(ControlField.OPERATION, ControlField.STATUS), trust);

@@ -15,7 +15,6 @@ import baton.controller.model.machine.MeshRange;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.GroupClient;
 import baton.controller.startup.MungeTrust;
-import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,7 +152,7 @@ final class AgentFoundCommand implements Callable<Integer> {
     settings.put(
         MachineWire.MUNGE_KEY, AgentCommand.base64(Files.readAllBytes(HostPaths.MUNGE_KEY)));
     int code;
-    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
+    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF)) {
       ask(controls, settings, trust);
       MachineToken own =
           MachineToken.parse(token(controls, HostFacts.name(), roles, trust)).orElseThrow();

@@ -6,7 +6,6 @@ import baton.controller.replication.control.ControlClient;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.identity.Trust;
 import baton.controller.startup.MungeTrust;
-import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +59,7 @@ public final class GroupSearch {
     }
     Path conf = Files.exists(HostPaths.SLURM_CONF) ? HostPaths.SLURM_CONF : FETCHED_CONF;
     long end = System.nanoTime() + LONGEST.toNanos();
-    try (MungeTrust trust = MungeTrust.of(conf, Release.NEWEST)) {
+    try (MungeTrust trust = MungeTrust.of(conf)) {
       for (int i = 0; i < MOST_AT_ONCE && !unasked.isEmpty() && System.nanoTime() - end < 0; i++) {
         String address = unasked.remove();
         String authority = authorityAt(address, trust);

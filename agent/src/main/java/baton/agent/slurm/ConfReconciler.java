@@ -14,6 +14,7 @@ import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.SiteFiles;
 import baton.controller.process.Programs;
 import baton.controller.snapshot.Digests;
+import baton.controller.startup.ControllerOptions;
 import baton.controller.startup.LoadedConfiguration;
 import baton.protocol.type.Release;
 import java.io.IOException;
@@ -233,13 +234,26 @@ public final class ConfReconciler implements Reconciler {
     Files.createDirectories(trial);
     stage(files, HostPaths.SLURM_CONF.getParent(), trial);
     try {
-      SlurmConf conf = LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
+      SlurmConf conf = read(trial.resolve("slurm.conf"), ControllerReconciler.installedSlurm());
       LoadedConfiguration.requireMunge(conf);
       checkWithSlurm(trial.resolve("slurm.conf"));
       return conf;
     } catch (StartRefused refused) {
       throw new InvalidConf(String.join("; ", refused.lines()));
     }
+  }
+
+  /**
+   * The agent is not told the cluster's release. Slurm wants it to be no older than slurmd's, so
+   * what only older releases allow is refused.
+   *
+   * @param installed the version of this machine's slurmd; empty without one
+   */
+  static SlurmConf read(Path file, String installed) throws StartRefused {
+    Release unknown =
+        installed.compareTo(Release.OLDEST.label()) < 0 ? Release.OLDEST : Release.NEWEST;
+    return LoadedConfiguration.ofAnyRelease(
+        file, ControllerOptions.releaseOf(installed).orElse(unknown));
   }
 
   /**

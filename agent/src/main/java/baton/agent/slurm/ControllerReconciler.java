@@ -22,7 +22,6 @@ import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.storage.DamagedDataException;
 import baton.controller.startup.ControllerOptions;
 import baton.controller.startup.MungeTrust;
-import baton.protocol.type.Release;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -259,7 +258,7 @@ public final class ControllerReconciler implements Reconciler {
         || member().filter(own -> own.admitted() || own.founder()).isPresent()) {
       return;
     }
-    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
+    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF)) {
       // It is refused once the group has this member.
       var _ = invite(roster, trust);
     } catch (StartRefused refused) {
@@ -271,7 +270,7 @@ public final class ControllerReconciler implements Reconciler {
   private void prepare(Roster roster) throws IOException {
     String own = roster.self().value();
 
-    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
+    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF)) {
       Map<String, String> answer = invite(roster, trust);
       if (!ControlField.DONE.equals(answer.get(ControlField.OUTCOME))) {
         throw new IOException(
@@ -411,7 +410,7 @@ public final class ControllerReconciler implements Reconciler {
         || daemon(paths, baton).isRunning()) {
       return false;
     }
-    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
+    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF)) {
       Map<String, String> status =
           GroupClient.ask(
               controllers.get(), Map.of(ControlField.OPERATION, ControlField.STATUS), trust);

@@ -7,7 +7,6 @@ import baton.controller.conf.SlurmConf;
 import baton.controller.host.StartRefused;
 import baton.controller.model.Ownership;
 import baton.controller.startup.LoadedConfiguration;
-import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -37,7 +36,7 @@ public final class SlurmctldGuard {
   /** On a machine that gets its first controller, whatever an earlier slurmctld has left there. */
   public static void shutOut() throws IOException {
     try {
-      mark(LoadedConfiguration.quietly(HostPaths.SLURM_CONF, Release.NEWEST));
+      mark(LoadedConfiguration.ofAnyRelease(HostPaths.SLURM_CONF));
     } catch (StartRefused refused) {
       throw new IOException(String.join("; ", refused.lines()), refused);
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.agent.Machinery;
 import baton.agent.group.Roster;
 import baton.controller.conf.SlurmConf;
+import baton.controller.host.StartRefused;
 import baton.controller.model.machine.ConfStamp;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineRole;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -258,6 +260,22 @@ final class SlurmFilesTest {
     assertEquals("given", checkedSwitch(given, etc, trial));
     ConfReconciler.write(given, etc);
     assertThrows(IOException.class, () -> checkedSwitch(withTopology(), etc, trial));
+  }
+
+  @Test
+  void whatOnlyOldReleasesAllowNeedsAnOldSlurmd(@TempDir Path etc) throws Exception {
+    ConfReconciler.write(withTopology("SwitchName=top Nodes=n1"), etc);
+    Path file = etc.resolve("slurm.conf");
+    Files.writeString(
+        file,
+        "SelectType=select/linear\nSelectTypeParameters=CR_Memory\n",
+        StandardOpenOption.APPEND);
+    for (String installed : List.of("22.05.8", "23.11.4", "")) {
+      assertEquals(Release.V23_11, ConfReconciler.read(file, installed).release());
+    }
+    for (String installed : List.of("24.05.1", "26.05.0", "99.05.0")) {
+      assertThrows(StartRefused.class, () -> ConfReconciler.read(file, installed));
+    }
   }
 
   private static String checkedSwitch(Map<String, String> files, Path etc, Path trial)

@@ -24,6 +24,7 @@ import baton.protocol.conf.ConfReader;
 import baton.protocol.type.Release;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -143,18 +144,28 @@ public final class SlurmConf {
         : new ConfOutcome.Loaded(conf, problems.all());
   }
 
+  /** Reads it where nothing is known of the cluster's release. */
+  public static ConfOutcome loadAny(Path file, Host host) {
+    return loadAny(file, Release.OLDEST, host);
+  }
+
   /**
-   * Reads it where the cluster's release is not known. The newest knows all keys, but the oldest
-   * allows other settings and seeks some files elsewhere. If both fail, the faults are the
+   * Reads it as the newest release that accepts it, back to {@code oldest}. Older ones allow other
+   * settings and seek some files elsewhere, but lack plugins. If all fail, the faults are the
    * newest's.
    */
-  public static ConfOutcome loadAny(Path file, Host host) {
+  public static ConfOutcome loadAny(Path file, Release oldest, Host host) {
     ConfOutcome newest = load(file, Release.NEWEST, host);
     if (newest instanceof ConfOutcome.Loaded) {
       return newest;
     }
-    ConfOutcome oldest = load(file, Release.OLDEST, host);
-    return oldest instanceof ConfOutcome.Loaded ? oldest : newest;
+    for (Release release : List.copyOf(EnumSet.range(oldest, Release.NEWEST)).reversed()) {
+      if (release != Release.NEWEST
+          && load(file, release, host) instanceof ConfOutcome.Loaded loaded) {
+        return loaded;
+      }
+    }
+    return newest;
   }
 
   /** The file itself. */

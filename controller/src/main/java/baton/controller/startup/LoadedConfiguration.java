@@ -186,6 +186,11 @@ public final class LoadedConfiguration implements SharedConfiguration {
     return usable(SlurmConf.loadAny(file, host()));
   }
 
+  /** The same where the cluster is known to be of {@code oldest} or a later release. */
+  public static SlurmConf ofAnyRelease(Path file, Release oldest) throws StartRefused {
+    return usable(SlurmConf.loadAny(file, oldest, host()));
+  }
+
   private static ConfOutcome load(Path file, Release release) {
     return SlurmConf.load(file, release, host());
   }

@@ -8,7 +8,6 @@ import baton.protocol.auth.MungeDecoded;
 import baton.protocol.auth.MungeEncoded;
 import baton.protocol.auth.MungePool;
 import baton.protocol.type.Bytes;
-import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,8 +46,8 @@ public final class MungeTrust implements Trust {
    *
    * @throws StartRefused when it cannot be used, with its faults by file and line
    */
-  public static MungeTrust of(Path slurmConf, Release release) throws StartRefused {
-    SlurmConf conf = LoadedConfiguration.quietly(slurmConf, release);
+  public static MungeTrust of(Path slurmConf) throws StartRefused {
+    SlurmConf conf = LoadedConfiguration.ofAnyRelease(slurmConf);
     String authInfo = conf.authInfo() == null ? "" : conf.authInfo();
     return new MungeTrust(
         AuthInfo.parse(authInfo, System.getenv()), conf.slurmUser().uid().value());

@@ -1,12 +1,15 @@
 package baton.controller.auth.plugin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.controller.auth.slurm.TestTokens;
 import baton.controller.host.StartRefused;
+import baton.controller.replication.identity.Trust;
 import baton.controller.startup.LoadedConfiguration;
+import baton.controller.startup.MungeTrust;
 import baton.protocol.auth.Audience;
 import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.AuthRefusal;
@@ -99,21 +102,40 @@ final class AuthenticationTest {
 
   @Test
   void commandsReadAConfThatOnlyOldReleasesAllow() throws IOException, StartRefused {
-    Files.writeString(directory.resolve("topology.conf"), "SwitchName=top Nodes=n1\n");
-    Path file =
-        Files.writeString(
-            directory.resolve("slurm.conf"),
-            """
-            ClusterName=c
-            SlurmctldHost=ctl
-            SlurmUser=root
-            SelectType=select/linear
-            TopologyPlugin=topology/tree
-            NodeName=n1
-            PartitionName=p Nodes=ALL
-            """);
+    Path file = linearTree("");
     assertThrows(StartRefused.class, () -> Authentication.trust(file, Release.NEWEST));
     Authentication.trust(file).close();
+  }
+
+  /** 23.11 is the only release that has auth/slurm and allows these two plugins together. */
+  @Test
+  void commandsReadAConfThatOnlyAMiddleReleaseAllows() throws IOException, StartRefused {
+    TestTokens.write(directory.resolve("slurm.key"), TestTokens.KEY);
+    try (Trust trust =
+        Authentication.trust(linearTree("AuthType=auth/slurm\nCredType=cred/slurm"))) {
+      assertFalse(trust instanceof MungeTrust);
+    }
+  }
+
+  @Test
+  void agentsReadAConfThatOnlyOldReleasesAllow() throws IOException, StartRefused {
+    MungeTrust.of(linearTree("")).close();
+  }
+
+  private Path linearTree(String lines) throws IOException {
+    Files.writeString(directory.resolve("topology.conf"), "SwitchName=top Nodes=n1\n");
+    return Files.writeString(
+        directory.resolve("slurm.conf"),
+        """
+        ClusterName=c
+        SlurmctldHost=ctl
+        SlurmUser=root
+        SelectType=select/linear
+        TopologyPlugin=topology/tree
+        NodeName=n1
+        PartitionName=p Nodes=ALL
+        """
+            + lines);
   }
 
   private Authentication of(String authType) throws IOException, StartRefused {
