@@ -71,13 +71,13 @@ public record ClientConf(
    * @throws IOException if the file names no controller, or one of these values is malformed
    */
   public static ClientConf read(Path file) throws IOException {
-    ConfProblems problems = new ConfProblems();
-    Keys keys = new Keys();
-    new ConfReader(problems, keys, Release.NEWEST).read(file);
+    Reading reading = Reading.ofAnyRelease(file);
+    Keys keys = reading.keys();
     try {
       List<String> controllers = keys.controllers();
       if (controllers.isEmpty()) {
-        throw new IOException(firstError(problems).orElse(file + ": SlurmctldHost is not set"));
+        throw new IOException(
+            reading.errors().stream().findFirst().orElse(file + ": SlurmctldHost is not set"));
       }
       return new ClientConf(
           keys.last("ClusterName").orElse("").toLowerCase(Locale.ROOT),
@@ -99,11 +99,28 @@ public record ClientConf(
     return parameters != null && parameters.toLowerCase(Locale.ROOT).contains("disable_http");
   }
 
-  private static Optional<String> firstError(ConfProblems problems) {
-    return problems.all().stream()
-        .filter(problem -> problem.severity() == ConfProblem.Severity.ERROR)
-        .map(ConfProblem::toString)
-        .findFirst();
+  private record Reading(Keys keys, List<String> errors) {
+    /** The oldest release seeks a nested include elsewhere. It counts if it finds more. */
+    static Reading ofAnyRelease(Path file) {
+      Reading newest = of(file, Release.NEWEST);
+      if (newest.errors.isEmpty()) {
+        return newest;
+      }
+      Reading oldest = of(file, Release.OLDEST);
+      return oldest.errors.size() < newest.errors.size() ? oldest : newest;
+    }
+
+    private static Reading of(Path file, Release release) {
+      ConfProblems problems = new ConfProblems();
+      Keys keys = new Keys();
+      new ConfReader(problems, keys, release).read(file);
+      return new Reading(
+          keys,
+          problems.all().stream()
+              .filter(problem -> problem.severity() == ConfProblem.Severity.ERROR)
+              .map(ConfProblem::toString)
+              .toList());
+    }
   }
 
   private static int firstPort(String text) {

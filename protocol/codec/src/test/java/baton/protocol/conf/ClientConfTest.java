@@ -28,6 +28,17 @@ class ClientConfTest {
   }
 
   @Test
+  void anIncludeMayBeBesideTheFileThatNamesItAsIn2205() throws IOException {
+    Path site = Files.createDirectory(folder.resolve("site"));
+    Files.writeString(site.resolve("all.conf"), "Include ports.conf\n");
+    Files.writeString(site.resolve("ports.conf"), "SlurmctldPort=7000\n");
+    String text = "SlurmctldHost=a\nInclude site/all.conf\nInclude missing\n";
+    assertEquals(7000, read(text).port());
+    Files.writeString(folder.resolve("ports.conf"), "SlurmctldPort=8000\n");
+    assertEquals(8000, read(text).port());
+  }
+
+  @Test
   void theOldKeysAndAFloatingAddressCount() throws IOException {
     assertEquals(
         "[x, b]",
