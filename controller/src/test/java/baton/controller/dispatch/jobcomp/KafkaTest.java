@@ -15,6 +15,9 @@ import baton.controller.rules.jobcomp.CompletedJob;
 import baton.controller.rules.jobcomp.JobCompDocument;
 import baton.protocol.type.JobId;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,7 +73,11 @@ class KafkaTest {
   }
 
   private int deliver(Duration timeout, String properties) throws Exception {
-    Files.writeString(directory.resolve("rdkafka.conf"), kafka.address() + "\n" + properties);
+    return deliver(kafka.address(), timeout, properties);
+  }
+
+  private int deliver(String address, Duration timeout, String properties) throws Exception {
+    Files.writeString(directory.resolve("rdkafka.conf"), address + "\n" + properties);
     try (KafkaSink sink = new KafkaSink(config, acknowledged, TimeSource.system(), timeout)) {
       sink.open();
       return sink.deliver(records, () -> true);
@@ -115,9 +122,13 @@ class KafkaTest {
   @Test
   void recordsOutlastAnOutage() throws Exception {
     runJobs("", "one", "two");
-    kafka.stop();
-    assertThrows(IOException.class, () -> deliver(Duration.ofMillis(200), ""));
-    kafka.start();
+    // A mock broker that is set down frees its port, and aborts the JVM if another process takes
+    // it.
+    try (Socket refusing = new Socket()) {
+      refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String down = "bootstrap.servers=127.0.0.1:" + refusing.getLocalPort();
+      assertThrows(IOException.class, () -> deliver(down, Duration.ofMillis(200), ""));
+    }
     deliver(PATIENT, "");
     assertEquals(documents(0, 1), kafka.messagesOf(config.clusterName()));
   }

@@ -14,7 +14,6 @@ import java.util.List;
 final class MockKafka implements AutoCloseable {
   private static final Calls C = Native.load("librdkafka.so.1", Calls.class);
   private static final int CONSUMER = 1;
-  private static final int BROKER = 1;
   private static final short PRODUCE_REQUEST = 0;
   private static final long FROM_THE_BEGINNING = -2;
   private static final int END_OF_PARTITION = -191;
@@ -41,10 +40,6 @@ final class MockKafka implements AutoCloseable {
     String rd_kafka_mock_cluster_bootstraps(Pointer cluster);
 
     int rd_kafka_mock_topic_create(Pointer cluster, String name, int partitions, int replicas);
-
-    int rd_kafka_mock_broker_set_down(Pointer cluster, int broker);
-
-    int rd_kafka_mock_broker_set_up(Pointer cluster, int broker);
 
     void rd_kafka_mock_push_request_errors_array(
         Pointer cluster, short request, long count, int[] errors);
@@ -80,14 +75,6 @@ final class MockKafka implements AutoCloseable {
 
   void createTopic(String name) {
     assertEquals(0, C.rd_kafka_mock_topic_create(cluster, name, 1, 1));
-  }
-
-  void stop() {
-    C.rd_kafka_mock_broker_set_down(cluster, BROKER);
-  }
-
-  void start() {
-    C.rd_kafka_mock_broker_set_up(cluster, BROKER);
   }
 
   /** Answers the next produce requests with these codes; 0 lets one pass. */
