@@ -10,6 +10,9 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.util.List;
 
 /** A database server that takes one connection and agrees to everything until a ping. */
@@ -18,6 +21,7 @@ final class MockMysql {
   private static final byte PING = 14;
   private static final byte[] OK = {0, 0, 0, 2, 0, 0, 0};
   private static final byte[] END = {(byte) 0xfe, 0, 0, 2, 0};
+  private static final byte[] FULL_LOGIN = {1, 4};
 
   /** A result with one column of text. */
   private static final List<byte[]> NO_ROWS =
@@ -48,18 +52,51 @@ final class MockMysql {
   static String requestAfterPing(ServerSocket port) throws IOException {
     try (Socket client = port.accept()) {
       serveUntilPing(port, client);
-      send(client, 1, OK);
-      InputStream in = client.getInputStream();
-      return new String(in.readNBytes(header(in) & 0xffffff), ISO_8859_1);
+      send(client.getOutputStream(), 1, OK);
+      return body(client.getInputStream());
     }
+  }
+
+  /**
+   * Asks for another login, and hangs up at the ping. MySQL's caching_sha2_password finds nothing
+   * in its cache, as after each start.
+   *
+   * @return what the client sent in place of a password
+   */
+  static String passwordFor(String plugin, ServerSocketChannel socket) throws IOException {
+    try (SocketChannel client = socket.accept()) {
+      socket.close();
+      InputStream in = Channels.newInputStream(client);
+      OutputStream out = Channels.newOutputStream(client);
+      send(out, 0, GREETING);
+      body(in);
+      send(out, 2, ("\376" + plugin + "\0" + "salt".repeat(5) + "\0").getBytes(ISO_8859_1));
+      int sequence = 4;
+      if (plugin.equals("caching_sha2_password")) {
+        body(in);
+        send(out, sequence, FULL_LOGIN);
+        sequence += 2;
+      }
+      String password = body(in);
+      send(out, sequence, OK);
+      agreeUntilPing(in, out);
+      return password;
+    }
+  }
+
+  private static String body(InputStream in) throws IOException {
+    return new String(in.readNBytes(header(in) & 0xffffff), ISO_8859_1);
   }
 
   /** Closes the port, so that the client cannot come again. */
   private static void serveUntilPing(ServerSocket port, Socket client) throws IOException {
     port.close();
     client.setSoTimeout(PATIENCE_MILLIS);
-    InputStream in = client.getInputStream();
-    send(client, 0, GREETING);
+    send(client.getOutputStream(), 0, GREETING);
+    agreeUntilPing(client.getInputStream(), client.getOutputStream());
+  }
+
+  private static void agreeUntilPing(InputStream in, OutputStream out) throws IOException {
     while (true) {
       int header = header(in);
       byte[] request = in.readNBytes(header & 0xffffff);
@@ -69,7 +106,7 @@ final class MockMysql {
       int sequence = header >>> 24;
       boolean wantsRows = new String(request, ISO_8859_1).contains("show columns");
       for (byte[] packet : wantsRows ? NO_ROWS : List.of(OK)) {
-        send(client, ++sequence, packet);
+        send(out, ++sequence, packet);
       }
     }
   }
@@ -87,8 +124,8 @@ final class MockMysql {
     }
   }
 
-  private static void send(Socket client, int sequence, byte[] body) throws IOException {
+  private static void send(OutputStream out, int sequence, byte[] body) throws IOException {
     ByteBuffer packet = ByteBuffer.allocate(4 + body.length).order(ByteOrder.LITTLE_ENDIAN);
-    client.getOutputStream().write(packet.putInt(sequence << 24 | body.length).put(body).array());
+    out.write(packet.putInt(sequence << 24 | body.length).put(body).array());
   }
 }

@@ -28,10 +28,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** jobcomp/mysql without a database; bin/e2e/jobcomp-plugins runs it with one. */
 class MysqlTest {
@@ -133,6 +136,27 @@ class MysqlTest {
       silent.bind(UnixDomainSocketAddress.of(socket));
       String failure = failureWith("JobCompHost=unix:" + socket);
       assertTrue(failure.contains("timeout"), failure);
+    }
+  }
+
+  /** Servers trust a Unix socket: MySQL 8 offers no key there, and PAM needs no TLS. */
+  @ParameterizedTest
+  @ValueSource(strings = {"caching_sha2_password", "dialog", "mysql_clear_password"})
+  void aUnixSocketCarriesThePasswordItself(String plugin) throws Exception {
+    Path socket = directory.resolve("socket");
+    try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        MysqlSink sink =
+            new MysqlSink(
+                configure("JobCompHost=unix:" + socket),
+                () -> PASSWORD,
+                ProcessBuilder::start,
+                MysqlSink.TIMEOUT)) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      FutureTask<String> sent = new FutureTask<>(() -> MockMysql.passwordFor(plugin, server));
+      new Thread(sent).start();
+      sink.open();
+      assertThrows(IOException.class, () -> sink.deliver(List.of(), () -> true));
+      assertEquals(PASSWORD + "\0", sent.get(1, TimeUnit.MINUTES));
     }
   }
 

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -71,17 +70,29 @@ public final class MysqlServer {
   public Connection connect(String password) throws SQLException {
     Configuration.Builder login = login().password(password);
     try {
-      return Driver.connect(login.build());
+      return open(login);
     } catch (SQLException refused) {
       if (refused.getErrorCode() != NO_SUCH_DATABASE) {
         throw refused;
       }
     }
-    try (Connection server = Driver.connect(login.database(null).build());
+    try (Connection server = open(login.database(null));
         Statement statement = server.createStatement()) {
       statement.execute("create database if not exists `" + database.replace("`", "``") + "`");
     }
-    return Driver.connect(login.database(database).build());
+    return open(login.database(database));
+  }
+
+  /**
+   * MySQL 8's login works on a Unix socket only if the driver knows of it, by localSocket. But that
+   * option also puts the path into the address, which would bypass {@link UnixSocketFactory}.
+   */
+  private Connection open(Configuration.Builder login) throws SQLException {
+    Configuration configuration = login.build();
+    if (configuration.localSocket() != null) {
+      configuration.addresses().set(0, HostAddress.from(UNUSED_HOST, port, /* primary= */ true));
+    }
+    return Driver.connect(configuration);
   }
 
   /** Pings the server. The driver ignores the socket's timeout here, and takes 0 for no limit. */
@@ -105,11 +116,9 @@ public final class MysqlServer {
 
   private Configuration.Builder login() throws SQLException {
     Optional<Path> socket = socket();
-    Properties options = new Properties();
-    socket.ifPresent(path -> options.setProperty(UnixSocketFactory.PATH, path.toString()));
     Configuration.Builder login =
         // An empty builder lacks the properties that the driver reads at a login.
-        Configuration.parse("jdbc:mariadb://", options).toBuilder()
+        Configuration.parse("jdbc:mariadb://").toBuilder()
             .user(user)
             .database(database)
             .connectTimeout((int) timeout.toMillis())
@@ -130,6 +139,7 @@ public final class MysqlServer {
     if (socket.isPresent()) {
       return login
           .addresses(HostAddress.from(UNUSED_HOST, port))
+          .localSocket(socket.get().toString())
           .socketFactory(UnixSocketFactory.class.getName());
     }
     return encrypted(login.addresses(HostAddress.from(host, port)));

@@ -3,9 +3,7 @@ package baton.controller.dispatch.jobcomp.mysql;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.Socket;
 import java.net.SocketException;
-import java.net.SocketImpl;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -14,16 +12,22 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import org.mariadb.jdbc.client.socket.impl.UnixDomainSocket;
 
-/** A Unix socket with the few methods of {@link Socket} that the driver calls. One thread. */
+/**
+ * The driver's Unix socket, with timeouts. The driver sends a password to PAM only over TLS or a
+ * socket of that class. One thread.
+ */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-final class UnixSocket extends Socket {
+final class UnixSocket extends UnixDomainSocket {
   private final SocketChannel channel;
   private final Selector selector;
   private int timeoutMillis;
 
-  private UnixSocket(SocketChannel channel) throws IOException {
-    super((SocketImpl) null);
+  private UnixSocket(Path path, SocketChannel channel) throws IOException {
+    super(path.toString());
+    // Its own channel stays unused.
+    super.close();
     this.channel = channel;
     this.selector = Selector.open();
   }
@@ -36,7 +40,7 @@ final class UnixSocket extends Socket {
       if (!channel.connect(UnixDomainSocketAddress.of(path))) {
         throw new SocketException("the server accepts no connections");
       }
-      return new UnixSocket(channel);
+      return new UnixSocket(path, channel);
     } catch (IOException e) {
       channel.close();
       throw e;
@@ -103,17 +107,14 @@ final class UnixSocket extends Socket {
   }
 
   @Override
+  public boolean isClosed() {
+    return !channel.isOpen();
+  }
+
+  @Override
   public void close() throws IOException {
     try (channel) {
       selector.close();
     }
   }
-
-  // Options of TCP, which the driver sets on every socket.
-
-  @Override
-  public void setTcpNoDelay(boolean on) {}
-
-  @Override
-  public void setKeepAlive(boolean on) {}
 }

@@ -13,16 +13,13 @@ import org.mariadb.jdbc.util.ConfigurableSocketFactory;
  * hold the sender forever. Public, because the driver creates it by name.
  */
 public final class UnixSocketFactory extends ConfigurableSocketFactory {
-  /** The option of the connection that has the socket's path. */
-  static final String PATH = "batonSocket";
-
   private Path path;
 
   public UnixSocketFactory() {}
 
   @Override
   public void setConfiguration(Configuration configuration, String host) {
-    path = Path.of(configuration.nonMappedOptions().getProperty(PATH));
+    path = Path.of(configuration.localSocket());
   }
 
   @Override
