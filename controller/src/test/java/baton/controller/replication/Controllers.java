@@ -112,7 +112,7 @@ public final class Controllers {
     await("all are in", () -> names(leaderQuietly()).size() == ids.size());
   }
 
-  /** A damaged member asks for a quorum of the voters that it has noted, which takes it a tick. */
+  /** A damaged member that reaches nobody goes by the voters that it noted, which takes a tick. */
   void formAndNoteVoters(String... ids) throws Exception {
     form(ids);
     for (String id : ids) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.membership.ControllerGroup;
 import baton.controller.replication.storage.LogMark;
 import baton.controller.replication.storage.StoredMetadata;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A member whose data is damaged comes back as another one, with the state of the others; it never
@@ -273,6 +275,36 @@ final class DamagedMemberTest {
     group.start("b");
     group.start("c");
     group.awaitSame();
+  }
+
+  /** It notes the voters twice a second, and may have ended before it knew of all three. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void whoMissedTheLastChangeOfMembersIsReplaced(int noted) throws Exception {
+    group.formAndNoteVoters("a", "b", "c");
+    group.append();
+    group.awaitSame();
+    String victim = group.leader();
+    List<String> voters = List.of(victim, group.follower()).subList(0, noted);
+    group.end(victim);
+    Path data = group.data(victim);
+    MemberIdentity.load(data).orElseThrow().withVoters(voters).save(data);
+    Damage.FLIPPED_LOG.apply(data);
+    group.start(victim);
+    group.member(victim);
+    group.awaitSame();
+    assertVotes(victim);
+  }
+
+  @Test
+  void oneOfTwoRefuses() throws Exception {
+    group.formAndNoteVoters("a", "b");
+    group.append();
+    group.awaitSame();
+    group.end("b");
+    Damage.FLIPPED_LOG.apply(group.data("b"));
+    group.start("b");
+    assertTrue(group.refusal("b").contains("The others do not form a quorum"));
   }
 
   @Test

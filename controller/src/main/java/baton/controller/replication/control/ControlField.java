@@ -89,6 +89,11 @@ public final class ControlField {
    */
   public static final String FORMAT = "format";
 
+  /**
+   * In the answer to a probe: the voters that the member has noted; earlier versions say nothing.
+   */
+  public static final String VOTERS = "voters";
+
   /** In the answer to a probe: whether the member's disk has room; one of old says nothing. */
   public static final String ROOM = "room";
 

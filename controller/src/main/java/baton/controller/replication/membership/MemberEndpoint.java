@@ -59,6 +59,8 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
           group.identity().id(),
           ControlField.FORMAT,
           Long.toString(Format.newest().value()),
+          ControlField.VOTERS,
+          String.join(",", group.identity().voters()),
           ControlField.ROOM,
           Boolean.toString(group.hasRoom()),
           ControlField.CONF,

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyPair;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -73,6 +74,9 @@ final class MemberReplacement {
   /** Whether its own copy is one that the group may lack; one never taken in waits for a leader. */
   private final boolean counts;
 
+  /** As the record or another member knows them; empty if neither does. */
+  private List<String> knownVoters;
+
   private String said = "";
 
   /**
@@ -92,6 +96,7 @@ final class MemberReplacement {
     this.damage = damage;
     this.say = say;
     this.counts = known.map(MemberIdentity::admitted).orElse(true);
+    this.knownVoters = known.map(MemberIdentity::voters).orElse(List.of());
     peers.putAll(options.peers());
     known.ifPresent(record -> peers.putAll(record.peers()));
   }
@@ -121,7 +126,7 @@ final class MemberReplacement {
       }
       if (counts) {
         Set<String> damaged = damaged();
-        if (!isMajorityLeft(damaged)) {
+        if (!isMajorityLeft(voters(), damaged)) {
           Thread.sleep(LINGER_MILLIS);
           refuseWithoutOthers(damaged);
         }
@@ -130,20 +135,29 @@ final class MemberReplacement {
     }
   }
 
-  /** Those that must agree to any change: as the record knows them, or as they are listed. */
+  /** Those that must agree to any change: as they are known, or as they are listed. */
   private Set<String> voters() {
-    Set<String> recorded = new LinkedHashSet<>(known.map(MemberIdentity::voters).orElse(List.of()));
-    return recorded.isEmpty() ? peers.keySet() : recorded;
+    return knownVoters.isEmpty() ? peers.keySet() : new LinkedHashSet<>(knownVoters);
   }
 
-  private boolean isMajorityLeft(Set<String> damaged) {
-    long sound = voters().stream().filter(voter -> !damaged.contains(voter)).count();
-    return sound > voters().size() / 2;
+  private static boolean isMajorityLeft(Collection<String> voters, Set<String> damaged) {
+    long sound = voters.stream().filter(voter -> !damaged.contains(voter)).count();
+    return sound > voters.size() / 2;
   }
 
   private void refuseWithoutOthers(Set<String> damaged) throws GroupRefused {
-    if (isMajorityLeft(damaged)) {
+    if (isMajorityLeft(voters(), damaged)) {
       return;
+    }
+    // The record may predate the last change of members. A wrong answer only makes this member
+    // wait, since the leader decides on the replacement.
+    for (ControlMessage answer : probeOthers().values()) {
+      String told = answer.get(ControlField.VOTERS);
+      List<String> voters = told.isEmpty() ? List.of() : List.of(told.split(",", -1));
+      if (isMajorityLeft(voters, damaged)) {
+        knownVoters = voters;
+        return;
+      }
     }
     String who =
         voters().size() == 1
@@ -168,19 +182,30 @@ final class MemberReplacement {
   /** Returns who is damaged, this member among them. */
   private Set<String> damaged() {
     Set<String> damaged = new LinkedHashSet<>(List.of(id));
+    probeOthers()
+        .forEach((peer, answer) -> {
+          if (!answer.get(ControlField.DAMAGED).isEmpty()) {
+            damaged.add(peer);
+          }
+        });
+    return damaged;
+  }
+
+  /** Returns the answers by id. */
+  private Map<String, ControlMessage> probeOthers() {
+    Map<String, ControlMessage> answers = new LinkedHashMap<>();
     for (Map.Entry<String, String> peer : peers.entrySet()) {
       try {
-        if (!peer.getKey().equals(id)
-            && !askAt(peer.getValue(), Map.of(ControlField.OPERATION, ControlField.PROBE))
-                .get(ControlField.DAMAGED)
-                .isEmpty()) {
-          damaged.add(peer.getKey());
+        if (!peer.getKey().equals(id)) {
+          answers.put(
+              peer.getKey(),
+              askAt(peer.getValue(), Map.of(ControlField.OPERATION, ControlField.PROBE)));
         }
       } catch (IOException away) {
         // it may be sound
       }
     }
-    return damaged;
+    return answers;
   }
 
   private ControlMessage askAt(String address, Map<String, String> fields) throws IOException {
