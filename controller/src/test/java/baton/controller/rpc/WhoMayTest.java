@@ -78,12 +78,12 @@ final class WhoMayTest {
   @ParameterizedTest
   @CsvSource({
     "22.05, 2001,  true,  false",
-    "22.05, -2001, true,  false",
-    "25.11, -2001, true,  false",
+    "22.05, -2001, false, false",
+    "25.11, -2001, false, false",
     "26.05, -2001, false, true",
     "26.05, 2001,  true,  false",
     "25.11, ,      false, false",
-    "26.05, ,      true,  true"
+    "26.05, ,      false, false"
   })
   void usersDeleteAReservationThatIsTheirs(
       String release, String users, boolean alice, boolean bob) {

@@ -49,6 +49,9 @@ public enum JobUpdateRule implements FormatRule {
    */
   UPDATES_COVER_ALL_FIELDS(Format.V5),
 
+  /** Under mcs/account, a job's label changes with its account. */
+  LABELS_FOLLOW_ACCOUNTS(Format.V5),
+
   /** An update that repeats a running job's --nodelist may leave it its other nodes. */
   SAME_NODE_LIST_IS_NO_RESIZE(Format.V5),
 

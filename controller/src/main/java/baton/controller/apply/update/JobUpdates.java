@@ -145,6 +145,7 @@ final class JobUpdates {
       updated = next.build();
     }
     NewAssociation.limitTime(change, job, next);
+    NewAssociation.relabel(change, job, next);
     NewPartitions.fitMemory(change, next);
     endKeptReason(change, next);
     AgeAccrual.resetIfMoved(change, job, next);

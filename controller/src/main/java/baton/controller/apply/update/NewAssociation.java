@@ -127,6 +127,17 @@ final class NewAssociation {
     }
   }
 
+  /** Under mcs/account, the old label would show the job to the old account's users. */
+  static void relabel(Change change, Job job, Job.Builder next) {
+    JobRequest now = next.build().request();
+    if (change.follows(JobUpdateRule.LABELS_FOLLOW_ACCOUNTS)
+        && "mcs/account".equals(change.config().mcsPlugin())
+        && now.mcsLabel() != null
+        && !Objects.equals(now.account(), job.request().account())) {
+      next.request(now.toBuilder().mcsLabel(now.account()).build());
+    }
+  }
+
   /** Its --time-min may have kept a derived limit above MaxWall. */
   private static boolean needsLess(Change change, Job before, Job now) {
     return change.follows(AccountingRule.DERIVED_LIMITS_STAY_CURRENT)

@@ -27,11 +27,10 @@ public enum Permission {
       PermissionHolders.from(SLURM_USER), PermissionHolders.from(ADMINISTRATOR).inOldCommands()),
   /** To signal, cancel, requeue or change a job. */
   MANAGE_JOB(PermissionHolders.from(OPERATOR).orOwner().orCoordinator()),
-  /** To stop a job and let it go on. */
+  /** To suspend and resume a job. An owner who could resume would undo an operator's decision. */
   SUSPEND_JOB(
       PermissionHolders.from(OPERATOR),
       PermissionHolders.from(OPERATOR).orCoordinator().since(Behaviour.COORDINATORS_SUSPEND),
-      PermissionHolders.from(OPERATOR).orCoordinator().orOwner().since(Behaviour.OWNERS_SUSPEND),
       PermissionHolders.from(OPERATOR).inOldCommands(),
       PermissionHolders.from(OPERATOR).orOwner().since(Behaviour.OWNERS_SUSPEND).inOldCommands()),
   /** To give a job what its owner could not: a higher priority, more time, any QOS. */

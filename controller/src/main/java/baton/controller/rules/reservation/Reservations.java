@@ -349,9 +349,9 @@ public final class Reservations {
   }
 
   /**
-   * True if a user counts as one of its users where associations are not enforced. slurmctld asks
-   * for no accounts then, and up to 25.11 does not tell those whom {@code Users=-name} keeps out
-   * from those whom it lets in: it is the former who count then.
+   * True if a user counts as one of its users where associations are not enforced. Accounts say
+   * nothing then, so a reservation without users and groups is nobody's. A user whom {@code
+   * Users=-name} keeps out never counts, although slurmctld counts only those up to 25.11.
    */
   static boolean isFor(Reservation reservation, long userId, String userName, Release release) {
     boolean member = reservation.memberIds().stream().anyMatch(id -> id == userId);
@@ -362,11 +362,7 @@ public final class Reservations {
         member
             || names.contains(Long.toString(userId))
             || (userName != null && names.contains(userName));
-    if (!Behaviour.RESERVATIONS_MAY_EXCEPT_USERS.in(release)) {
-      return named;
-    }
-    boolean anybody = users.isEmpty() && reservation.groups() == null;
-    return anybody || named != except;
+    return except ? !named && Behaviour.RESERVATIONS_MAY_EXCEPT_USERS.in(release) : named;
   }
 
   /** True if {@link #isFor its users} may delete it, and leave out its next time. */

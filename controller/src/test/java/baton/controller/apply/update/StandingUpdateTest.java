@@ -4,6 +4,7 @@ import static baton.controller.apply.update.AccountedCluster.HIGH;
 import static baton.controller.apply.update.AccountedCluster.NORMAL;
 import static baton.controller.apply.update.AccountedCluster.SECRET;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
@@ -137,6 +138,20 @@ final class StandingUpdateTest {
     assertEquals(NORMAL, cluster.job(job).qosId());
     assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("")));
     assertEquals(HIGH, cluster.job(job).qosId());
+  }
+
+  @Test
+  void onlyTheLabelOfAnAccountFollowsTheAccount() {
+    assertEquals("b", labelAfterMove("mcs/account", "a"));
+    assertNull(labelAfterMove("mcs/account", null));
+    assertEquals("a", labelAfterMove("mcs/label", "a"));
+  }
+
+  private String labelAfterMove(String plugin, String label) {
+    cluster.configure(config -> config.mcsPlugin(plugin));
+    JobId job = cluster.accepted(Fixture.batch().wckey("w").mcsLabel(label));
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().account("b")));
+    return cluster.job(job).request().mcsLabel();
   }
 
   @Test

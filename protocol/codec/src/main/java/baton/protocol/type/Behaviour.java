@@ -315,7 +315,7 @@ public enum Behaviour {
   MOVED_JOBS_HAVE_NEW_TIME_LIMITS(V25_05),
   /** Coordinators suspend and resume jobs of their accounts; before, operators alone. */
   COORDINATORS_SUSPEND(V24_05),
-  /** Owners suspend and resume their jobs too. */
+  /** Owners suspend and resume their jobs too: a bug until 26.05.5, kept only for old logs. */
   OWNERS_SUSPEND(V26_05),
   /** A list of partitions that names none means the default one. */
   EMPTY_PARTITION_IS_THE_DEFAULT(V25_11),
