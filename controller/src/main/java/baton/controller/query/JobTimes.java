@@ -45,7 +45,10 @@ public final class JobTimes {
       return null;
     }
     Instant begin = job.request().beginTime();
-    boolean asked = job.priority() == 0 || isLater(begin, shownAt(job, now));
+    boolean asked =
+        job.priority() == 0
+            || job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED
+            || isLater(begin, shownAt(job, now));
     return job.eligibleTime() == null && !JobLifecycle.isActive(job) && asked
         ? begin
         : job.eligibleTime();

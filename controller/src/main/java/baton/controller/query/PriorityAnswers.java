@@ -71,6 +71,11 @@ public final class PriorityAnswers {
   /** A job that may not run yet has no priority to be seen. */
   private static boolean isEligible(ClusterState state, Job job, Requester requester) {
     boolean pending = JobLifecycle.isPending(job);
+    if (pending && job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED) {
+      // slurmctld no longer tests such a job, and so never erases its begin time
+      Instant since = JobTimes.eligible(job, requester.now());
+      return since != null && !since.isAfter(requester.now());
+    }
     if (pending && (!job.dependencySatisfied() || NOT_ELIGIBLE.contains(job.reason()))) {
       return false;
     }

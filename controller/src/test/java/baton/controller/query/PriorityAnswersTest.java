@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.Configure;
+import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
@@ -16,6 +17,7 @@ import baton.controller.fault.Failures;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
@@ -33,6 +35,7 @@ import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +109,65 @@ final class PriorityAnswersTest {
     assertEquals(1, shown(cluster).size());
     cluster.schedule();
     assertEquals(List.of(), shown(cluster));
+  }
+
+  @Test
+  void aHopelessJobIsShownFromANewBeginTimeOn() {
+    Fixture cluster = weighingSize();
+    JobId first = running(cluster);
+    JobId id = cluster.accepted(Fixture.batch().dependency("afternotok:" + first));
+    cluster.end(first, 0);
+    assertEquals(JobReason.DEPENDENCY_NEVER_SATISFIED, cluster.job(id).reason());
+    assertEligible(cluster, id, null);
+
+    Instant begin = cluster.now();
+    cluster.update(id, JobChanges.builder().beginTime(begin));
+    cluster.pass(5);
+    cluster.schedule();
+    assertEligible(cluster, id, begin);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBeginTimeCountsOnlyIfTheDependencyFailsBeforeIt(boolean failsBefore) {
+    Fixture cluster = weighingSize();
+    JobId first = running(cluster);
+    Instant begin = cluster.now().plusSeconds(60);
+    JobId id = cluster.accepted(Fixture.batch().dependency("afternotok:" + first).beginTime(begin));
+    cluster.pass(failsBefore ? 30 : 90);
+    cluster.end(first, 0);
+    assertEquals(List.of(), shown(cluster));
+    cluster.pass(60);
+    cluster.schedule();
+    assertEligible(cluster, id, failsBefore ? begin : null);
+    assertEquals(
+        begin, JobTimes.accruing(cluster.state().config(), cluster.job(id), cluster.now()));
+  }
+
+  @Test
+  void anEligibleJobStaysSoUnderAFailedDependency() {
+    Fixture cluster = weighingSize();
+    JobId first = running(cluster);
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2).minCpus(8));
+    cluster.schedule();
+    Instant since = cluster.now();
+    cluster.pass(5);
+    cluster.end(first, 0);
+    cluster.update(id, JobChanges.builder().dependency("afternotok:" + first));
+    assertEquals(JobReason.DEPENDENCY_NEVER_SATISFIED, cluster.job(id).reason());
+    assertEligible(cluster, id, since);
+  }
+
+  private static JobId running(Fixture cluster) {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    return id;
+  }
+
+  /** For the only pending job; null if it must have no eligible time. */
+  private static void assertEligible(Fixture cluster, JobId id, Instant since) {
+    assertEquals(since, JobTimes.eligible(cluster.job(id), cluster.now()));
+    assertEquals(since == null ? 0 : 1, shown(cluster).size());
   }
 
   @Test

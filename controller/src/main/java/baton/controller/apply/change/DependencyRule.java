@@ -26,7 +26,10 @@ public enum DependencyRule implements FormatRule {
   FREED_JOBS_ARE_ELIGIBLE(Format.V5),
 
   /** The end of a dependency makes no job eligible before its reservation begins. */
-  FREED_JOBS_AWAIT_RESERVATIONS(Format.V5);
+  FREED_JOBS_AWAIT_RESERVATIONS(Format.V5),
+
+  /** A job whose dependency fails keeps a past begin time only if it was eligible until then. */
+  FAILED_DEPENDENCIES_SETTLE_THE_BEGIN(Format.V5);
 
   private final Format since;
 

@@ -15,6 +15,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.job.LongDependency;
+import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.Dependencies;
@@ -186,11 +187,42 @@ public final class Dependents {
 
   private static void store(Change change, Job job, Dependencies.Parsed now) {
     if (!job.request().dependency().equals(now.remaining()) || hasNewFate(change, job, now)) {
-      JobRequest request = job.request().toBuilder().dependency(now.remaining()).build();
-      Job.Builder next = job.toBuilder().request(request);
-      stands(change, request, now, next);
+      JobRequest.Builder changed = job.request().toBuilder().dependency(now.remaining());
+      Job.Builder next = job.toBuilder();
+      settleBegin(change, job, now, next, changed);
+      JobRequest request = changed.build();
+      stands(change, request, now, next.request(request));
       change.put(next);
       tell(change, change.job(job.id()));
+    }
+  }
+
+  /**
+   * slurmctld has one field for the begin time and the eligible time. It erases a past value while
+   * a dependency is open, but leaves the field alone once that has failed. Clients then show it, so
+   * a job that becomes hopeless takes that field's value as its begin time.
+   */
+  public static void settleBegin(
+      Change change,
+      Job job,
+      Dependencies.Parsed now,
+      Job.Builder next,
+      JobRequest.Builder request) {
+    Instant begin = request.beginTime();
+    if (!now.never()
+        || job.priority() == 0
+        || (begin != null && !begin.isBefore(change.now()))
+        || !change.follows(DependencyRule.FAILED_DEPENDENCIES_SETTLE_THE_BEGIN)) {
+      return;
+    }
+    if (Dependencies.standing(job) == Dependencies.Status.WAITING) {
+      request.beginTime(null);
+      // without enforced limits, the begin time has also been its accrue time
+      if (job.accrueTime() == null && !AccountingSettings.enforcesLimits(change.config())) {
+        next.accrueTime(begin);
+      }
+    } else if (job.eligibleTime() != null) {
+      request.beginTime(job.eligibleTime());
     }
   }
 

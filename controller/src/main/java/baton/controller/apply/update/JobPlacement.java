@@ -248,6 +248,7 @@ final class JobPlacement {
       request.timeLimitMinutes(like.timeLimitMinutes()).shareMode(like.shareMode());
       next.timeLimitMinutes(like.timeLimitMinutes());
     }
+    Dependents.settleBegin(change, job, parsed, next, request);
     Dependents.stands(change, request.build(), parsed, next);
     return null;
   }
