@@ -104,6 +104,85 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAListOfQosExcusesWaitingComponentsOnAnIdleCluster() throws IOException {
+    String job = "JOBID|STATE|NODELIST|REASON;{a}+0|%s;{a}+1|%s;{b}|%s";
+    String waits = "PENDING||Resources";
+    String steps = "a = bob sbatch --qos=high,low --ntasks=1 : --ntasks=2 x;b = bob sbatch x";
+    for (String other : List.of("PENDING||Priority", waits, "RUNNING|n1|None")) {
+      Results start =
+          new Results(
+              "24.11",
+              job.formatted(waits, waits, other),
+              job.formatted("RUNNING|n2|None", "RUNNING|n3|None", other));
+      assertEquals(other.endsWith("Priority"), start.passAfter(steps + ";root squeue"), other);
+      assertFalse(start.passAfter(steps.replace("high,low", "high") + ";root squeue"));
+    }
+  }
+
+  @Test
+  void oneReservedNodeExcusesAStartOnlyBehindComponentsThatNeedAllThree() throws IOException {
+    String running = ";{c}|RUNNING|n1|None";
+    Results start =
+        new Results(
+            "24.11",
+            BEHIND_COMPONENTS + "PENDING||Priority" + running,
+            BEHIND_COMPONENTS + "RUNNING|n3|None" + running);
+    String steps =
+        "root scontrol create ReservationName=one StartTime=now Duration=UNLIMITED Nodes=n2 Users=bob;"
+            + "c = bob sbatch x;a = bob sbatch --ntasks=1 : --nodes=2-3 x;b = bob sbatch x";
+    assertTrue(start.passAfter(steps));
+    assertFalse(start.passAfter(steps.replace("2-3", "1-2")));
+    assertFalse(start.passAfter(steps.replace("UNLIMITED", "45")));
+    assertFalse(start.passAfter(steps.replace("Users=bob", "CoreCnt=1")));
+    assertFalse(start.passAfter(steps + ";root scontrol delete ReservationName=one"));
+  }
+
+  @Test
+  void onlyARaisedLimitOnAnIdleClusterExcusesAStartBehindComponents() throws IOException {
+    String theirs = BEHIND_COMPONENTS + "PENDING||AssocGrpJobsLimit";
+    String ours = BEHIND_COMPONENTS + "RUNNING|n2|None";
+    String limit = "root sacctmgr -i modify account science set GrpJobs=";
+    String steps = limit + "0;a = bob sbatch --ntasks=1 : --ntasks=2 x;b = bob sbatch x;";
+    Results start = new Results("24.11", theirs, ours);
+    assertTrue(start.passAfter(steps + limit + "1"));
+    assertFalse(start.passAfter(steps + "root squeue"));
+    assertFalse(start.passAfter(steps + limit.replace("science", "physics") + "1"));
+    assertFalse(start.passAfter(steps + limit + "1;" + limit + "0"));
+    String running = ";{c}|RUNNING|n1|None";
+    assertFalse(
+        new Results("24.11", theirs + running, ours + running).passAfter(steps + limit + "1"));
+  }
+
+  @Test
+  void onlyACleanupExcusesAComponentOnTheHeavierNode() throws IOException {
+    String jobs =
+        "JOBID|STATE|NODELIST|REASON;{a}+0|CANCELLED|n2|None;{a}+1|CANCELLED|n3|None;"
+            + "{b}+0|RUNNING|%s|None;{b}+1|RUNNING|%s|None";
+    String site = "conf NodeName=n1 Weight=5;a = bob sbatch --ntasks=1 : --ntasks=2 x;";
+    String next = "b = bob sbatch --ntasks=1 : --ntasks=1 x;";
+    String cancel = "bob scancel {a};";
+    Results nodes = new Results("24.11", jobs.formatted("n2", "n3"), jobs.formatted("n3", "n1"));
+    assertTrue(nodes.passAfter(site + next + cancel + "root squeue"));
+    assertFalse(nodes.passAfter(site + cancel + next + "root squeue"));
+    assertFalse(nodes.passAfter(site.replace("=5", "=1") + next + cancel + "root squeue"));
+  }
+
+  @Test
+  void staleWeightsExcuseOtherCpusOnlyOnANodeWithOtherThreads() throws IOException {
+    String estimate =
+        "stderr: sbatch: Job TRIED to start at TIME using %d processors on nodes %s in partition main";
+    String steps =
+        "conf NodeName=n1 ThreadsPerCore=1 Weight=5;conf NodeName=n2 ThreadsPerCore=2 Weight=1;"
+            + "bob sbatch --test-only x";
+    String theirs = estimate.formatted(1, "n1");
+    Results other = new Results("22.05", theirs, estimate.formatted(2, "n2"));
+    assertTrue(other.passAfter(steps));
+    assertFalse(other.passAfter(steps.replace("Core=2", "Core=1")));
+    assertFalse(new Results("22.05", theirs, estimate.formatted(2, "n1")).passAfter(steps));
+    assertFalse(new Results("24.11", theirs, estimate.formatted(2, "n2")).passAfter(steps));
+  }
+
+  @Test
   void onlyAMinimumAboveMaxWallExcusesTheOtherRefusal() throws IOException {
     String steps =
         "conf AccountingStorageEnforce=limits;root sacctmgr -i modify account physics set MaxWall=30;"
