@@ -8,6 +8,7 @@ public enum KillFlag implements WireFlag {
   FULL_JOB(0x8),
   OUT_OF_MEMORY(0x40),
   RESERVATION(0x100),
+  NO_CRON(0x200),
   NO_SIGNAL_FAILURE(0x400),
   VERBOSE(0x800),
   CRON(0x1000),

@@ -23,6 +23,7 @@ import baton.controller.rpc.job.SubmissionScreening.Screened;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
@@ -143,7 +144,7 @@ public final class JobHandlers {
             .arrayTasks(target.get().arrayTasks())
             .stepId(asked.stepId().stepId())
             .signal(asked.signal())
-            .flags(asked.flags())
+            .flags(killFlags(request, asked, named))
             .sibling(asked.sibling());
     boolean alone = target.get().alone() || (asked.flags() & KillFlag.ARRAY_TASK.bit()) != 0;
     boolean isPerson =
@@ -152,6 +153,16 @@ public final class JobHandlers {
             && refusedKills.isInsistedOn(named, context.now());
     boolean ofNode = !isPerson && NodeKills.mayBe(request, asked, named, state);
     return kill(command.alone(alone).ofNode(ofNode).build());
+  }
+
+  /** The flags as the newest scancel would send them. An older one has no flag for --cron. */
+  private static int killFlags(Request request, JobStepKill asked, Job named) {
+    boolean meansCron =
+        named != null
+            && Cron.isOf(named)
+            && Behaviour.SCANCEL_MARKS_MISSING_CRON.in(request.release())
+            && !KillFlag.NO_CRON.isIn(asked.flags());
+    return meansCron ? asked.flags() | KillFlag.CRON.bit() : asked.flags();
   }
 
   private CompletionStage<Answer> kill(SignalJob command) {

@@ -50,6 +50,8 @@ public enum Behaviour {
   SBATCH_EXPORTS_THE_OPEN_MODE(V22_05, V24_05),
   /** sbatch cuts --nodelist down to --ntasks hosts; later, the controller picks (sbatch/opt.c). */
   SBATCH_DROPS_SURPLUS_HOSTS(V22_05, V22_05),
+  /** scancel marks a request without --cron; later, one with it (scancel.c). */
+  SCANCEL_MARKS_MISSING_CRON(V22_05, V23_11),
   /** sbatch adds up all --mail-type options; later, the last one counts (slurm_opt.c). */
   SBATCH_ADDS_UP_MAIL_TYPES(V22_05, V24_11),
   /** sbatch repeats --cpus-per-task among the TRES of each task (slurm_opt.c). */
@@ -327,7 +329,7 @@ public enum Behaviour {
   NAMED_NODES_ARE_A_CHOICE(V23_02),
   /** RequeueExit and RequeueExitHold pass over a job that may not be requeued (job_mgr.c). */
   NO_REQUEUE_OUTRANKS_EXIT_CODES(V23_11),
-  /** A crontab's job may always be requeued (crontab.c of 24.11; the first release is a guess). */
+  /** A crontab's job may always be requeued (crontab.c). */
   CRON_JOBS_MAY_BE_REQUEUED(V23_02),
   /** A flag keeps whether the number of tasks was asked for. */
   GIVEN_TASKS_ARE_FLAGGED(V23_02),
