@@ -52,6 +52,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StepLifeTest {
   private static final int SHOW_DETAIL = 0x2;
@@ -189,13 +190,14 @@ class StepLifeTest {
     assertEquals(4, created(asManyAsFit(2, 2)).taskCount());
   }
 
-  @Test
-  void fiveTasksOfThreeThreadsFitOnEightCores() {
+  @ParameterizedTest
+  @ValueSource(strings = {"23.02", "24.11"})
+  void fiveTasksOfThreeThreadsFitOnEightCores(String release) {
     Fixture site = new Fixture();
     ClusterConfig config = Fixture.config(1);
     NodeDefinition node =
         config.nodes().get(0).toBuilder().cpus(16).coresPerSocket(8).threadsPerCore(2).build();
-    config = config.toBuilder().release("24.11").nodes(List.of(node)).defaultMemoryMiB(10).build();
+    config = config.toBuilder().release(release).nodes(List.of(node)).defaultMemoryMiB(10).build();
     site.apply(Configure.builder().time(site.now()).config(config).start(true).build());
     site.show(state ->
         state.with(

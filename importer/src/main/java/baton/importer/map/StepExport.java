@@ -205,7 +205,7 @@ final class StepExport {
 
   /** The same, with as many CPUs as slurmctld takes off their job's when they end. */
   List<Step> asFreed(Job job) {
-    if (!Behaviour.TASKS_SHARE_CORES.in(release)) {
+    if (!Behaviour.STEPS_FREE_WHOLE_CORES.in(release)) {
       return counted(job);
     }
     return counted(job).stream()

@@ -113,7 +113,7 @@ class StepExportTest {
 
   /** What slurmctld does not free stays in use, and the job's next step waits for it. */
   @ParameterizedTest
-  @CsvSource({"22.05, 1", "24.11, 2"})
+  @CsvSource({"22.05, 1", "23.11, 1", "24.11, 2"})
   void aStepUsesAsManyCpusAsSlurmctldFrees(String release, int used) {
     ImportedFixture of = ImportedFixture.of(release);
     Node node = of.state().nodes().require(SHARE.node());

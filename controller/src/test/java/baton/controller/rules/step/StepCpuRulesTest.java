@@ -83,10 +83,11 @@ final class StepCpuRulesTest {
         8, cpus(job, tasks(2).tresPerTask("cpu=4,cpu:4").flags(StepFlag.OVERCOMMIT.bit())));
   }
 
-  @Test
-  void selectLinearOf2205KeepsAllThreadsForTasks() {
+  @ParameterizedTest
+  @CsvSource({"22.05", "23.02"})
+  void selectLinearBefore2311KeepsAllThreadsForTasks(String release) {
     cluster.configure(config -> config.selectType("select/linear"));
-    JobId job = start("22.05", SelectTypeParameter.CR_MEMORY, Fixture.batch().threadsPerCore(1));
+    JobId job = start(release, SelectTypeParameter.CR_MEMORY, Fixture.batch().threadsPerCore(1));
     assertEquals(8, cpus(job, tasks(1).cpuCount(8).flags(StepFlag.WHOLE.bit())));
   }
 

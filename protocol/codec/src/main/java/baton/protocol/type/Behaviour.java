@@ -632,8 +632,10 @@ public enum Behaviour {
   REQUEUED_JOBS_HAVE_NEW_PRIORITIES(V24_05),
   /** The exit code of a failed prolog is that of its job. */
   FAILED_PROLOGS_HAVE_EXIT_CODES(V23_11),
-  /** A step's CPUs on a node are rounded up to cores together, not task by task (stepmgr.c). */
-  TASKS_SHARE_CORES(V24_11),
+  /** A step's CPUs on a node are rounded up to cores together, not task by task (step_mgr.c). */
+  TASKS_SHARE_CORES(V23_02),
+  /** A job's count of used CPUs rises and falls by a step's whole cores (stepmgr.c). */
+  STEPS_FREE_WHOLE_CORES(V24_11),
   /** srun states a step's CPUs per task, so they need not fit every node (stepmgr.c). */
   STEPS_STATE_CPUS_PER_TASK(V24_05),
   /** Under CR_CPU, a step is not charged for the threads that it leaves out (step_mgr.c). */
@@ -662,7 +664,7 @@ public enum Behaviour {
   /** Those include SLURM_NETWORK, which was for Cray systems alone (job_scheduler.c). */
   SCRIPTS_KNOW_THEIR_NETWORK(V25_05),
   /** select/linear, too, tells a job only of the threads that it asked for (job_resources.c). */
-  LINEAR_LEAVES_THREADS_OUT(V23_02),
+  LINEAR_LEAVES_THREADS_OUT(V23_11),
   /** SLURM_TASKS_PER_NODE comes from the controller. */
   TASKS_PER_NODE_ARE_TOLD(V26_05),
   /** Where no output file is named, the controller names the default. */
