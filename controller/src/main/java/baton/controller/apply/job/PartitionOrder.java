@@ -25,7 +25,7 @@ public final class PartitionOrder {
     if (job.request().partitions().size() < 2) {
       return;
     }
-    if (Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
+    if (Behaviour.WAITING_JOBS_END_IN_THE_LAST_PARTITION.in(EmulatedRelease.of(change.config()))) {
       List<PartitionName> tried = TierOrder.tried(job.build());
       job.partition(tried.getLast()).request(job.request().toBuilder().partitions(tried).build());
     } else {
@@ -39,7 +39,8 @@ public final class PartitionOrder {
    */
   public static void sortAllocation(Change change, Job.Builder job) {
     if (!FirstAttempt.needsAllPartitions(change.config())
-        || Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
+        || Behaviour.WAITING_JOBS_END_IN_THE_LAST_PARTITION.in(
+            EmulatedRelease.of(change.config()))) {
       sort(change, job);
       return;
     }

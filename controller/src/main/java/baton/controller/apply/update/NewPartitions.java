@@ -77,10 +77,11 @@ final class NewPartitions {
     }
     request.partitions(ordered).partitionGiven(true);
     next.triedPartitions(List.of());
-    // Ordering them leaves slurmctld at the last, whose defaults the job shows.
+    // Listing them leaves slurmctld at the last, whose defaults the job shows.
     boolean endsAtLast =
         change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)
-            && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()));
+            && Behaviour.WAITING_JOBS_END_IN_THE_LAST_PARTITION.in(
+                EmulatedRelease.of(change.config()));
     next.partition(ordered.get(endsAtLast ? ordered.size() - 1 : 0));
     return null;
   }
@@ -237,7 +238,12 @@ final class NewPartitions {
 
   /** A change may put them in the order in which they are tried: by PriorityTier. */
   private static List<PartitionName> ordered(Change change, List<PartitionName> names) {
-    return Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))
+    // Older formats ordered them from an earlier release on.
+    Behaviour orders =
+        change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
+            ? Behaviour.CHANGED_PARTITIONS_ARE_ORDERED
+            : Behaviour.WAITING_JOBS_END_IN_THE_LAST_PARTITION;
+    return orders.in(EmulatedRelease.of(change.config()))
         ? PartitionOrder.byTier(change, names)
         : names;
   }

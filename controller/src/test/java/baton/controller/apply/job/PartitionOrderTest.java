@@ -61,6 +61,18 @@ final class PartitionOrderTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"23.11, main, main", "24.05, main, open", "24.11, open, main"})
+  void anUpdateOrdersItsPartitionsByTierFrom2411(String release, String first, String current) {
+    Partition main = partition(MAIN, "n1").flags(1).build();
+    Partition open = partition(OPEN, "n1", "n2").priorityTier(5).build();
+    cluster.configure(config -> config.release(release).partitions(List.of(main, open)));
+    JobId id = cluster.accepted(Fixture.batch().priorityAsked(0));
+    cluster.update(id, JobChanges.builder().partitions("main,open"));
+    assertEquals(PartitionName.of(first), cluster.job(id).request().partitions().getFirst());
+    assertEquals(PartitionName.of(current), cluster.job(id).partition());
+  }
+
   @Test
   void aJobIsTriedInNoPartitionBeforeItsReservation() {
     emulate("26.05");

@@ -321,8 +321,10 @@ public enum Behaviour {
   OWNERS_SUSPEND(V26_05),
   /** A list of partitions that names none means the default one. */
   EMPTY_PARTITION_IS_THE_DEFAULT(V25_11),
-  /** The partitions of a changed job are put in the order of their tiers. */
-  CHANGED_PARTITIONS_ARE_ORDERED(V24_05),
+  /** A waiting job shows its partitions in its stored order, and is in the last of them. */
+  WAITING_JOBS_END_IN_THE_LAST_PARTITION(V24_05),
+  /** The partitions of a changed job are put in the order of their tiers (partition_mgr.c). */
+  CHANGED_PARTITIONS_ARE_ORDERED(V24_11),
   /** A job's partitions check it in the order of their tiers, not in the order of its list. */
   PARTITIONS_ADMIT_BY_TIER(V24_11),
   /** A job may name more nodes than it asks for, to choose among. */
