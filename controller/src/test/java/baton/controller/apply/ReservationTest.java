@@ -174,7 +174,7 @@ class ReservationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"22.05, bob", "24.11, alice"})
+  @CsvSource({"23.02, bob", "23.11, alice"})
   void aJobIsNotLockedOut(String release, String users) {
     fixture.show(state ->
         state.toBuilder().config(state.config().toBuilder().release(release).build()).build());

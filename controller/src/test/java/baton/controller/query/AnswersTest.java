@@ -368,8 +368,8 @@ class AnswersTest {
   }
 
   @Test
-  void from2411AnUntriedJobShowsTheNodesThatItsTasksFill() {
-    for (String release : List.of("22.05", "24.11")) {
+  void from2302AnUntriedJobShowsTheNodesThatItsTasksFill() {
+    for (String release : List.of("22.05", "23.02")) {
       Fixture cluster = Fixture.withNodes(3);
       cluster.configure(config -> config.release(release));
       JobRequest.Builder five = Fixture.batch().taskCount(5).cpusPerTask(2).minCpus(10);

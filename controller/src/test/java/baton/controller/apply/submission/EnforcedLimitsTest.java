@@ -171,12 +171,12 @@ final class EnforcedLimitsTest {
   }
 
   @Test
-  void aJobMustAskForMinNodesFrom2411() {
+  void aJobMustAskForMinNodesFrom2302() {
     Partition wide = cluster.state().config().partitions().get(0).toBuilder().minNodes(2).build();
     cluster.configure(
         config -> config.release("22.05").partitions(List.of(wide)).enforcePartLimits(ANY));
     assertNull(refusal(Fixture.batch(), "main"));
-    cluster.configure(config -> config.release("24.11"));
+    cluster.configure(config -> config.release("23.02"));
     assertEquals(SlurmError.ESLURM_INVALID_NODE_COUNT, refusal(Fixture.batch(), "main"));
     assertNull(refusal(Fixture.batch().minNodes(2), "main"));
     cluster.configure(config -> config.enforcePartLimits(0));

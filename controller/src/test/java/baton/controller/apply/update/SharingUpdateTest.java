@@ -77,10 +77,10 @@ final class SharingUpdateTest {
   }
 
   @Test
-  void from2411ForceCountsAsAJobsOwnWishOnlyOnceItStarts() {
+  void from2311ForceCountsAsAJobsOwnWishOnlyOnceItStarts() {
     cluster.configure(config ->
         config
-            .release("26.05")
+            .release("23.11")
             .partitions(
                 config.build().partitions().stream()
                     .map(one -> one.toBuilder().maxShare(0x8002).build())

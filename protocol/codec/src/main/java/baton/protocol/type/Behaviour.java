@@ -132,8 +132,8 @@ public enum Behaviour {
   REASONS_NAME_ONLY_DOWN_NODES(V24_11),
   /** The reason for too few nodes says if some are rebooting (job_scheduler.c). */
   REASONS_MENTION_REBOOTS(V24_11),
-  /** A partition's OverSubscribe replaces a job's own only when it starts (node_scheduler.c). */
-  WAITING_JOBS_KEEP_THEIR_SHARING(V24_11),
+  /** A partition's OverSubscribe replaces a job's own only when it starts. From 23.11.6. */
+  WAITING_JOBS_KEEP_THEIR_SHARING(V23_11),
   /** Cores are reserved of as many nodes as there are, unless a number is given (reservation.c). */
   RESERVATIONS_SPREAD(V25_11),
   /** A FLEX reservation's job keeps off the cores of other reservations (reservation.c). */
@@ -344,7 +344,7 @@ public enum Behaviour {
    */
   TASKS_MUST_COVER_MIN_NODES(V26_05),
   /** EnforcePartLimits takes a job without --nodes for one of a single node (job_mgr.c). */
-  MIN_NODES_MUST_BE_ASKED_FOR(V24_11),
+  MIN_NODES_MUST_BE_ASKED_FOR(V23_02),
   /** scontrol reboot says which nodes it passes over (proc_req.c). */
   SKIPPED_REBOOTS_ARE_TOLD(V24_05),
   /** scontrol reboot ASAP implies NextState=RESUME, even for a node that was drained before. */
@@ -445,7 +445,7 @@ public enum Behaviour {
   COUNTED_FEATURES_STAND_ALONE(V23_02),
   /** Brackets may stand in parentheses. */
   BRACKETS_IN_PARENTHESES(V22_05, V22_05),
-  /** What is closed is followed by an operator. */
+  /** What is closed is followed by an operator. slurmctld checks that from 23.11 already. */
   OPERATORS_FOLLOW_BRACKETS(V24_11),
   /** afterok and afternotok need a job that is known; before, they were met without it. */
   ENDS_OF_JOBS_MUST_BE_KNOWN(V23_02),
@@ -461,14 +461,14 @@ public enum Behaviour {
   /** A flag lets its users delete a reservation. */
   USERS_MAY_DELETE_RESERVATIONS(V24_05),
   /** A change that would lock a job out of its reservation is refused. */
-  RESERVATIONS_KEEP_THEIR_JOBS(V24_11),
+  RESERVATIONS_KEEP_THEIR_JOBS(V23_11),
   /** A job that does not fit its reservation is not held (job_scheduler.c). */
   UNFIT_JOBS_AWAIT_THEIR_RESERVATION(V24_11),
   /** Jobs of root and SlurmUser may use any reservation that does not float. */
   RESERVATIONS_ARE_OPEN_TO_ROOT(V23_11),
   /** A reservation has one of the flags that repeat it at most, and none if it floats. */
   RESERVATIONS_REPEAT_IN_ONE_WAY(V23_02),
-  /** A change may name the flag by which a reservation repeats already. */
+  /** A change may name the flag by which a reservation repeats already. From 23.11.6. */
   REPEATING_MAY_BE_SAID_AGAIN(V23_11),
   /**
    * Reservations overlap whenever one comes again; before, only hourly and daily ones, within a
@@ -693,7 +693,7 @@ public enum Behaviour {
   /** The most nodes of a job for which none were looked for is at least what it asks for. */
   UNTRIED_JOBS_HAVE_A_MOST(V23_11),
   /** With --cpus-per-task, such a job shows only the nodes that its tasks fill (job_mgr.c). */
-  UNTRIED_JOBS_ROUND_NODES_DOWN(V24_11),
+  UNTRIED_JOBS_ROUND_NODES_DOWN(V23_02),
   /** {@code scontrol requeue} of an ended job leaves that run's accounting record (job_mgr.c). */
   MANUAL_REQUEUES_KEEP_ENDED_RECORDS(V25_11),
   /** How a job holds whole nodes is told in bits; before, as a number. */
