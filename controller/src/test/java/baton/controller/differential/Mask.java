@@ -71,6 +71,8 @@ public final class Mask {
           // slurmdbd closes the connection after a refusal. sacctmgr may send DBD_FINI before it
           // notices that.
           rule("(?<=Access/permission denied\\n)sacctmgr: error: Getting .*: DBD_FINI\\n", ""),
+          // Without slurmdbd, --json of 23.02 names addresses in the client's memory.
+          rule("(?<=function |for parser )0x\\p{XDigit}{8,}", "ADDRESS"),
           // slurmctld uses up an id for a job that is only tried out.
           rule("(?<=sbatch: Job )\\d+(?= to start at)", "TRIED"),
           rule("(?<=NEXT_JOB_ID)( +=) \\d+", "$1 ID"));
