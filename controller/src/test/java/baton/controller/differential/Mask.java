@@ -73,6 +73,8 @@ public final class Mask {
           rule("(?<=Access/permission denied\\n)sacctmgr: error: Getting .*: DBD_FINI\\n", ""),
           // Without slurmdbd, --json of 23.02 names addresses in the client's memory.
           rule("(?<=function |for parser )0x\\p{XDigit}{8,}", "ADDRESS"),
+          // slurmrestd 24.05 names the inode of its connection.
+          rule("(?<=->socket:\\[)\\d+", "INODE"),
           // slurmctld uses up an id for a job that is only tried out.
           rule("(?<=sbatch: Job )\\d+(?= to start at)", "TRIED"),
           rule("(?<=NEXT_JOB_ID)( +=) \\d+", "$1 ID"));
