@@ -191,7 +191,7 @@ final class ExportCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  @ValueSource(strings = {"22.05", "23.02", "23.11", "24.05", "24.11", "25.05", "25.11", "26.05"})
   void whatNobodyChangedComesBackAsItWas(String release) throws IOException {
     Path fixture = FIXTURES.resolve(release);
     String conf = conf(release);

@@ -43,8 +43,8 @@ class DamagedCopiesTest {
   private static final int BLOCK = 128;
   private static final long SEED = 20_260_523L;
 
-  /** Two triggers in each release, and messages: one in 22.05 and 23.11, two in each other. */
-  private static final int UNHEARD = 4 * 2 + 1 + 1 + 2 + 2;
+  /** Two triggers in each release, and messages: one up to 24.05, two in each later one. */
+  private static final int UNHEARD = 8 * 2 + 4 + 4 * 2;
 
   private int copies;
   private int told;

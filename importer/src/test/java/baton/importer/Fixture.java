@@ -23,7 +23,11 @@ public final class Fixture implements StateSource {
   /** Where they are, a directory a release. */
   public static final Path ROOT = Path.of("src/test/state");
 
-  public static final List<String> RELEASES = List.of("22.05", "23.11", "24.11", "26.05");
+  public static final List<String> RELEASES =
+      List.of("22.05", "23.02", "23.11", "24.05", "24.11", "25.05", "25.11", "26.05");
+
+  /** Names {@link #RELEASES} for {@code @FieldSource}. */
+  public static final String EACH_RELEASE = "baton.importer.Fixture#RELEASES";
 
   private final Map<String, byte[]> files;
 

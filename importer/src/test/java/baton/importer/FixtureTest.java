@@ -30,7 +30,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -46,7 +46,7 @@ class FixtureTest {
   private record Found(long bytes, long records, boolean identical) {}
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void everyFileComesOutAsItWentIn(String label) throws IOException {
     Map<String, Found> found = found(label);
     assertTrue(found.size() >= 15, found.keySet().toString());
@@ -54,7 +54,7 @@ class FixtureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void theFilesAreThoseThatWereRecorded(String label) throws Exception {
     JsonNode told =
         new ObjectMapper().readTree(Fixture.ROOT.resolve(label + ".json").toFile()).get("files");

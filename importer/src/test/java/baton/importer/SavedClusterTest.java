@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** A cluster that is only looked at: nothing passes its time, and nothing is counted in it. */
 class SavedClusterTest {
@@ -44,7 +44,7 @@ class SavedClusterTest {
 
   /** As sprio shows it of who waits. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void fairShareIsKnown(String release) {
     StateDirectory directory = StateDirectory.open(Fixture.of(release)).orElseThrow();
     ClusterState state =

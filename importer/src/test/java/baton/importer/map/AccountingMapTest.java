@@ -20,7 +20,7 @@ import baton.protocol.state.SavedUsage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** What slurmctld knew of accounts, and what they had used. */
 class AccountingMapTest {
@@ -34,7 +34,7 @@ class AccountingMapTest {
 
   /** Else they would wait for slurmdbd, and new ones be refused. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void whomJobsCountForIsKnownAtOnce(String release) {
     Accounting accounting = accounting(files(release));
     List<Job> jobs = List.copyOf(ImportedFixture.of(release).state().jobs().values());
@@ -53,7 +53,7 @@ class AccountingMapTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void whatWasUsedComesBackAsItWas(String release) {
     List<SavedUsage> saved = files(release).associationUsage().records();
     Usages usages = Usages.NONE;

@@ -10,19 +10,20 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.importer.Fixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Reservations that replace nodes and draw jobs in go on doing so on the other side. */
 class AdaptingReservationMoveTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void theyAndWhoIsInThemGoThereAndBack(String release) throws IOException {
     ImportedFixture fixture = ImportedFixture.of(release);
     ClusterState state = fixture.state();

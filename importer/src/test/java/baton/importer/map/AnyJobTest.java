@@ -27,6 +27,7 @@ import baton.controller.model.job.Sluid;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.placement.ArbitraryLayout;
+import baton.importer.Fixture;
 import baton.importer.map.JobImport.Blobs;
 import baton.protocol.buffer.WireReader;
 import baton.protocol.buffer.WireWriter;
@@ -52,6 +53,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -181,7 +183,7 @@ class AnyJobTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void whatSlurmctldSavedGoesBackAsItWas(String label) {
     Release release = Release.ofLabel(label).orElseThrow();
     ImportedFixture fixture = ImportedFixture.of(label);
@@ -235,7 +237,7 @@ class AnyJobTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void whatWasSubmittedComesOutTheSame(String label) {
     Release release = Release.ofLabel(label).orElseThrow();
     ImportedFixture fixture = ImportedFixture.of(label);
@@ -308,7 +310,7 @@ class AnyJobTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"23.11", "24.11", "26.05"})
+  @ValueSource(strings = {"23.11", "24.05", "24.11", "25.05", "25.11", "26.05"})
   void aListOfNodeCountsGoesBackAsItIsNow(String label) {
     Release release = Release.ofLabel(label).orElseThrow();
     ImportedFixture fixture = ImportedFixture.of(label);

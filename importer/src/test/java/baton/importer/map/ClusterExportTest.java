@@ -18,6 +18,7 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.TresKind;
 import baton.controller.model.collection.SortedTable;
+import baton.importer.Fixture;
 import baton.protocol.state.SavedNode;
 import baton.protocol.state.SavedPartition;
 import baton.protocol.state.SavedReservation;
@@ -27,7 +28,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Nodes, partitions and reservations that slurmctld is to load. */
 class ClusterExportTest {
@@ -68,7 +69,7 @@ class ClusterExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void whatIsReservedOfNodesStaysSo(String release) {
     ClusterState imported = ImportedFixture.of(release).state();
     Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
@@ -127,7 +128,7 @@ class ClusterExportTest {
 
   /** With -R slurmctld does not look there itself. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void nodesAreAsLargeAsSlurmConfSays(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Node node = fixture.state().nodes().require(NodeName.of("n1"));

@@ -28,7 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** What went ahead of an import makes it shorter, and not another one. */
 class ImportAheadTest {
@@ -86,7 +86,7 @@ class ImportAheadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void onlyWhatChangedSinceComesAgain(String release) throws IOException {
     ImportedFixture fixture = ImportedFixture.of(release);
     SortedMap<JobId, Job> jobs = new TreeMap<>();

@@ -26,7 +26,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Batch jobs whose script or environment slurmctld has lost. */
 class LostScriptsTest {
@@ -42,7 +42,7 @@ class LostScriptsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void oneThatWaitsIsNotLostInSilence(String release) throws IOException {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job held = fixture.job("held");

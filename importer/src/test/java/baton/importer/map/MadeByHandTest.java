@@ -27,6 +27,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.tres.JobTres;
+import baton.importer.Fixture;
 import baton.importer.ImportAhead;
 import baton.importer.LeftBehind;
 import baton.importer.StateImporter;
@@ -48,7 +49,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** What slurmctld has in memory and slurm.conf does not: scontrol made it. */
 class MadeByHandTest {
@@ -77,7 +78,7 @@ class MadeByHandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void itIsTakenOver(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     StateImport taken = new StateImport(fixture.configured());
@@ -172,7 +173,7 @@ class MadeByHandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void itOutlastsAStartWithItsJobs(String release) throws IOException {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job held = fixture.job("held");

@@ -19,12 +19,14 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.gres.ChangedGres;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.importer.Fixture;
 import baton.protocol.state.SavedNode;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code scontrol update NodeName=n1 Gres=} did; slurm.conf gives n1 gpu:tesla:2. */
@@ -60,7 +62,7 @@ class NodeGresMoveTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void whatWasWithdrawnStaysWithdrawn(String release) {
     Node node = take(release, null, 0);
     assertNull(node.definition().gres());

@@ -45,6 +45,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes need not stand in slurm.conf as slurmctld counts them. */
@@ -66,7 +67,7 @@ class NodeTableTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void jobsHoldWhatTheyDidWhereNodesWereMovedAndAdded(String release) throws IOException {
     StateSource source = Fixture.of(release);
     ImportedFixture was = ImportedFixture.of(source);
@@ -83,7 +84,7 @@ class NodeTableTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void noJobIsLostWithANodeThatWasRemoved(String release) throws IOException {
     String slurmConf =
         Files.readString(Fixture.ROOT.resolve("slurm.conf"))
@@ -171,7 +172,7 @@ class NodeTableTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void slurmctldIsToldWhatAJobHoldsInItsOwnOrder(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job waits = fixture.job("later");

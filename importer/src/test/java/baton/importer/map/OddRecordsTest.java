@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** No record keeps a cluster from going back: it goes without what cannot be written of it. */
 class OddRecordsTest {
@@ -76,7 +76,7 @@ class OddRecordsTest {
 
   /** As slurmctld would not have taken it, and no release has room for it. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void aValueThatTheReleaseCannotSayIsLeftOut(String release) throws IOException {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job job = fixture.job("script");
@@ -160,7 +160,7 @@ class OddRecordsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void aPartThatThrowsIsLeftOut(String release) throws IOException {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job known = odd(fixture.job("two"), 77);

@@ -56,7 +56,7 @@ class RecoveredSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"23.11", "24.11", "26.05"})
+  @ValueSource(strings = {"23.11", "24.05", "24.11", "25.05", "25.11", "26.05"})
   void nodesThatStayUpGoBackAsSlurmConfHasThem(String release) throws IOException {
     ClusterState state = excepting(ImportedFixture.of(release).state());
     NodeStateHeader header =

@@ -33,6 +33,7 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.LaunchState;
 import baton.controller.model.job.Sluid;
 import baton.controller.rules.tres.OriginalRequest;
+import baton.importer.Fixture;
 import baton.protocol.buffer.WireReader;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.state.GresNodeState;
@@ -56,6 +57,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What slurmctld is to load of a cluster that went on under Baton. */
@@ -86,7 +88,7 @@ class StateExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void onlyWhatChangedIsSavedAnew(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job held = fixture.job("held");
@@ -102,7 +104,7 @@ class StateExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void aJobThatStartedHoldsWhatItWasGiven(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job waits = fixture.job("later");
@@ -215,7 +217,7 @@ class StateExportTest {
 
   /** slurmctld ends a job whose record does not agree with slurm.conf about its nodes' cores. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void aJobOnANodeThatGrewHasItsCoresAmongThoseOfNow(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job two = fixture.job("two");
@@ -290,7 +292,7 @@ class StateExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void aLaunchThatWasNotSentHasNotBeen(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job waits = fixture.job("script");
@@ -317,7 +319,7 @@ class StateExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void gangSuspendedJobWithAnUnsentLaunchIsPendingAgain(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Instant now = fixture.state().facts().now();
@@ -334,7 +336,7 @@ class StateExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void aJobThatEndedHasNoSteps(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job two = fixture.job("two");
@@ -356,7 +358,7 @@ class StateExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void whoseTaskLeftTheArrayHasARecord(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job head = fixture.job("waitsarray");
@@ -468,7 +470,7 @@ class StateExportTest {
 
   /** Added CPUs that count as requested may exceed the partition, which then bars each update. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void onlyAStartedJobGoesBackWithTheCpusThatALimitAdded(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job held = fixture.job("held");
@@ -486,7 +488,7 @@ class StateExportTest {
 
   /** Clients are shown 1.50G of it. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void memoryIsCountedInWholeMebibytes(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job waits = fixture.job("script");
@@ -502,7 +504,7 @@ class StateExportTest {
 
   /** As many as slurmctld expects it to get would be shown in place of the range asked for. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void aJobThatWaitsKeepsItsRangeOfNodes(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job held = fixture.job("held");
@@ -530,7 +532,7 @@ class StateExportTest {
 
   /** slurmctld queues those again that ended by a node's failure, at each start. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void aJobWhoseNodeFailedIsNotToRunAgain(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job failed =
@@ -565,7 +567,7 @@ class StateExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void delaysOfDependenciesAreInSeconds(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job held = fixture.job("held");
@@ -653,7 +655,7 @@ class StateExportTest {
 
   /** The others would hold their nodes for a script that never starts. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void componentsWaitWithTheirLeader(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Instant start = fixture.state().facts().now();
@@ -785,7 +787,7 @@ class StateExportTest {
 
   /** As if slurmctld had never seen them: its record and ours must say the same. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void jobsOfBatonAreSavedAsSlurmctldSavesThem(String label) {
     Release release = Release.ofLabel(label).orElseThrow();
     ImportedFixture fixture = ImportedFixture.of(label);

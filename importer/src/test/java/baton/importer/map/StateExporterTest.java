@@ -39,6 +39,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that was imported goes back to slurmctld. */
@@ -76,7 +77,7 @@ class StateExporterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void nothingChangedNoByteDoes(String release) throws IOException {
     assertEquals(List.of(), export(ImportedFixture.of(release), release, release));
     Fixture was = Fixture.of(release);
@@ -88,7 +89,7 @@ class StateExporterTest {
 
   /** slurmctld ends itself when it comes to launch a job that lacks one of its two files. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void aJobWhoseFilesAreLostGoesBackWithoutEither(String release) throws IOException {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job waits = one(fixture, JobState.PENDING);
@@ -137,7 +138,7 @@ class StateExporterTest {
 
   /** A cluster that never had a slurmctld or a slurmdbd has no files of accounting. */
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void anExportWithoutAccountingIsConsistent(String release) throws IOException {
     baton.controller.apply.Fixture cluster = baton.controller.apply.Fixture.withNodes(1);
     cluster.accepted(baton.controller.apply.Fixture.batch().batch(false).script(null));

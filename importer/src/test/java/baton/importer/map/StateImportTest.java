@@ -20,6 +20,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
+import baton.importer.Fixture;
 import baton.protocol.message.GresJobState;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
@@ -30,12 +31,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** What real clusters had saved, as Baton's state; and back. */
 class StateImportTest {
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void everythingIsTaken(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     assertEquals(List.of(), fixture.faults());
@@ -50,7 +51,7 @@ class StateImportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void whatDidNotChangeIsSavedAsItWas(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     StateExport export = fixture.export(fixture.state());
@@ -64,7 +65,7 @@ class StateImportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void jobsStandWhereTheyStood(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job two = fixture.job("two");
@@ -97,7 +98,7 @@ class StateImportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void stepsAreWhereTheirTasksAre(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     for (Step step : fixture.state().steps().values()) {
@@ -123,7 +124,7 @@ class StateImportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void jobsAreListedInTheOrderOfTheFile(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     assertEquals(
@@ -135,7 +136,7 @@ class StateImportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void arraysStandForTheTasksThatAreLeft(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job waits = fixture.job("waitsarray");
@@ -153,7 +154,7 @@ class StateImportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void nodesAndPartitionsAreAsTheyWereLast(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Node drained = fixture.state().nodes().require(NodeName.of("n3"));

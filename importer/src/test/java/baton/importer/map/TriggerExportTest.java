@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** slurmctld does not start if a trigger names a job or a node that it does not have. */
 class TriggerExportTest {
@@ -110,7 +110,7 @@ class TriggerExportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  @FieldSource(Fixture.EACH_RELEASE)
   void jobsAndNodesThatAreGoneAreNotNamed(String release) throws IOException {
     ImportedFixture fixture = ImportedFixture.of(release);
     String held = Long.toString(fixture.job("held").id().value());

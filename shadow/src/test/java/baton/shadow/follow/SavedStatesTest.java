@@ -35,6 +35,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A StateSaveLocation that a real slurmctld wrote, and that goes on changing. */
 class SavedStatesTest {
@@ -53,14 +55,18 @@ class SavedStatesTest {
         Files.copy(file, directory.resolve(from.relativize(file).toString()));
       }
     }
+    config = configOf(Release.V24_11);
+    Files.setLastModifiedTime(directory.resolve("last_config_lite"), FileTime.fromMillis(1000));
+    saved = new SavedStates(directory);
+  }
+
+  private static ClusterConfig configOf(Release release) {
     SlurmConf.Host host = new SlurmConf.Host("ctl", name -> OptionalLong.of(64030));
     ConfOutcome.Loaded conf =
         assertInstanceOf(
             ConfOutcome.Loaded.class,
-            SlurmConf.load(FIXTURES.resolve("slurm.conf"), Release.V24_11, host));
-    config = ClusterConfigs.of(conf.conf(), groups -> List.of(2001L));
-    Files.setLastModifiedTime(directory.resolve("last_config_lite"), FileTime.fromMillis(1000));
-    saved = new SavedStates(directory);
+            SlurmConf.load(FIXTURES.resolve("slurm.conf"), release, host));
+    return ClusterConfigs.of(conf.conf(), groups -> List.of(2001L));
   }
 
   private boolean look() {
@@ -69,6 +75,15 @@ class SavedStatesTest {
 
   private void touch(String file) throws IOException {
     Files.setLastModifiedTime(directory.resolve(file), FileTime.from(Instant.ofEpochSecond(5)));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Release.class)
+  void isReadInEachRelease(Release release) {
+    SavedStates states = new SavedStates(FIXTURES.resolve(release.label()));
+    assertTrue(states.look(configOf(release), found::add));
+    assertEquals(List.of(), found.getFirst().faults());
+    assertTrue(found.getFirst().state().jobs().size() > 40);
   }
 
   @Test

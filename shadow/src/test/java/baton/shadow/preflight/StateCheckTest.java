@@ -3,6 +3,7 @@ package baton.shadow.preflight;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is said of files that a real slurmctld saved, whole and damaged. */
 final class StateCheckTest {
@@ -39,13 +42,17 @@ final class StateCheckTest {
         findings::toString);
   }
 
-  @Test
-  void itsJobsAreCounted() throws Exception {
-    List<Finding> findings = look(FIXTURE, Duration.ZERO);
-    says(Verdict.GO, "is from Slurm 24.11; unfinished jobs: ", findings);
+  @ParameterizedTest
+  @EnumSource(Release.class)
+  void itsJobsAreCounted(Release release) throws Exception {
+    String label = release.label();
+    List<Finding> findings = look(FIXTURE.resolveSibling(label), Duration.ZERO);
+    says(Verdict.GO, "is from Slurm " + label + "; unfinished jobs: ", findings);
     says(
         Verdict.NO_GO,
-        "the state belongs to cluster state2411, but slurm.conf names one",
+        "the state belongs to cluster state"
+            + label.replace(".", "")
+            + ", but slurm.conf names one",
         findings);
   }
 
