@@ -15,6 +15,29 @@ class MailArgumentsTest {
   }
 
   @Test
+  void noRecipientIsAnOptionAFileOrACommand() {
+    for (String list :
+        List.of(
+            "a,-Sx",
+            "a -Sx",
+            "a\n-Sx",
+            "<-Sx>",
+            "+folder",
+            "a,/state/x",
+            "a/../x",
+            "|id",
+            "*",
+            "?x",
+            "[!a]x")) {
+      assertFalse(MailArguments.haveAddress(List.of("-s", "subject", list)), list);
+    }
+    for (String list :
+        List.of("a-b+c@example.org, d@example.org", "o'b@example.org", "chat:#ops")) {
+      assertTrue(MailArguments.haveAddress(List.of("-s", "subject", list)), list);
+    }
+  }
+
+  @Test
   void aSubjectIsOneLine() {
     assertEquals(
         List.of("-s", "Name=a Bcc: all Began", "alice"),
