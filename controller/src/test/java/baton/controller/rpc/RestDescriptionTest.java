@@ -113,6 +113,14 @@ final class RestDescriptionTest {
   }
 
   @Test
+  void beforeRelease2311ThePrefixHasNoSlash() {
+    emulate(Release.V23_02);
+    refused(SlurmError.ESLURM_INVALID_TRES, job().tresPerNode("gres/gpu:1"), ALICE);
+    release = Release.V23_11; // such a client knows no other form
+    refused(SlurmError.ESLURM_INVALID_GRES, job().tresPerNode("gres/gpu:1"), ALICE);
+  }
+
+  @Test
   void aHeterogeneousJobIsToldWhyItsLastComponentWaits() {
     JobDescriptionList both =
         JobDescriptionList.builder().jobs(List.of(job().build(), job().build())).build();

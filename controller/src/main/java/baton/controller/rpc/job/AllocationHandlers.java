@@ -87,7 +87,8 @@ public final class AllocationHandlers {
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }
-    SlurmError error = DescriptionCheck.creationRefusal(asked, context.access(request), state);
+    SlurmError error =
+        DescriptionCheck.creationRefusal(asked, request.release(), context.access(request), state);
     if (error != null) {
       return Replies.refusedNow(error);
     }

@@ -88,7 +88,8 @@ final class DescriptionCheck {
    * The error for a new job that lacks what sbatch, salloc and srun always get right, and clients
    * of slurmrestd and libslurm may not; null if there is none.
    */
-  static SlurmError creationRefusal(JobDescription asked, Access caller, ClusterState state) {
+  static SlurmError creationRefusal(
+      JobDescription asked, Release client, Access caller, ClusterState state) {
     Release release = EmulatedRelease.of(state.config());
     // A star marks a default wckey in accounting.
     if (asked.wckey() != null
@@ -108,6 +109,9 @@ final class DescriptionCheck {
     if (asked.jobId().value() != NoVal.NO_VAL) {
       return chosenIdRefusal(asked.jobId(), caller, state);
     }
+    boolean knowsSlashes =
+        Behaviour.GRES_ARE_ASKED_WITH_SLASHES.in(release)
+            || Behaviour.GRES_ARE_ASKED_WITH_SLASHES.in(client);
     return Stream.of(
                 asked.tresPerJob(),
                 asked.tresPerNode(),
@@ -115,7 +119,7 @@ final class DescriptionCheck {
                 asked.tresPerTask(),
                 asked.cpusPerTres(),
                 asked.memoryPerTres())
-            .anyMatch(GresRequest::lacksPrefix)
+            .anyMatch(text -> GresRequest.lacksPrefix(text, knowsSlashes))
         ? SlurmError.ESLURM_INVALID_TRES
         : null;
   }

@@ -101,7 +101,8 @@ public final class HetJobHandlers {
         return Replies.refusedNow(rejected);
       }
       SlurmError error =
-          DescriptionCheck.creationRefusal(asked.get(i), context.access(request), state);
+          DescriptionCheck.creationRefusal(
+              asked.get(i), request.release(), context.access(request), state);
       if (error != null) {
         return Replies.refusedNow(error);
       }

@@ -88,7 +88,8 @@ public final class JobHandlers {
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }
-    SlurmError error = DescriptionCheck.creationRefusal(asked, context.access(request), state);
+    SlurmError error =
+        DescriptionCheck.creationRefusal(asked, request.release(), context.access(request), state);
     error = error == null ? DescriptionCheck.missingFile(asked, state.config()) : error;
     if (error != null) {
       return Replies.refusedNow(error);

@@ -57,11 +57,15 @@ public record GresRequest(List<GresNeed> needs) {
         && request.tasksPerGpu() == NoVal.NO_VAL16;
   }
 
-  /** True if a text has an item such as {@code gpu:2}, without the prefix that clients add. */
-  public static boolean lacksPrefix(String text) {
+  /**
+   * True if a text has an item such as {@code gpu:2}, without the prefix that clients add.
+   *
+   * @param knowsSlashes false if only {@code gres:} is a prefix, and {@code gres/} is not
+   */
+  public static boolean lacksPrefix(String text, boolean knowsSlashes) {
     return text != null
         && Arrays.stream(text.split(","))
-            .filter(item -> !item.startsWith("gres"))
+            .filter(item -> !item.startsWith("gres") || (!knowsSlashes && item.startsWith("gres/")))
             .flatMap(item -> GresItem.parse(item).orElse(List.of()).stream())
             .anyMatch(item -> item.count() > 0);
   }
