@@ -48,7 +48,8 @@ settled_queue() {
   echo "$now"
 }
 
-errors() { slurmctld_errors "$dir/log/slurmctld.log"; }
+# slurmctld tells an srun that its job has ended even if that srun ended it, and complains if the srun exits just then.
+errors() { slurmctld_errors "$dir/log/slurmctld.log" | sed '/(msg_type=SRUN_JOB_COMPLETE) failed: Connection reset by peer$/d'; }
 
 # tasks COUNT: waits until as many tasks have begun, for a minute.
 tasks() {
