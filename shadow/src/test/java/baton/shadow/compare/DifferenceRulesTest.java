@@ -56,6 +56,28 @@ class DifferenceRulesTest {
     assertFalse(DifferenceRules.own().about(difference, Release.V22_05).isPresent());
   }
 
+  private static boolean isKnown(
+      Release release, String record, String field, String ours, String theirs) {
+    Difference difference = new Difference(record, "", field, ours, theirs, false, JobInfo.DEFAULT);
+    return DifferenceRules.own().about(difference, release).isPresent();
+  }
+
+  @Test
+  void sluidsAreExplainedInEachReleaseThatSendsThem() {
+    assertTrue(isKnown(Release.V25_11, "REQUEST_SUBMIT_BATCH_JOB", "sluid", "0", "17"));
+    assertFalse(isKnown(Release.V25_11, "REQUEST_SUBMIT_BATCH_JOB", "sluid", "16", "17"));
+    assertTrue(isKnown(Release.V25_05, "JobStepInfo", "stepId.sluid", "0", "17"));
+  }
+
+  @Test
+  void aBuildOtherThanDebiansDoesNotBlockAMigration() {
+    String build = "REQUEST_BUILD_INFO";
+    String debian = "/usr/lib/x86_64-linux-gnu/slurm-wlm";
+    assertTrue(isKnown(Release.V23_02, build, "pluginDir", debian, "/usr/lib64/slurm"));
+    assertFalse(isKnown(Release.V23_02, build, "pluginDir", "/opt/slurm", "/usr/lib64/slurm"));
+    assertTrue(isKnown(Release.V23_02, build, "mpiConf", "[PMIxDebug]", "null"));
+  }
+
   @Test
   void theFirstRuleThatMatchesJudges() {
     DifferenceRules rules =
