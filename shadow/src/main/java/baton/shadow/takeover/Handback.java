@@ -18,6 +18,7 @@ import baton.shadow.takeover.danger.DisplacedScripts;
 import baton.shadow.takeover.danger.NewerAccounts;
 import baton.shadow.takeover.danger.PendingJobComp;
 import baton.shadow.takeover.danger.RebootingAllocations;
+import baton.shadow.takeover.danger.RequeuedHetJobs;
 import baton.shadow.takeover.danger.VictimsInGraceTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -333,6 +334,7 @@ public final class Handback {
     Danger lost =
         DisplacedScripts.of(state, kept, move.site().release())
             .or(() -> RebootingAllocations.of(state))
+            .or(() -> RequeuedHetJobs.of(state, move.site().release()))
             .orElse(null);
     if (lost != null) {
       throw new MigrationRefused(

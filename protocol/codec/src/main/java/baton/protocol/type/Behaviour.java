@@ -289,6 +289,8 @@ public enum Behaviour {
   RESERVATIONS_PREEMPT_WITHOUT_PLUGIN(V22_05, V23_02),
   /** A job that exits in its grace time is PREEMPTED, and requeued if its mode says so. */
   EXITS_IN_GRACE_TIME_ARE_PREEMPTIONS(V24_05),
+  /** Killing a heterogeneous job's step cancels the job: a bug until 26.05.3 (job_mgr.c). */
+  STEP_KILLS_END_HET_JOBS(V25_11, V26_05),
   /** AllowAccounts and DenyAccounts mean accounts below those that they name (partition_mgr.c). */
   ACCOUNT_LISTS_MEAN_ALL_BELOW(V23_02),
   /** AllowAccounts and DenyAccounts bind only where associations are enforced (partition_mgr.c). */
