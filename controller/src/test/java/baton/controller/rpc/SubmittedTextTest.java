@@ -67,6 +67,18 @@ final class SubmittedTextTest {
   }
 
   @Test
+  void release2505RefusesUser99AsInvalid() {
+    controller.apply(
+        Configure.builder()
+            .time(controller.now())
+            .config(RpcFixture.config().toBuilder().release("25.05").build())
+            .build());
+    assertEquals(
+        Message.returnCode(SlurmError.ESLURM_USER_ID_INVALID),
+        submit(Release.V25_05, job(NOBODY), NOBODY));
+  }
+
+  @Test
   void fromRelease2511User99SubmitsNothing() {
     assertEquals(Uid.of(NOBODY), owner(submit(Release.V24_11, job(NOBODY), NOBODY)));
     controller.apply(

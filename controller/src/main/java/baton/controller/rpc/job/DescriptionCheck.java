@@ -61,9 +61,12 @@ final class DescriptionCheck {
   static Reply.Rejected batchRefusal(Request request, JobDescription owned, ClusterConfig config) {
     boolean isNobody =
         request.caller().uid().value() == NOBODY || request.caller().gid().value() == NOBODY;
-    return isNobody && Behaviour.NOBODY_IS_REFUSED.in(EmulatedRelease.of(config))
-        ? new Reply.Rejected(SlurmError.ESLURM_AUTH_NOBODY, null)
-        : refusal(owned, config);
+    if (!isNobody || !Behaviour.NOBODY_IS_REFUSED.in(EmulatedRelease.of(config))) {
+      return refusal(owned, config);
+    }
+    boolean named = Behaviour.NOBODY_HAS_ITS_OWN_ERROR.in(EmulatedRelease.of(config));
+    return new Reply.Rejected(
+        named ? SlurmError.ESLURM_AUTH_NOBODY : SlurmError.ESLURM_USER_ID_INVALID, null);
   }
 
   /** What is wrong with an owned description, whatever the cluster is like; null if nothing is. */

@@ -59,7 +59,9 @@ public enum Behaviour {
   /** sbatch writes that TRES as cpu=N; before, as cpu:N (slurm_opt.c). */
   CPUS_PER_TASK_FOLLOW_AN_EQUALS_SIGN(V24_05),
   /** User 99 and group 99 may not submit a batch job, nor ask when one would start (proc_req.c). */
-  NOBODY_IS_REFUSED(V25_11),
+  NOBODY_IS_REFUSED(V25_05),
+  /** That refusal has an error of its own; before, it is an invalid user id (proc_req.c). */
+  NOBODY_HAS_ITS_OWN_ERROR(V25_11),
   /** A host that calls itself loopback is known by its connection (interfaces/auth.c). */
   LOOPBACK_IS_NO_SUBMIT_HOST(V23_11),
   /** A host list may have functions, such as {@code feature{gpu}} (node_conf.c). */
