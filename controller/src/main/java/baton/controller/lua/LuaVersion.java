@@ -2,10 +2,10 @@ package baton.controller.lua;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import baton.controller.conf.value.PluginDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,14 +18,6 @@ public enum LuaVersion {
 
   private static final Pattern OVERRIDE = Pattern.compile("(?m)^--\\s*baton:\\s*lua\\s*5\\.(\\d)");
   private static final Pattern LIBRARY = Pattern.compile("liblua(?:-|\\.so\\.)?5\\.(\\d)");
-  private static final List<String> USUAL_PLUGIN_DIRECTORIES =
-      List.of(
-          "/usr/lib/x86_64-linux-gnu/slurm-wlm",
-          "/usr/lib/aarch64-linux-gnu/slurm-wlm",
-          "/usr/lib/x86_64-linux-gnu/slurm",
-          "/usr/lib/aarch64-linux-gnu/slurm",
-          "/usr/lib64/slurm",
-          "/usr/local/lib/slurm");
 
   private final String label;
 
@@ -42,7 +34,7 @@ public enum LuaVersion {
 
   private static Optional<LuaVersion> linked(LuaPlugin plugin, String pluginDir) {
     Stream<String> configured = pluginDir.isEmpty() ? Stream.of() : Stream.of(pluginDir.split(":"));
-    return Stream.concat(configured, USUAL_PLUGIN_DIRECTORIES.stream())
+    return Stream.concat(configured, PluginDirectories.USUAL.stream())
         .flatMap(directory -> linkedBy(Path.of(directory, plugin.type() + "_lua.so")).stream())
         .findFirst();
   }

@@ -6,6 +6,7 @@ import baton.controller.conf.SlurmConf;
 import baton.controller.conf.value.ConfBits;
 import baton.controller.conf.value.ConfFlags;
 import baton.controller.conf.value.DebugFlags;
+import baton.controller.conf.value.PluginDirectories;
 import baton.controller.model.flag.Words;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.JobDefault;
@@ -14,6 +15,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -70,7 +72,9 @@ public final class ShownConfiguration {
     if (PluginConf.showsCgroup(conf.values(), release)) {
       shown.to.cgroupConf(PluginConf.cgroup(files.text("cgroup.conf")).pairs(release));
     }
-    if (PluginConf.showsMpi(shown.values.text("PluginDir"))) {
+    String pluginDir = shown.pluginDir();
+    shown.to.pluginDir(pluginDir);
+    if (PluginConf.showsMpi(pluginDir)) {
       shown.to.mpiConf(PluginConf.mpi(files.text("mpi.conf")).pairs(release));
     }
     ShownJobs.fill(shown.to, conf, shown.values, release);
@@ -214,11 +218,17 @@ public final class ShownConfiguration {
         .metricsAuthUsers(values.text("MetricsAuthUsers"))
         .metricsParameters(values.text("MetricsParameters"))
         .metricsType(values.text("MetricsType"))
-        .pluginDir(values.text("PluginDir"))
         .tcpTimeout(values.u16("TCPTimeout"))
         .tlsParameters(values.text("TLSParameters"))
         .tlsType(values.text("TLSType"))
         .urlParserType(values.text("UrlParserType"));
+  }
+
+  private String pluginDir() {
+    String text = values.text("PluginDir");
+    return values.isSet("PluginDir")
+        ? text
+        : PluginDirectories.installed(Path.of("/")).orElse(text);
   }
 
   /** Two words of TopologyParam belong here since long ago, and Slurm moves them. */

@@ -31,31 +31,28 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The same slurm.conf given to Debian's slurmctld of three releases (22.05.8, 24.11.5, 26.05.5) and
- * to Baton: RESPONSE_BUILD_INFO must be the same, byte for byte. {@code minimal} sets as good as
- * nothing, and so holds every default; {@code accounts} holds those that follow from other keys.
- * The .hex files are the bodies that those slurmctld sent; bin/record-conf makes them again.
+ * The same slurm.conf given to slurmctld of each release and to Baton: RESPONSE_BUILD_INFO must be
+ * the same, byte for byte. {@code minimal} sets as good as nothing, and so holds every default;
+ * {@code accounts} holds those that follow from other keys. The .hex files are the bodies that
+ * those slurmctld sent; bin/record-conf makes them again.
  */
 class ShownConfigurationTest {
   private static final Path FILES = Path.of("src/test/resources/baton/controller/conf/shown");
   private static final Set<String> NOT_PROPERTIES = Set.of("toBuilder", "hashCode", "toString");
 
-  /** A release of which there is one recording (23.11.10), whose slurm.conf was written anew. */
-  private static final String NOT_KEPT = "23.11";
-
   private static final List<String> NAMES = List.of("minimal", "accounts", "small", "rich");
 
   static List<Arguments> recordings() {
     List<Arguments> recordings = new ArrayList<>();
-    for (String release : List.of("22.05", "24.11", "26.05")) {
-      NAMES.forEach(name -> recordings.add(Arguments.of(release, name)));
+    for (Release release : Release.values()) {
+      NAMES.forEach(name -> recordings.add(Arguments.of(release.label(), name)));
     }
-    recordings.add(Arguments.of(NOT_KEPT, "small"));
     return recordings;
   }
 
@@ -74,13 +71,16 @@ class ShownConfigurationTest {
             Instant.ofEpochSecond(theirs.bootTime()),
             theirs.nextJobId(),
             theirs.version());
+    ClusterConfiguration shown =
+        ShownConfiguration.of(conf, ConfigFiles.read(conf), release, facts);
     ClusterConfiguration ours =
-        ShownConfiguration.of(conf, ConfigFiles.read(conf), release, facts).toBuilder()
+        shown.toBuilder()
             // It lay elsewhere, and had other plugins for MPI.
             .slurmConf(theirs.slurmConf())
+            .pluginDir(theirs.pluginDir())
+            .slurmctldPidFile(likeTheirs(shown.slurmctldPidFile(), theirs.slurmctldPidFile()))
+            .slurmdPidFile(likeTheirs(shown.slurmdPidFile(), theirs.slurmdPidFile()))
             .mpiConf(theirs.mpiConf())
-            .hashValue(
-                label.equals(NOT_KEPT) ? theirs.hashValue() : Integer.toUnsignedLong(conf.hash()))
             .build();
     byte[] encoded = encode(ours, release);
     assertEquals(Map.of(), differences(theirs, decode(encoded, release)));
@@ -98,6 +98,21 @@ class ShownConfigurationTest {
         ShownConfiguration.of(conf, ConfigFiles.read(conf), Release.V26_05, facts);
     assertEquals("select/linear", shown.selectType());
     assertEquals("priority/basic", shown.priorityType());
+  }
+
+  @Test
+  void aConfiguredPluginDirIsShownWhateverIsInstalled(@TempDir Path directory) {
+    SlurmConf conf = SampleConf.loaded(directory, SampleConf.SMALL + "PluginDir=/opt/slurm/lib\n");
+    ShownConfiguration.Facts facts =
+        new ShownConfiguration.Facts(Instant.EPOCH, Instant.EPOCH, JobId.of(1), "22.05.8");
+    ClusterConfiguration shown =
+        ShownConfiguration.of(conf, ConfigFiles.read(conf), Release.V22_05, facts);
+    assertEquals("/opt/slurm/lib", shown.pluginDir());
+  }
+
+  /** Debian's builds name /run where the others name its link /var/run. */
+  private static String likeTheirs(String ours, String theirs) {
+    return theirs.startsWith("/var/run/") ? "/var" + ours : ours;
   }
 
   private static byte[] recorded(String label, String name) throws IOException {
