@@ -45,7 +45,8 @@ see_controller() {
   step show-topology alice scontrol show topology
   step show-burst-buffer alice scontrol show burstbuffer
   step show-federation alice scontrol show federation
-  step show-assoc-mgr root scontrol show assoc_mgr
+  # Without slurmdbd, this question crashes slurmctld 23.11 and 24.05.
+  [[ $release =~ 23.11|24.05 ]] || step show-assoc-mgr root scontrol show assoc_mgr
   step show-slurmd root scontrol show slurmd
   step sdiag-root root sdiag
   step sdiag-reset root sdiag --reset

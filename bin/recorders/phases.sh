@@ -123,7 +123,7 @@ phase_configless() {
 
 phase_backup() {
   "$cluster" create "$name" --nodes 1 --controllers 2 --owner $$ --set SlurmctldTimeout=10
-  begin_capture "$dir/backup.pcap"
+  begin_capture "$dir/backup.pcap" hosts # each controller has a namespace, so their traffic crosses the bridge
   mark start "two slurmctld"
   "$cluster" start "$name" controller "$release"
   sleep 2
@@ -192,6 +192,6 @@ from_release() {
   shift
   mark "$1-$other" "$* of $other"
   printf '### %s of %s\n' "$*" "$other" >>"$output"
-  timeout 20 "$cluster" client "$name" "$other" alice "$@" >>"$output" 2>&1 || echo "[$?]" >>"$output"
+  timeout 20 "$cluster" client "$name" "$other" alice "${plain[@]}" "$@" >>"$output" 2>&1 || echo "[$?]" >>"$output"
   sleep 0.2
 }

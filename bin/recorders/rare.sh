@@ -11,7 +11,7 @@ phase_rare() {
 
 start_rare() {
   local conf topology=topology/block node
-  [ "$release" != 22.05 ] || topology=topology/tree
+  [ "${release/./}" -ge 2311 ] || topology=topology/tree
   "$cluster" create "$name" --nodes 3 --owner $$ --set SlurmctldParameters=enable_configless \
     --set TopologyPlugin=$topology --set MaxNodeCount=8 --set RebootProgram=/bin/true \
     --set 'NodeName=n[1-3] Port=[6821-6823] CPUs=4 RealMemory=2000 Feature=fast,old Weight=5' \
@@ -20,8 +20,10 @@ start_rare() {
   printf '%s\n' 'NodeName=f[1-2] CPUs=2 State=FUTURE' \
     'PartitionName=secret Nodes=n3 Hidden=YES AllowGroups=bob OverSubscribe=FORCE:4 GraceTime=30 MaxMemPerCPU=500 Alternate=main' \
     >>"$conf/slurm.conf"
-  if [ "$release" = 22.05 ]; then
+  if [ "$topology" = topology/tree ]; then
     printf 'SwitchName=b1 Nodes=n[1-2]\nSwitchName=b2 Nodes=n3\n' >"$conf/$release/topology.conf"
+  elif [ "$release" = 23.11 ]; then # its blocks must be of one size
+    printf 'BlockName=b%s Nodes=n%s\n' 1 1 2 2 3 3 >"$conf/$release/topology.conf"
   else
     printf 'BlockName=b1 Nodes=n[1-2]\nBlockName=b2 Nodes=n3\nBlockSizes=1,2\n' >"$conf/$release/topology.conf"
   fi
@@ -80,6 +82,23 @@ phase_questions() {
   step end-time alice sh -c 'SLURMD_NODENAME=n1 scontrol pidinfo $(cat pid)'
   step end-time-unknown alice sh -c 'SLURMD_NODENAME=n1 scontrol pidinfo 1'
   step end alice scancel -n wrap
+}
+
+# Answers about several jobs at once, and a job that slurmctld has forgotten.
+phase_several() {
+  start_cluster several 1 --cpus 2 --set DefMemPerCPU=100 --set KillWait=2
+  submit several-array -a 1-4 -J several --wrap 'sleep 100'
+  sleep 4
+  step several-update alice scontrol update jobid="$job" MinMemoryNode=50
+  step several-suspend root scontrol suspend "$job"
+  step several-resume root scontrol resume "$job"
+  step several-resources alice scontrol show resources $((job + 1))
+  step several-cancel-refused bob scancel --ctld "$job"
+  step several-cancel alice scancel --ctld -n several -t PENDING
+  mark several-forgotten "slurmctld -c while jobs run"
+  "$cluster" stop "$name" controller
+  "$cluster" start "$name" controller "$release" -c
+  sleep 8
 }
 
 # Debian's 22.05 comes without scrontab: there the steps show only that.

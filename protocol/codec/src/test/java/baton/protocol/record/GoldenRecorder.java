@@ -33,7 +33,7 @@ public final class GoldenRecorder {
       System.exit(2);
     }
     String release = args[0];
-    int version = protocolVersion(release);
+    int version = Versions.of(release);
     MessageNames names = MessageNames.read(Path.of(args[3]));
     List<Message> own = new ArrayList<>();
     Set<String> stepNames = new HashSet<>();
@@ -102,7 +102,7 @@ public final class GoldenRecorder {
               message.receiver(),
               names.name(frame.type(), release),
               frame.bodyBytes(),
-              frame.version() == protocolVersion(release) ? "" : " version " + frame.version(),
+              frame.version() == Versions.of(release) ? "" : " version " + frame.version(),
               frame.forward().map(f -> " forward " + f.nodes()).orElse("")
                   + (frame.returned().isEmpty()
                       ? ""
@@ -119,14 +119,5 @@ public final class GoldenRecorder {
       steps.put(micros, new Step(parts[1], parts[2]));
     }
     return steps;
-  }
-
-  private static int protocolVersion(String release) {
-    return switch (release) {
-      case "22.05" -> 38 << 8;
-      case "24.11" -> 42 << 8;
-      case "26.05" -> 45 << 8;
-      default -> throw new IllegalArgumentException("no recording of release " + release);
-    };
   }
 }

@@ -38,7 +38,7 @@ final class MismatchFiles {
       if (request.isEmpty() || step == null || request.get().version() == ownVersion) {
         continue;
       }
-      String type = names.name(request.get().type(), release(request.get().version()));
+      String type = names.name(request.get().type(), Versions.release(request.get().version()));
       String file = step.getValue().name() + "-" + type + ".json";
       if (Recording.receiver(connection.listener().port()).equals("controller") && seen.add(file)) {
         Files.createDirectories(directory);
@@ -53,7 +53,7 @@ final class MismatchFiles {
     JsonText out = new JsonText();
     out.text("controller", slurm);
     out.text("recorded", step.command());
-    out.text("requestRelease", release(request.version()));
+    out.text("requestRelease", Versions.release(request.version()));
     out.text("requestType", type);
     out.number("requestNumber", request.type());
     if (answer.length == 0) {
@@ -89,14 +89,5 @@ final class MismatchFiles {
     } catch (NotAMessage e) {
       return Optional.empty();
     }
-  }
-
-  private static String release(int version) {
-    return switch (version >> 8) {
-      case 38 -> "22.05";
-      case 42 -> "24.11";
-      case 45 -> "26.05";
-      default -> "unknown";
-    };
   }
 }
