@@ -60,10 +60,7 @@ play_topic() {
   lines_for_release "$2" | "$here/comparison/side" start "$name" "$release" "$controller" $$
   settle
   while read -r text; do
-    if [[ $text = 'end '* ]]; then
-      [[ " ${text#end } " != *" $release "* ]] || break
-      continue
-    fi
+    [ "$text" != end ] || break
     line=${text//'{JOBS}'/$accepted_jobs}
     for job in "${!jobs[@]}"; do line=${line//"{$job}"/${jobs[$job]}}; done
     case $line in
@@ -84,7 +81,32 @@ session_lines() {
   done <"$1"
 }
 
-lines_for_release() { session_lines "$1" | sed -E "/^not [0-9. ]*${release}[0-9. ]*: /d; s/^not [0-9. ]+: //"; }
+# names_release LIST: whether a list such as "<23.11 24.11 25.11+" has the release.
+names_release() {
+  local word
+  for word in $1; do
+    case $word in
+      '<'*) ((${release/./} >= ${word//[<.]/})) || return 0 ;;
+      *+) ((${release/./} < ${word//[+.]/})) || return 0 ;;
+      "$release") return 0 ;;
+    esac
+  done
+  return 1
+}
+
+# lines_for_release SESSION: without the conditions. A bare "end" stands where the release stops.
+lines_for_release() {
+  local line skip='^not ([0-9.<+ ]+): (.*)'
+  while IFS= read -r line; do
+    if [[ $line =~ $skip ]]; then
+      names_release "${BASH_REMATCH[1]}" || printf '%s\n' "${BASH_REMATCH[2]}"
+    elif [[ $line = 'end '* ]]; then
+      ! names_release "${line#end }" || echo end
+    else
+      printf '%s\n' "$line"
+    fi
+  done < <(session_lines "$1")
+}
 
 # uses_slurmdbd SESSION...: whether the cluster of one of them has accounting.
 uses_slurmdbd() {

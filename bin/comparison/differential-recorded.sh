@@ -9,7 +9,7 @@ recording_of() { echo "$sessions/recorded/$release/$1"; }
 # configuration of its cluster.
 session_key() {
   local lines program settings dir=/cluster nodes=3 cpus=2 memory=2000 controllers=1
-  lines=$(session_lines "$sessions/$1.session")
+  lines=$(lines_for_release "$sessions/$1.session")
   session_settings <<<"$lines"
   printf 'slurmctld %s, session ' "$(chroot "$(root_of "$release")" slurmctld -V | cut -d' ' -f2)"
   {

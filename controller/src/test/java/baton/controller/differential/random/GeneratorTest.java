@@ -272,6 +272,12 @@ final class GeneratorTest {
     assertEquals(new Step("bob sinfo"), Session.read(file, "24.11").last());
     assertEquals(new Step("bob sprio"), Session.read(file, "26.05").last());
 
+    Files.writeString(file, "bob sinfo\nnot <25.05 26.05+: bob sprio");
+    for (String release : Session.RELEASES) {
+      Step last = new Step(release.startsWith("25") ? "bob sprio" : "bob sinfo");
+      assertEquals(last, Session.read(file, release).last());
+    }
+
     Files.writeString(file, "not 22.5: bob sprio");
     assertThrows(IllegalArgumentException.class, () -> Session.read(file, "22.05"));
   }

@@ -43,7 +43,7 @@ record Session(List<String> site, List<Step> steps) {
 
   private static final Pattern ACCOUNTING =
       Pattern.compile("conf AccountingStorageType=accounting_storage/slurmdbd\\b");
-  private static final Pattern NOT_IN_RELEASES = Pattern.compile("not ([0-9. ]+): (.+)");
+  private static final Pattern NOT_IN_RELEASES = Pattern.compile("not ([0-9.<+ ]+): (.+)");
   private static final Pattern MISSPELT_LABEL =
       Pattern.compile("(?<!\\$)\\{(?!JOBS}|[a-z]+})[A-Za-z]\\w*}");
 
@@ -66,11 +66,23 @@ record Session(List<String> site, List<Step> steps) {
     if (!condition.matches()) {
       return line;
     }
-    List<String> excluded = List.of(condition.group(1).strip().split(" +"));
-    if (!RELEASES.containsAll(excluded)) {
+    List<String> excluded =
+        Stream.of(condition.group(1).strip().split(" +"))
+            .flatMap(word -> releasesOf(word, line).stream())
+            .toList();
+    return excluded.contains(release) ? "" : condition.group(2);
+  }
+
+  /** One release, those before it ({@code <25.05}), or those from it on ({@code 25.05+}). */
+  private static List<String> releasesOf(String word, String line) {
+    int index = RELEASES.indexOf(word.replaceFirst("^<|\\+$", ""));
+    if (index < 0) {
       throw new IllegalArgumentException("unknown release in: " + line);
     }
-    return excluded.contains(release) ? "" : condition.group(2);
+    if (word.startsWith("<")) {
+      return RELEASES.subList(0, index);
+    }
+    return RELEASES.subList(index, word.endsWith("+") ? RELEASES.size() : index + 1);
   }
 
   /** Allows a byte order mark, and comments in another encoding. */
