@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class ReservationAnswersTest {
   @ParameterizedTest
-  @CsvSource({"24.11, 'b,a:2'", "26.05, b:1;a:2"})
+  @CsvSource({"24.11, 'b,a:2'", "25.05, b:1;a:2"})
   void licensesAreShownAsTheReleaseWritesThem(String release, String shown) {
     Fixture cluster = Fixture.withNodes(1);
     cluster.configure(config -> config.release(release));

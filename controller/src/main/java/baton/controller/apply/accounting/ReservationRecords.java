@@ -11,6 +11,7 @@ import baton.controller.rules.tres.ReservedTres;
 import baton.protocol.message.DbdReservation;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -40,9 +41,7 @@ final class ReservationRecords {
   void changed(ReservationName name) {
     Reservation before = change.before().reservations().get(name).orElse(null);
     Reservation now = change.reservations().get(name).orElse(null);
-    boolean silent =
-        isReplacement(before, now)
-            && !Behaviour.REPLACED_NODES_ARE_TOLD.in(EmulatedRelease.of(change.config()));
+    boolean silent = isReplacement(before, now) && !tellsOfReplacements(now);
     if (isFloating(before) || isFloating(now) || silent) {
       return;
     }
@@ -65,6 +64,14 @@ final class ReservationRecords {
     } else if (before != null && (isOther(before, now) || isAtOtherTimes(before, now))) {
       modify(before, begun(now, recordStart(before, now)));
     }
+  }
+
+  private boolean tellsOfReplacements(Reservation reservation) {
+    Release release = EmulatedRelease.of(change.config());
+    return Behaviour.REPLACED_NODES_ARE_TOLD.in(release)
+        || ((reservation.flags() & ReservationFlag.REPLACING) != 0
+            && Behaviour.REPLACING_RESERVATIONS_ARE_TOLD.in(release)
+            && change.follows(AccountingRule.RESERVATIONS_KEEP_THEIR_RECORDS));
   }
 
   /** One whose jobs overran it is removed after its end. */

@@ -675,6 +675,23 @@ class DbdRecordsTest {
         records, told().stream().filter(one -> one.body() instanceof DbdReservation).count());
   }
 
+  @ParameterizedTest
+  @CsvSource({"25.05, true, 0", "25.11, false, 0", "25.11, true, 1"})
+  void from2511ReplaceDownRecordsTheNewNode(String release, boolean replaces, long records) {
+    cluster.configure(config -> config.release(release));
+    ReservationChanges.Builder one =
+        ReservationChanges.builder().users("root").nodeCount(1).durationMinutes(30);
+    one.start(cluster.now()).flags(replaces ? ReservationFlag.REPLACE_DOWN.bit() : 0);
+    assertEquals("n1", reserve(true, one).nodeList());
+    cluster.setNode(NodeName.of("n1"), DOWN);
+    cluster.schedule();
+
+    Reservation moved = cluster.state().reservations().values().iterator().next();
+    assertEquals(List.of(NodeName.of("n2")), moved.nodes());
+    assertEquals(
+        records, told().stream().filter(sent -> sent.body() instanceof DbdReservation).count());
+  }
+
   @Test
   void aNewNodeListBeginsANewReservationRecord() {
     ReservationChanges.Builder one =

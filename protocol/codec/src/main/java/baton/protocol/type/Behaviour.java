@@ -147,7 +147,9 @@ public enum Behaviour {
    * or REPLACE_DOWN, which say what they want (reservation.c).
    */
   MAINTAINED_NODES_ARE_NOT_REPLACED(V23_02),
-  /** slurmdbd is told of nodes that a reservation got for others (reservation.c). */
+  /** slurmdbd is told of new nodes under REPLACE or REPLACE_DOWN (reservation.c, from 25.11.1). */
+  REPLACING_RESERVATIONS_ARE_TOLD(V25_11),
+  /** It is also told if a reservation without these flags got new nodes (reservation.c). */
   REPLACED_NODES_ARE_TOLD(V26_05),
   /** Groups of a reservation let root and SlurmUser in as well (reservation.c). */
   RESERVATION_GROUPS_HOLD_ROOT(V23_11),
@@ -796,8 +798,8 @@ public enum Behaviour {
   LICENSES_MAY_HAVE_EQUALS(V23_11),
   /** A requeue turns a job's licenses {@code a,b,a} into {@code a:2;b:1} (job_mgr.c of 25.11.7). */
   REQUEUES_REWRITE_LICENSES(V25_11),
-  /** The same for those of a reservation (reservation.c; 25.05 and 25.11 were not checked). */
-  RESERVATIONS_REWRITE_LICENSES(V26_05),
+  /** The same for those of a reservation (reservation.c). */
+  RESERVATIONS_REWRITE_LICENSES(V25_05),
   /** One of several licences may do: {@code -L a|b} (licenses.c). */
   LICENSES_MAY_BE_ALTERNATIVES(V25_05),
   /** A partition has more than 16 flags. */
