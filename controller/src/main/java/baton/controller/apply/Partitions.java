@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** Partitions created and changed by hand. */
 final class Partitions {
@@ -183,7 +184,9 @@ final class Partitions {
         wanted.nodes() == null
             || Behaviour.UNKNOWN_QOS_ARE_REPORTED_BESIDE_NODES.in(
                 EmulatedRelease.of(change.config()));
-    if (isUnknownQos && isReported) {
+    if ((isUnknownQos && isReported)
+        || listsUnknownQos(change, wanted.allowQos())
+        || listsUnknownQos(change, wanted.denyQos())) {
       return SlurmError.ESLURM_INVALID_QOS;
     }
     if (wanted.jobDefaults() != null) {
@@ -221,6 +224,16 @@ final class Partitions {
         && change.follows(ClusterRule.PARTITIONS_NEED_A_KNOWN_QOS)
         && !change.accounting().qos().isEmpty()
         && change.accounting().qos(name).isEmpty();
+  }
+
+  /** Without slurmdbd, every name is unknown. */
+  private static boolean listsUnknownQos(Change change, String list) {
+    return list != null
+        && !list.equalsIgnoreCase("ALL")
+        && change.follows(ClusterRule.PARTITIONS_NEED_A_KNOWN_QOS)
+        && Behaviour.QOS_LISTS_MUST_BE_KNOWN.in(EmulatedRelease.of(change.config()))
+        && Stream.of(list.split(",", -1))
+            .anyMatch(name -> !name.isEmpty() && change.accounting().qos(name).isEmpty());
   }
 
   /** Null leaves a text; ALL or nothing clears it. */

@@ -43,6 +43,18 @@ final class PartitionsByHandTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"25.05, false", "25.11, true"})
+  void from2511ListsNameOnlyKnownQos(String release, boolean isChecked) {
+    cluster.configure(config -> config.release(release));
+    Reply reply = isChecked ? Reply.rejected(SlurmError.ESLURM_INVALID_QOS) : Reply.ACCEPTED;
+    assertEquals(reply, change(MAIN, PartitionChanges.builder().allowQos("ofmain,ofmian")));
+    assertEquals(reply, change(MAIN, PartitionChanges.builder().denyQos("ofmian")));
+    for (String list : new String[] {"OfMain", "ALL", ""}) {
+      assertEquals(Reply.ACCEPTED, change(MAIN, PartitionChanges.builder().allowQos(list)));
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({"23.02, true", "23.11, false"})
   void olderReleasesSayNothingOfItWhereNodesAreGiven(String release, boolean accepted) {
     cluster.configure(config -> config.release(release));

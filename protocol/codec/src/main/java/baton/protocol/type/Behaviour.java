@@ -119,6 +119,8 @@ public enum Behaviour {
   COUNTED_NODES_AVOID_MAINTENANCE(V25_11),
   /** Whenever it starts, a reservation gets what is free soonest (reservation.c). */
   RESERVATIONS_TAKE_THE_SOONEST_ROOM(V23_11, V25_05),
+  /** scontrol may name only known QOS in AllowQos and DenyQos (partition_mgr.c). */
+  QOS_LISTS_MUST_BE_KNOWN(V25_11),
   /** A partition's unknown QOS is an error also where its nodes are given (partition_mgr.c). */
   UNKNOWN_QOS_ARE_REPORTED_BESIDE_NODES(V23_11),
   /**
