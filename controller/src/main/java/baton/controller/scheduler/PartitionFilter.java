@@ -383,7 +383,7 @@ final class PartitionFilter {
     return partition != null
         && denial.reason() == job.reason()
         && job.stateDescription() != null
-        && !Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(EmulatedRelease.of(snapshot.config()))
+        && !Behaviour.MISCONFIGURED_JOBS_ARE_NOT_JUDGED.in(EmulatedRelease.of(snapshot.config()))
         && job.stateDescription().equals(PartitionLimits.allowGroupsText(job.request(), partition));
   }
 

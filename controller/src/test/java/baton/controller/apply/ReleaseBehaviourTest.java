@@ -2,11 +2,18 @@ package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
+import baton.controller.command.ScriptEnded;
+import baton.controller.command.UpdateNodes;
+import baton.controller.model.Effect;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
@@ -14,6 +21,8 @@ import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where slurmctld's releases differ, as seen with the real ones by bin/differential. */
 class ReleaseBehaviourTest {
@@ -43,6 +52,49 @@ class ReleaseBehaviourTest {
     assertEquals(
         SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
         assertInstanceOf(Reply.JobFailed.class, reply).error());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, false, false", "25.05, true, false", "25.11, true, true"})
+  void laterAJobBeyondItsPartitionWaitsAgain(String release, boolean forCpus, boolean forNodes) {
+    Fixture cluster = standingInFor(release);
+    Reply cpus = cluster.submit(Fixture.batch().taskCount(99).minCpus(99).build());
+    assertEquals(forCpus, cpus instanceof Reply.JobAccepted);
+    assertEquals(forNodes, cluster.submit(moreNodesThanThereAre()) instanceof Reply.JobAccepted);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "25.05, ESLURM_INVALID_NODE_STATE",
+    "25.11, ESLURM_INVALID_NODE_STATE_TRANSITION",
+    "26.05, ESLURM_INVALID_POWER_ACTION"
+  })
+  void noNodeIsPoweredUpWithoutPowerSaving(String release, SlurmError error) {
+    Fixture cluster = standingInFor(release);
+    UpdateNodes.Builder update =
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of("n1")));
+    assertEquals(
+        new Reply.Accepted(error),
+        cluster.apply(update.state(NodeFlag.POWER_UP.bit()).build()).reply());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, true", "25.05, false"})
+  void from2505AJobHasNotBegunWhileItIsConfiguring(String release, boolean hasBegun) {
+    Fixture cluster = standingInFor(release);
+    cluster.configure(config -> config.parameters(Fixture.parameters("PrologSlurmctld=/prolog")));
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId second = cluster.accepted(Fixture.batch().dependency("after:" + first.value()));
+    cluster.schedule();
+    assertTrue(JobLifecycle.isConfiguring(cluster.job(first)));
+    assertEquals(hasBegun, cluster.job(second).dependencySatisfied());
+
+    Effect prolog = cluster.state().effectsOf(first).getFirst();
+    cluster.apply(ScriptEnded.builder().time(cluster.now()).effectId(prolog.id()).build());
+    assertTrue(cluster.job(second).dependencySatisfied());
   }
 
   @Test

@@ -260,10 +260,9 @@ public final class NodeUpdates {
     if (refusal != SlurmError.ESLURM_INVALID_NODE_STATE) {
       return refusal;
     }
-    if ((command.state() & POWER) != 0) {
-      return Behaviour.POWER_ACTIONS_HAVE_THEIR_ERROR.in(EmulatedRelease.of(change.config()))
-          ? SlurmError.ESLURM_INVALID_POWER_ACTION
-          : refusal;
+    if ((command.state() & POWER) != 0
+        && Behaviour.POWER_ACTIONS_HAVE_THEIR_ERROR.in(EmulatedRelease.of(change.config()))) {
+      return SlurmError.ESLURM_INVALID_POWER_ACTION;
     }
     return Behaviour.NODE_TRANSITIONS_HAVE_THEIR_ERROR.in(EmulatedRelease.of(change.config()))
         ? SlurmError.ESLURM_INVALID_NODE_STATE_TRANSITION

@@ -193,8 +193,11 @@ public final class FirstAttempt {
     if (bar == null || enforced != 0) {
       return bar == null || (enforced == ALL_LIMITS && bar == JobReason.PARTITION_DOWN);
     }
-    boolean isTooLarge = bar == JobReason.PARTITION_CONFIG || bar == JobReason.PARTITION_NODE_LIMIT;
-    return !isTooLarge || !Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(release);
+    return switch (bar) {
+      case PARTITION_CONFIG -> !Behaviour.MISCONFIGURED_JOBS_ARE_NOT_JUDGED.in(release);
+      case PARTITION_NODE_LIMIT -> !Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(release);
+      default -> true;
+    };
   }
 
   /** What keeps the job out of the partition's queue; null for nothing. */

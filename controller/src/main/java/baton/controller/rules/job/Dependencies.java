@@ -17,10 +17,13 @@ import baton.controller.model.job.DependencyTerm;
 import baton.controller.model.job.DependencyTerm.Kind;
 import baton.controller.model.job.JobsByName;
 import baton.controller.model.job.LongDependency;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.Settings;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -82,11 +85,21 @@ public final class Dependencies {
    *
    * @param arrays which of them are tasks of which array
    * @param named which of those that have not ended have which owner and name
+   * @param release the one that Baton emulates
    */
   public record Known(
-      SortedTable<JobId, Job> jobs, ArrayIndex arrays, JobsByName named, Format format) {
+      SortedTable<JobId, Job> jobs,
+      ArrayIndex arrays,
+      JobsByName named,
+      Format format,
+      Release release) {
     public static Known of(ClusterState state) {
-      return new Known(state.jobs(), state.arrays(), state.index().named(), state.facts().format());
+      return new Known(
+          state.jobs(),
+          state.arrays(),
+          state.index().named(),
+          state.facts().format(),
+          EmulatedRelease.of(state.config()));
     }
 
     /** True if a condition is about a job, or a task of an array, that there is. */
@@ -331,12 +344,23 @@ public final class Dependencies {
 
   private static Others others(Known known, Job other, DependencyTerm term) {
     if (term.arrayTask() != DependencyTerm.WHOLE_ARRAY) {
-      return one(other);
+      Others one = one(other);
+      return isStillStarting(known, other)
+          ? new Others(true, one.completed(), one.good(), one.special())
+          : one;
     }
     // the first record may stand for many tasks, and is not among the counted ones then
     ArrayIndex.Counts all =
         known.arrays().counts(JobId.of(term.jobId())).plus(ArrayIndex.Counts.of(other));
     return new Others(all.pending() > 0, all.open() == 0, all.notGood() == 0, isSpecial(other));
+  }
+
+  /** As in slurmctld, this does not hold for a whole array. */
+  private static boolean isStillStarting(Known known, Job job) {
+    return JobLifecycle.isConfiguring(job)
+        && JobLifecycle.isActive(job)
+        && known.format().atLeast(Format.V5)
+        && Behaviour.CONFIGURING_JOBS_HAVE_NOT_BEGUN.in(known.release());
   }
 
   private static Others one(Job job) {

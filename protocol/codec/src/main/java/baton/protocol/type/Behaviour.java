@@ -397,7 +397,9 @@ public enum Behaviour {
   FEATURES_ARE_CHECKED_FIRST(V23_02),
   /** Whether nodes could ever run a job is asked of those too that a partition's limits hold. */
   HELD_BACK_JOBS_ARE_JUDGED(V24_11),
-  /** But not of what asks for more nodes or CPUs than the partition has. */
+  /** But not of one whose reason is PartitionConfig, as for too many CPUs. From 25.05.1. */
+  MISCONFIGURED_JOBS_ARE_NOT_JUDGED(V25_05),
+  /** Nor of one with more nodes than its partition has or allows. From 25.11.2. */
   TOO_LARGE_JOBS_ARE_NOT_JUDGED(V25_11),
   /** Under EnforcePartLimits=ALL too, busy nodes in one partition keep a job from being refused. */
   BUSY_PARTITIONS_ALWAYS_SUFFICE(V24_05),
@@ -457,6 +459,8 @@ public enum Behaviour {
   OPERATORS_FOLLOW_BRACKETS(V24_11),
   /** afterok and afternotok need a job that is known; before, they were met without it. */
   ENDS_OF_JOBS_MUST_BE_KNOWN(V23_02),
+  /** A dependency on a job's start also waits while that job is CONFIGURING. */
+  CONFIGURING_JOBS_HAVE_NOT_BEGUN(V25_05),
   /** One expression may have commas and question marks. */
   DEPENDENCIES_MAY_MIX(V22_05, V25_05),
   /** A job expands one other. */
