@@ -321,7 +321,10 @@ public enum Behaviour {
   ALLOCATIONS_ARE_THE_CALLERS(V23_11),
   /** Operators and coordinators signal steps, as they do jobs; before, SlurmUser and root alone. */
   STEPS_ARE_SIGNALLED_LIKE_JOBS(V25_05),
-  /** A time limit that came from a MaxWall is worked out anew when its job is moved. */
+  /**
+   * A time limit that came from a MaxWall is worked out anew when its job is moved. From 25.05.6 to
+   * 25.11.4, only a new QOS does that.
+   */
   MOVED_JOBS_HAVE_NEW_TIME_LIMITS(V25_05),
   /** Coordinators suspend and resume jobs of their accounts; before, operators alone. */
   COORDINATORS_SUSPEND(V24_05),
