@@ -6,6 +6,8 @@ import baton.controller.model.topology.NodeLookup;
 import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.model.topology.TopologyDraft;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,11 +28,14 @@ public final class TopologyIndex {
       List.of(TopologyDefinition.builder().plugin(Topology.FLAT).build());
 
   public static final TopologyIndex NONE =
-      new TopologyIndex(List.of(), List.of(), SortedTable.empty());
+      new TopologyIndex(List.of(), List.of(), SortedTable.empty(), false);
 
   private final List<TopologyDefinition> definitions;
   private final List<NodeDefinition> nodes;
   private final SortedTable<NodeName, String> locations;
+
+  /** True if a {@code Topology=} moves its node only in the topologies that it names. */
+  private final boolean sparesUnnamed;
 
   /** Threads may race to set this: they compute equal values. */
   private volatile Resolved resolved;
@@ -40,7 +45,9 @@ public final class TopologyIndex {
   private TopologyIndex(
       List<TopologyDefinition> definitions,
       List<NodeDefinition> nodes,
-      SortedTable<NodeName, String> locations) {
+      SortedTable<NodeName, String> locations,
+      boolean sparesUnnamed) {
+    this.sparesUnnamed = sparesUnnamed;
     this.definitions = definitions.isEmpty() ? UNCONFIGURED : definitions;
     this.nodes = nodes;
     this.locations = locations;
@@ -61,7 +68,11 @@ public final class TopologyIndex {
 
   /** The same node locations under another configuration. */
   public TopologyIndex with(ClusterConfig config) {
-    return new TopologyIndex(config.topologies(), config.nodes(), locations);
+    boolean spares =
+        Release.ofLabel(config.release())
+            .filter(Behaviour.NODES_STAY_IN_UNNAMED_TOPOLOGIES::in)
+            .isPresent();
+    return new TopologyIndex(config.topologies(), config.nodes(), locations, spares);
   }
 
   /** With the location that a node has now. */
@@ -77,7 +88,8 @@ public final class TopologyIndex {
     return new TopologyIndex(
         definitions,
         nodes,
-        location == null ? locations.without(node) : locations.with(node, location));
+        location == null ? locations.without(node) : locations.with(node, location),
+        sparesUnnamed);
   }
 
   /** The {@code Topology=} in force: null if the file places the node, empty for no unit. */
@@ -135,7 +147,7 @@ public final class TopologyIndex {
     for (int i = 0; i < nodes.size(); i++) {
       moved.set(i, locations.get(nodes.get(i).name()).isPresent());
     }
-    drafts.forEach(draft -> draft.remove(moved));
+    drafts.forEach(draft -> draft.remove(leaving(draft, moved)));
     // All switches come first: a node may name one that a later node's path creates.
     moved.stream()
         .boxed()
@@ -154,6 +166,21 @@ public final class TopologyIndex {
     return new Resolved(drafts.stream().map(TopologyDraft::build).toList(), List.copyOf(misplaced));
   }
 
+  /** The moved nodes that lose their place in this topology. An empty text leaves all. */
+  private BitSet leaving(TopologyDraft draft, BitSet moved) {
+    if (!sparesUnnamed) {
+      return moved;
+    }
+    BitSet leaving = new BitSet();
+    for (int node : moved.stream().toArray()) {
+      Collection<NodeLocation> named = locationsOf(node);
+      leaving.set(
+          node,
+          named.isEmpty() || named.stream().anyMatch(one -> one.topology().equals(draft.name())));
+    }
+    return leaving;
+  }
+
   /** If a node names a topology twice, the last item counts. */
   private Collection<NodeLocation> locationsOf(int node) {
     Map<String, NodeLocation> last = new LinkedHashMap<>();
@@ -167,11 +194,12 @@ public final class TopologyIndex {
     return other instanceof TopologyIndex index
         && definitions.equals(index.definitions)
         && nodes.equals(index.nodes)
-        && locations.equals(index.locations);
+        && locations.equals(index.locations)
+        && sparesUnnamed == index.sparesUnnamed;
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(definitions, nodes, locations);
+    return Objects.hash(definitions, nodes, locations, sparesUnnamed);
   }
 }

@@ -41,6 +41,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster whose even nodes are on the first switch, and whose odd nodes are on the second. */
@@ -128,6 +129,14 @@ class TopologyStateTest {
     assertEquals(
         new Reply.Accepted(SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE), moveN1(location));
     assertEquals(before, switches());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.05, racks:b2, 'n[1,3]'", "25.05, '', n3", "25.11, racks:b2, n3"})
+  void on2505AMoveSparesTheTopologiesThatItDoesNotName(String release, String to, String odd) {
+    cluster.configure(old -> read(YAML, "").toBuilder().release(release));
+    assertEquals(Reply.ACCEPTED, moveN1(to));
+    assertEquals("odd 0 " + odd, switches().getLast());
   }
 
   @Test

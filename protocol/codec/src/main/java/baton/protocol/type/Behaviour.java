@@ -190,6 +190,9 @@ public enum Behaviour {
   /** topology.yaml defines named topologies, and takes precedence over topology.conf. */
   TOPOLOGIES_HAVE_NAMES(V25_05),
 
+  /** A node stays in the topologies that its Topology= does not name (interfaces/topology.c). */
+  NODES_STAY_IN_UNNAMED_TOPOLOGIES(V25_05, V25_05),
+
   /** There are ring and torus3d topologies, and a flat one has options. */
   TOPOLOGIES_INCLUDE_RINGS(V26_05),
 
