@@ -21,6 +21,7 @@ import baton.shadow.takeover.StrandedJobs;
 import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DisplacedScripts;
 import baton.shadow.takeover.danger.RebootingAllocations;
+import baton.shadow.takeover.danger.RequeuedHetJobs;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -156,6 +157,7 @@ final class ExportCommand implements Callable<Integer> {
     try {
       DisplacedScripts.of(state, kept, release).ifPresent(all::add);
       RebootingAllocations.of(state).ifPresent(all::add);
+      RequeuedHetJobs.of(state, release).ifPresent(all::add);
       all.addAll(
           slurmConf
               .load(release)

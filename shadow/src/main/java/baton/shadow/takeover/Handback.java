@@ -125,6 +125,7 @@ public final class Handback {
     requireKnown(before);
     if (owner == Ownership.ACTIVE) {
       requireFreeablePort();
+      requireNoneInPassing(before);
       refuseUnlessForced(VictimsInGraceTime.of(before), "requeues it now");
       requireResumable(PendingSuspensions.onSilentNodes(before));
     }
@@ -142,15 +143,7 @@ public final class Handback {
       tellLeft(before);
       last = Optional.of(before);
     } else {
-      StateSwap ahead = move.site().swap();
-      try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
-        ClusterState settled = hasNodes ? settled(before) : before;
-        Set<Fault> told = tellAhead(export(settled, blobs, ahead));
-        move.say("the jobs can be handed back to slurmctld");
-        last = Optional.of(give(blobs, told, before));
-      } finally {
-        abandon(ahead);
-      }
+      last = Optional.of(exportAndGive(before, given));
     }
     standBy();
     if (!made.names().isEmpty() && !HandMadePartitions.areKeptBy(move.site().conf())) {
@@ -162,6 +155,30 @@ public final class Handback {
     if (hasNodes && last.isPresent() && move.site().start().isPresent()) {
       move.interruption().settle(); // the wait can take minutes, and the host may go down meanwhile
       new MissingScripts(move, last.get()).find();
+    }
+  }
+
+  /**
+   * Returns the state that slurmctld was given.
+   *
+   * @param given whether an earlier handback has already put a state in place
+   */
+  private ClusterState exportAndGive(ClusterState before, boolean given)
+      throws IOException, MigrationRefused, InterruptedException {
+    StateSwap ahead = move.site().swap();
+    try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
+      ClusterState settled = hasNodes ? settled(before) : before;
+      Set<Fault> told = tellAhead(export(settled, blobs, ahead));
+      move.say("the jobs can be handed back to slurmctld");
+      return give(blobs, told, before);
+    } catch (MigrationRefused refused) {
+      if (before.facts().ownership() == Ownership.ACTIVE || given) {
+        throw refused;
+      }
+      // An interrupted handback has left nobody serving, and every remedy needs a controller.
+      throw takeBack(ahead, new IOException(refused.getMessage(), refused));
+    } finally {
+      abandon(ahead);
     }
   }
 
@@ -331,11 +348,20 @@ public final class Handback {
 
   /** Also asked of the last state: such a job may start while the first one is written. */
   private void requireJobsSurvive(ClusterState state, SavedFiles kept) throws MigrationRefused {
-    Danger lost =
-        DisplacedScripts.of(state, kept, move.site().release())
-            .or(() -> RebootingAllocations.of(state))
-            .or(() -> RequeuedHetJobs.of(state, move.site().release()))
-            .orElse(null);
+    refuse(DisplacedScripts.of(state, kept, move.site().release()));
+    requireNoneInPassing(state);
+  }
+
+  /** These dangers end when nodes report, which they never do in a rehearsal. */
+  private void requireNoneInPassing(ClusterState state) throws MigrationRefused {
+    if (hasNodes) {
+      refuse(RebootingAllocations.of(state));
+      refuse(RequeuedHetJobs.of(state, move.site().release()));
+    }
+  }
+
+  private static void refuse(Optional<Danger> found) throws MigrationRefused {
+    Danger lost = found.orElse(null);
     if (lost != null) {
       throw new MigrationRefused(
           "%s: %s; %s"

@@ -668,6 +668,26 @@ final class HandbackTest {
     assertFalse(site.isRunning());
   }
 
+  @Test
+  void aRefusalAfterAnInterruptedHandbackLetsTheControllersServe() throws Exception {
+    new Takeover(site.move()).run(false);
+    Job runs = runningScript();
+    site.move().own(Ownership.HANDED_BACK);
+    site.view = state -> withRebootFor(state, runs);
+    String said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("serve again") && said.contains("waits for nodes to reboot"), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+  }
+
+  @Test
+  void aRehearsalDoesNotWaitForAReboot() throws Exception {
+    new Takeover(site.move()).run(false);
+    Job runs = runningScript();
+    site.view = state -> withRebootFor(state, runs);
+    new Handback(site.move()).withoutNodes().run(false);
+    assertTrue(site.isRunning());
+  }
+
   private static ClusterState withRebootFor(ClusterState state, Job job) {
     Node node = state.nodes().require(job.allocation().get(0).nodes().get(0).node());
     long rebooting = NodeFlag.POWERING_UP.bit() | NodeFlag.REBOOT_ISSUED.bit();
