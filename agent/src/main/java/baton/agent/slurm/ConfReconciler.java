@@ -25,12 +25,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Writes slurm.conf and the files beside it if the agents manage them. New files must pass the
  * controller's validation before they replace the old ones.
  */
 public final class ConfReconciler implements Reconciler {
+  private static final Pattern SLURM_VERSION =
+      Pattern.compile("(?m)^slurm-version:[ \\t]*[\"']?([0-9.]+)");
+
   /** A retry cannot help until somebody changes the site's lines. */
   private static final class InvalidConf extends IOException {
     InvalidConf(String faults) {
@@ -234,9 +239,12 @@ public final class ConfReconciler implements Reconciler {
     Files.createDirectories(trial);
     stage(files, HostPaths.SLURM_CONF.getParent(), trial);
     try {
-      SlurmConf conf = read(trial.resolve("slurm.conf"), ControllerReconciler.installedSlurm());
+      Path file = trial.resolve("slurm.conf");
+      String settings =
+          Files.exists(HostPaths.BATON_CONF) ? HostFile.read(HostPaths.BATON_CONF) : "";
+      SlurmConf conf = read(file, settings, ControllerReconciler.installedSlurm());
       LoadedConfiguration.requireMunge(conf);
-      checkWithSlurm(trial.resolve("slurm.conf"));
+      checkWithSlurm(file);
       return conf;
     } catch (StartRefused refused) {
       throw new InvalidConf(String.join("; ", refused.lines()));
@@ -244,12 +252,19 @@ public final class ConfReconciler implements Reconciler {
   }
 
   /**
-   * The agent is not told the cluster's release. Slurm wants it to be no older than slurmd's, so
-   * what only older releases allow is refused.
+   * Reads it as this machine's controller would. Other machines are not told the cluster's release,
+   * and refuse only what no release from their slurmd's on allows.
    *
+   * @param settings the text of baton.yaml; empty without one
    * @param installed the version of this machine's slurmd; empty without one
    */
-  static SlurmConf read(Path file, String installed) throws StartRefused {
+  static SlurmConf read(Path file, String settings, String installed) throws StartRefused {
+    Matcher version = SLURM_VERSION.matcher(settings);
+    Optional<Release> emulated =
+        version.find() ? ControllerOptions.releaseOf(version.group(1)) : Optional.empty();
+    if (emulated.isPresent()) {
+      return LoadedConfiguration.quietly(file, emulated.get());
+    }
     Release unknown =
         installed.compareTo(Release.OLDEST.label()) < 0 ? Release.OLDEST : Release.NEWEST;
     return LoadedConfiguration.ofAnyRelease(

@@ -271,11 +271,17 @@ final class SlurmFilesTest {
         "SelectType=select/linear\nSelectTypeParameters=CR_Memory\n",
         StandardOpenOption.APPEND);
     for (String installed : List.of("22.05.8", "23.11.4", "")) {
-      assertEquals(Release.V23_11, ConfReconciler.read(file, installed).release());
+      assertEquals(Release.V23_11, ConfReconciler.read(file, "", installed).release());
     }
     for (String installed : List.of("24.05.1", "26.05.0", "99.05.0")) {
-      assertThrows(StartRefused.class, () -> ConfReconciler.read(file, installed));
+      assertThrows(StartRefused.class, () -> ConfReconciler.read(file, "", installed));
     }
+    assertThrows(
+        StartRefused.class,
+        () -> ConfReconciler.read(file, "id: c1\nslurm-version: 24.11.5\n", "22.05.8"));
+    assertEquals(
+        Release.V23_11,
+        ConfReconciler.read(file, "slurm-version: '23.11.4'\r\n", "26.05.0").release());
   }
 
   private static String checkedSwitch(Map<String, String> files, Path etc, Path trial)
