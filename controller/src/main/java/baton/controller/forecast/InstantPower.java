@@ -1,5 +1,7 @@
 package baton.controller.forecast;
 
+import baton.controller.apply.change.Change;
+import baton.controller.apply.job.Dependents;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
@@ -41,13 +43,19 @@ final class InstantPower {
       long flags = without(node, NodeFlag.POWERING_UP) & ~NodeFlag.REBOOT_ISSUED.bit();
       next = next.with(node.toBuilder().flags(flags).powerTime(null).lastBusy(now).build());
     }
-    for (Job job : state.index().subsets().timed().values()) {
-      if (awaitsBoot(job)) {
-        next = next.with(begun(job, now));
-        work.changed(0);
-      }
+    List<Job> begun =
+        state.index().subsets().timed().values().stream()
+            .filter(InstantPower::awaitsBoot)
+            .map(job -> begun(job, now))
+            .toList();
+    for (Job job : begun) {
+      next = next.with(job);
+      work.changed(0);
     }
-    return next;
+    // Others may wait for their start, and no command has told them.
+    Change change = new Change(next, now);
+    begun.forEach(job -> Dependents.again(change, job));
+    return change.state();
   }
 
   private static boolean awaitsBoot(Job job) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.TimePassed;
 import baton.controller.explain.Explainer;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.JobFlag;
@@ -39,6 +40,16 @@ class InstantPowerTest {
     JobId first = queued(wholeNode());
     assertTrue(JobFlag.POWER_UP_NODE.isIn(cluster.job(first).stateFlags()));
     assertStart(Certainty.OPEN, 600, queued(after(first)));
+  }
+
+  @Test
+  void theEndOfABootFreesAJobThatWaitsForTheStart() {
+    cluster.configure(config -> config.release("25.05"));
+    powerDown();
+    JobId first = queued(wholeNode());
+    JobId second = queued(wholeNode().dependency("after:" + first.value()));
+    assertEquals(JobReason.DEPENDENCY, cluster.job(second).reason());
+    assertStart(Certainty.OPEN, 0, second);
   }
 
   @Test
