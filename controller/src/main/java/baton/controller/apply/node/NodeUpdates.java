@@ -260,9 +260,13 @@ public final class NodeUpdates {
     if (refusal != SlurmError.ESLURM_INVALID_NODE_STATE) {
       return refusal;
     }
-    if ((command.state() & POWER) != 0
+    boolean isPower = (command.state() & POWER) != 0;
+    if (isPower
         && Behaviour.POWER_ACTIONS_HAVE_THEIR_ERROR.in(EmulatedRelease.of(change.config()))) {
       return SlurmError.ESLURM_INVALID_POWER_ACTION;
+    }
+    if (isPower && !change.follows(NodeRule.POWER_STATES_ARE_TRANSITIONS)) {
+      return refusal;
     }
     return Behaviour.NODE_TRANSITIONS_HAVE_THEIR_ERROR.in(EmulatedRelease.of(change.config()))
         ? SlurmError.ESLURM_INVALID_NODE_STATE_TRANSITION
