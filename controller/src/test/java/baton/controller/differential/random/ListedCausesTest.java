@@ -144,13 +144,14 @@ final class ListedCausesTest {
     String limit = "root sacctmgr -i modify account science set GrpJobs=";
     String steps = limit + "0;a = bob sbatch --ntasks=1 : --ntasks=2 x;b = bob sbatch x;";
     Results start = new Results("24.11", theirs, ours);
-    assertTrue(start.passAfter(steps + limit + "1"));
+    assertTrue(start.passAfter(steps + limit + "-1"));
+    assertFalse(start.passAfter(steps + limit + "1"));
     assertFalse(start.passAfter(steps + "root squeue"));
-    assertFalse(start.passAfter(steps + limit.replace("science", "physics") + "1"));
-    assertFalse(start.passAfter(steps + limit + "1;" + limit + "0"));
+    assertFalse(start.passAfter(steps + limit.replace("science", "physics") + "-1"));
+    assertFalse(start.passAfter(steps + limit + "-1;" + limit + "0"));
     String running = ";{c}|RUNNING|n1|None";
     assertFalse(
-        new Results("24.11", theirs + running, ours + running).passAfter(steps + limit + "1"));
+        new Results("24.11", theirs + running, ours + running).passAfter(steps + limit + "-1"));
   }
 
   @Test
