@@ -141,7 +141,7 @@ final class JobExport {
     parts.put(
         "its node sharing mode",
         (now, was, saved, own) ->
-            saved.details(SharingFacts.exported(state, release, now, saved.details())));
+            saved.details(SharingFacts.exported(state.config(), release, now, saved.details())));
     parts.put(
         "some of its additional options",
         (now, was, saved, own) ->

@@ -1,12 +1,11 @@
 package baton.importer.map;
 
 import baton.controller.model.Allocation;
-import baton.controller.model.ClusterState;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.LinearFit;
-import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -85,29 +84,10 @@ final class SharingFacts {
 
   /** The details as the slurmctld of this release would have left them at the job's start. */
   static SavedJobDetails exported(
-      ClusterState state, Release release, Job job, SavedJobDetails saved) {
-    if (job.allocation().isEmpty() && job.lastRunNodes() != 0) {
-      return afterRun(state, release, job, in(release, saved));
-    }
+      ClusterConfig config, Release release, Job job, SavedJobDetails saved) {
     SavedJobDetails marked =
-        SelectPlugin.isLinear(state.config())
-            ? savedUnderLinear(job, saved)
-            : savedWithCores(job, saved);
+        SelectPlugin.isLinear(config) ? savedUnderLinear(job, saved) : savedWithCores(job, saved);
     return withTenant(release, job, in(release, marked));
-  }
-
-  /** A requeue leaves the marks of the last start, and nothing else in the record shows them. */
-  private static SavedJobDetails afterRun(
-      ClusterState state, Release release, Job job, SavedJobDetails saved) {
-    int settled = ShownSharing.of(state, job).request().shareMode();
-    if (settled == ShareMode.SHARED) {
-      return saved.toBuilder().shareResources(ShareMode.SHARED).build();
-    }
-    if (settled != ShareMode.ALONE) {
-      return saved;
-    }
-    int tenant = Behaviour.WHOLE_NODES_ARE_BITS.in(release) ? tenantBit(job) : 0;
-    return saved.toBuilder().shareResources(0).wholeNode(tenant | WHOLE).build();
   }
 
   /** Without this mark, select/linear would start sharing jobs on an exclusive job's nodes. */
@@ -154,21 +134,18 @@ final class SharingFacts {
 
   /** From 24.05, whole nodes keep their owner or label, which slurmctld reads from the details. */
   private static SavedJobDetails withTenant(Release release, Job job, SavedJobDetails saved) {
-    int tenant = tenantBit(job);
+    int tenant =
+        switch (job.request().shareMode()) {
+          case ShareMode.FOR_USER -> WHOLE_FOR_USER;
+          case ShareMode.FOR_LABEL -> LABEL_BIT;
+          default -> 0;
+        };
     boolean isWhole =
         job.allocation().stream()
             .anyMatch(held -> held.wholeNode() == WHOLE && !held.oversubscribed());
     return tenant != 0 && isWhole && Behaviour.WHOLE_NODES_ARE_BITS.in(release)
         ? saved.toBuilder().shareResources(0).wholeNode(tenant | WHOLE).build()
         : saved;
-  }
-
-  private static int tenantBit(Job job) {
-    return switch (job.request().shareMode()) {
-      case ShareMode.FOR_USER -> WHOLE_FOR_USER;
-      case ShareMode.FOR_LABEL -> LABEL_BIT;
-      default -> 0;
-    };
   }
 
   /** {@code --exclusive=mcs} has another number from 24.05 on. */

@@ -177,44 +177,6 @@ class StateExportTest {
     assertEquals(1, back.wholeNode());
   }
 
-  /** The columns: select/linear, OverSubscribe, the job's mode, its last nodes, and both marks. */
-  @ParameterizedTest
-  @CsvSource({
-    "24.11, true, 1, 65534, 1, 0, 1",
-    "24.11, true, 1, 65534, 0, 254, 0", // it has never run
-    "24.11, true, 4, 1, 1, 1, 0",
-    "26.05, true, 1, 2, 1, 0, 3", // --exclusive=user
-    "22.05, true, 1, 2, 1, 0, 1",
-    "24.11, false, 1, 65534, 1, 254, 0",
-    "24.11, false, 0, 65534, 1, 0, 1", // EXCLUSIVE
-    "26.05, false, 0, 3, 1, 0, 5", // --exclusive=mcs
-    "26.05, false, 32770, 65534, 1, 1, 0", // FORCE:2
-    "26.05, false, 32770, 0, 1, 1, 1", // --exclusive
-  })
-  void aRequeuedJobKeepsTheSharingOfItsLastRun(
-      String release, boolean linear, int most, int mode, int nodes, int shares, int whole) {
-    ImportedFixture fixture = ImportedFixture.of(release);
-    Job plain = fixture.job("later");
-    Job waits =
-        plain.toBuilder()
-            .request(plain.request().toBuilder().shareMode(mode).build())
-            .lastRunNodes(nodes)
-            .build();
-    ClusterState state = with(fixture.state(), waits);
-    Partition own =
-        state.partitions().require(waits.partition()).toBuilder().maxShare(most).build();
-    String plugin = linear ? "select/linear" : "select/cons_tres";
-    state =
-        state.toBuilder()
-            .config(state.config().toBuilder().selectType(plugin).build())
-            .partitions(state.partitions().with(own.name(), own))
-            .build();
-
-    SavedJob saved = saved(fixture, state, waits).get(0);
-    assertEquals(shares, saved.details().shareResources());
-    assertEquals(whole, saved.details().wholeNode());
-  }
-
   /** slurmctld ends a job whose record does not agree with slurm.conf about its nodes' cores. */
   @ParameterizedTest
   @FieldSource(Fixture.EACH_RELEASE)
