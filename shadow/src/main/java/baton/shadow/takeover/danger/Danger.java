@@ -1,6 +1,7 @@
 package baton.shadow.takeover.danger;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Something to settle before slurmctld is started on an exported state.
@@ -12,5 +13,10 @@ import java.util.List;
 public record Danger(List<String> jobs, String reason, String remedy) {
   public Danger {
     jobs = List.copyOf(jobs);
+  }
+
+  /** Empty if no job is in it. */
+  public static Optional<Danger> ifAny(List<String> jobs, String reason, String remedy) {
+    return jobs.isEmpty() ? Optional.empty() : Optional.of(new Danger(jobs, reason, remedy));
   }
 }

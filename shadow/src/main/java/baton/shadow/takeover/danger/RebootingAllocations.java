@@ -26,12 +26,9 @@ public final class RebootingAllocations {
             .sorted()
             .map(Object::toString)
             .toList();
-    return jobs.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Danger(
-                jobs,
-                "salloc or srun waits for nodes to reboot, and could fail under slurmctld",
-                "wait until the job is no longer CONFIGURING, or cancel it"));
+    return Danger.ifAny(
+        jobs,
+        "salloc or srun waits for nodes to reboot, and could fail under slurmctld",
+        "wait until the job is no longer CONFIGURING, or cancel it");
   }
 }

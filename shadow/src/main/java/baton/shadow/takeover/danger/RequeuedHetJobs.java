@@ -28,13 +28,10 @@ public final class RequeuedHetJobs {
             .filter(job -> isBeingRequeued(job) || preemption.isUnsafeToHandBack(job))
             .map(job -> job.id().toString())
             .toList();
-    return jobs.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Danger(
-                jobs,
-                "slurmctld could cancel a heterogeneous job that is being requeued",
-                "run scontrol requeue if it is preempted, and wait until it has left COMPLETING"));
+    return Danger.ifAny(
+        jobs,
+        "slurmctld could cancel a heterogeneous job that is being requeued",
+        "run scontrol requeue if it is preempted, and wait until it has left COMPLETING");
   }
 
   private static boolean isBeingRequeued(Job job) {

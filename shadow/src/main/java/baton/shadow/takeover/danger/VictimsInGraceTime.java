@@ -15,13 +15,10 @@ public final class VictimsInGraceTime {
             .filter(PreemptionPolicy.of(state)::isUnsafeToHandBack)
             .map(job -> job.id().toString())
             .toList();
-    return jobs.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Danger(
-                jobs,
-                "if slurmctld requeues a preempted job at the end of its grace time, it repeats"
-                    + " the next run too",
-                "resume the job if it is suspended and wait until its EndTime, or run scontrol requeue"));
+    return Danger.ifAny(
+        jobs,
+        "if slurmctld requeues a preempted job at the end of its grace time, it repeats"
+            + " the next run too",
+        "resume the job if it is suspended and wait until its EndTime, or run scontrol requeue");
   }
 }
