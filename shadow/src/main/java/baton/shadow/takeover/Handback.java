@@ -302,11 +302,15 @@ public final class Handback {
 
   /** slurmctld has nodes kill what it does not know. */
   private static void requireKnown(ClusterState before) throws MigrationRefused {
+    String first =
+        before.facts().ownership() == Ownership.ACTIVE
+            ? ""
+            : ". No controller serves now, so run baton takeover first";
     for (Node node : before.nodes().values()) {
       if (UnknownWork.isOn(node)) {
         throw new MigrationRefused(
-            "node %s %s: slurmctld would kill it. Wait until it has ended, then run scontrol update nodename=%1$s state=resume, or give it a new reason if it is to stay drained"
-                .formatted(node.name(), node.reason()));
+            "node %s %s: slurmctld would kill it. Wait until it has ended, then run scontrol update nodename=%1$s state=resume, or give it a new reason if it is to stay drained%3$s"
+                .formatted(node.name(), node.reason(), first));
       }
     }
   }
@@ -404,6 +408,10 @@ public final class Handback {
       throws IOException, InterruptedException {
     // if not, an interrupted handback may have started slurmctld already
     boolean wasServing = before.facts().ownership().runs();
+    if (wasServing) {
+      // After baton import it has no mark, and its old files would pass for the handed-back state.
+      move.mark(ClusterMark.Reason.ELSEWHERE);
+    }
     StateSwap swap = move.site().swap();
     long began = System.nanoTime();
     move.interruption().leaves("the controllers");

@@ -679,6 +679,23 @@ final class HandbackTest {
     assertEquals(Ownership.ACTIVE, site.ownership());
   }
 
+  /** As after baton import --data, which leaves StateSaveLocation as it is. */
+  @Test
+  void aKilledHandbackOfAnUnmarkedClusterDoesNotPassForComplete() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.move().mark().clear();
+    site.heard =
+        step -> {
+          if (step.contains("the controllers stopped serving")) {
+            throw new IllegalStateException("killed");
+          }
+        };
+    assertThrows(IllegalStateException.class, this::handBack);
+    assertEquals(Ownership.HANDED_BACK, site.ownership());
+    new Takeover(site.move()).run(false);
+    assertTrue(site.said().contains("the controllers resume with their"), site::said);
+  }
+
   @Test
   void aRehearsalDoesNotWaitForAReboot() throws Exception {
     new Takeover(site.move()).run(false);
