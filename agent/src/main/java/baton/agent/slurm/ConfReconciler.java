@@ -100,7 +100,7 @@ public final class ConfReconciler implements Reconciler {
         return List.of(Checks.good(name(), "unchanged until a machine has the role node"));
       }
       try {
-        checked = check(files, paths);
+        checked = check(files, paths, roster.has(MachineRole.CONTROLLER));
         if (roster.has(MachineRole.NODE)) {
           requirePluginFiles(checked);
         }
@@ -159,7 +159,7 @@ public final class ConfReconciler implements Reconciler {
   public void restore(Roster roster) throws IOException {
     Map<String, String> files = SlurmFiles.of(roster);
     try {
-      checked = check(files, paths);
+      checked = check(files, paths, roster.has(MachineRole.CONTROLLER));
     } catch (IOException unusable) {
       updateControllers(files);
       return;
@@ -231,9 +231,11 @@ public final class ConfReconciler implements Reconciler {
   /**
    * Validates the files in a directory of their own.
    *
+   * @param isController false if baton.yaml is at most left over, and may name an earlier release
    * @throws IOException if a controller or the installed Slurm would refuse them
    */
-  public static SlurmConf check(Map<String, String> files, HostPaths paths) throws IOException {
+  public static SlurmConf check(Map<String, String> files, HostPaths paths, boolean isController)
+      throws IOException {
     Path trial = paths.run().resolve("conf");
     HostFile.directory(paths.run(), "rwx------", null);
     Files.createDirectories(trial);
@@ -241,7 +243,9 @@ public final class ConfReconciler implements Reconciler {
     try {
       Path file = trial.resolve("slurm.conf");
       String settings =
-          Files.exists(HostPaths.BATON_CONF) ? HostFile.read(HostPaths.BATON_CONF) : "";
+          isController && Files.exists(HostPaths.BATON_CONF)
+              ? HostFile.read(HostPaths.BATON_CONF)
+              : "";
       SlurmConf conf = read(file, settings, ControllerReconciler.installedSlurm());
       LoadedConfiguration.requireMunge(conf);
       checkWithSlurm(file);
