@@ -85,7 +85,7 @@ public final class ReservedNodes {
           : outside(closedTo(state, job), partition, now, from, until);
     }
     return chosen(state, job, partition, from)
-        .map(mine -> inside(state, mine, obstacles(state, mine, now, from, until)))
+        .map(mine -> inside(state, mine, partition, obstacles(state, mine, now, from, until)))
         .orElse(UNUSABLE);
   }
 
@@ -164,24 +164,35 @@ public final class ReservedNodes {
         || (has && !mine.start().isAfter(from) && !mine.end().isBefore(from));
   }
 
-  static ReservedNodes inside(ClusterState state, Reservation mine, List<Reservation> obstacles) {
-    ReservedNodes left = inside(state, mine, binds(mine), obstacles);
+  static ReservedNodes inside(
+      ClusterState state, Reservation mine, Partition partition, List<Reservation> obstacles) {
+    if (binds(mine)) {
+      return confinedBeside(state, mine, partition, obstacles);
+    }
+    ReservedNodes left = new ReservedNodes(null, null);
+    obstacles.forEach(left::close);
     if (Reservations.has(mine, ReservationFlag.FLEXIBLE) && !mine.nodes().isEmpty()) {
-      ReservedNodes its = inside(state, mine, true, obstacles);
+      ReservedNodes its = confinedBeside(state, mine, partition, obstacles);
       left.firstChoice = its.hindrance == null ? its : null;
     }
     return left;
   }
 
-  /**
-   * @param bound whether the job is to have the reservation's nodes alone
-   */
-  private static ReservedNodes inside(
-      ClusterState state, Reservation mine, boolean bound, List<Reservation> obstacles) {
-    ReservedNodes left = bound ? confinedTo(state, mine) : new ReservedNodes(null, null);
+  /** The reservation's own nodes. The job waits if the obstacles take all that count. */
+  private static ReservedNodes confinedBeside(
+      ClusterState state, Reservation mine, Partition partition, List<Reservation> obstacles) {
+    ReservedNodes left = confinedTo(state, mine);
     obstacles.forEach(left::close);
-    boolean none = bound && left.closed.containsAll(mine.nodes());
-    return none ? new ReservedNodes(JobReason.NODE_NOT_AVAILABLE, MAINTENANCE) : left;
+    boolean countsPartition =
+        state.facts().format().atLeast(Format.V5)
+            && Behaviour.RESERVED_JOBS_COUNT_THEIR_PARTITION.in(EmulatedRelease.of(state.config()));
+    List<NodeName> counted =
+        countsPartition && !left.closed.isEmpty()
+            ? mine.nodes().stream().filter(node -> state.has(partition.name(), node)).toList()
+            : mine.nodes();
+    return !counted.isEmpty() && left.closed.containsAll(counted)
+        ? new ReservedNodes(JobReason.NODE_NOT_AVAILABLE, MAINTENANCE)
+        : left;
   }
 
   /** The other reservations that keep their nodes from the jobs of this one, in that span. */

@@ -25,7 +25,7 @@ public final class ReservedNodesCache {
   private final Instant now;
   private final LruCache<Key, ReservedNodes> known = new LruCache<>(MOST);
 
-  /** Has the job's own reservation, or else its partition. */
+  /** The job's own reservation is null if it has none. */
   private record Key(ReservationName own, PartitionName partition, List<ReservationName> met) {}
 
   public ReservedNodesCache(ClusterState state, Instant now) {
@@ -38,7 +38,7 @@ public final class ReservedNodesCache {
     Instant until = ReservedNodes.until(state, partition, from, end);
     if (job.request().reservation() != null) {
       return ReservedNodes.chosen(state, job, partition, from)
-          .map(mine -> inside(mine, from, until))
+          .map(mine -> inside(mine, partition, from, until))
           .orElse(ReservedNodes.UNUSABLE);
     }
     return state.reservations().isEmpty()
@@ -46,10 +46,11 @@ public final class ReservedNodesCache {
         : outside(ReservedNodes.closedTo(state, job), one -> meets(one, from, until), partition);
   }
 
-  private ReservedNodes inside(Reservation mine, Instant from, Instant until) {
+  private ReservedNodes inside(Reservation mine, Partition partition, Instant from, Instant until) {
     List<Reservation> met = ReservedNodes.obstacles(state, mine, now, from, until);
     return known.get(
-        new Key(mine.name(), null, names(met)), () -> ReservedNodes.inside(state, mine, met));
+        new Key(mine.name(), partition.name(), names(met)),
+        () -> ReservedNodes.inside(state, mine, partition, met));
   }
 
   /** A floating reservation will have moved by then, so no job can be planned behind its end. */

@@ -441,6 +441,41 @@ final class StandingReservationsTest {
         assertInstanceOf(Reply.JobFailed.class, reply).text());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "24.11, 'n1,n2', true",
+    "24.05, 'n1,n2', false",
+    "24.11, n1, true",
+    "24.05, n1, true"
+  })
+  void aNewJobAwaitsTheMaintenanceOfItsPartitionsShare(
+      String release, String reserved, boolean waits) {
+    cluster.configure(config -> config.release(release));
+    setPartition("first", "n1");
+    site.make(wish("r").nodes(reserved));
+    planMaintenance("n1");
+    Reply reply = cluster.submit(longJobIn("first"));
+    assertEquals(waits, !(reply instanceof Reply.JobFailed), reply.toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, false", "24.05, true"})
+  void maintenanceOutsideItsPartitionDoesNotKeepANewJobWaiting(String release, boolean waits) {
+    cluster.configure(config -> config.release(release));
+    setPartition("first", "n1");
+    site.make(wish("r").nodes("n2"));
+    planMaintenance("n2");
+    Reply reply = cluster.submit(longJobIn("first"));
+    assertEquals(waits, !(reply instanceof Reply.JobFailed), reply.toString());
+  }
+
+  private static JobRequest longJobIn(String partition) {
+    return inReservation()
+        .partitions(List.of(PartitionName.of(partition)))
+        .timeLimitMinutes(WEEK_MINUTES)
+        .build();
+  }
+
   @Test
   void theReasonStaysWhileARequiredNodeIsUnavailable() {
     site.make(wish("r"));

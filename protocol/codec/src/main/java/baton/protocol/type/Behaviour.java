@@ -142,6 +142,11 @@ public enum Behaviour {
   RESERVATIONS_SPREAD(V25_11),
   /** A FLEX reservation's job keeps off the cores of other reservations (reservation.c). */
   FLEX_JOBS_AVOID_RESERVED_CORES(V25_11),
+  /**
+   * A reservation's job waits for another reservation that takes all its nodes in the job's
+   * partition, whatever is left elsewhere. In 24.11 it does from 24.11.2 (reservation.c).
+   */
+  RESERVED_JOBS_COUNT_THEIR_PARTITION(V24_11),
   /** A change of nodes is refused to reservations of cores in so many words (reservation.c). */
   CORE_RESERVATIONS_SAY_WHAT_STAYS(V24_11),
   /**
