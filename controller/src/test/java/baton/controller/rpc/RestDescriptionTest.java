@@ -109,7 +109,16 @@ final class RestDescriptionTest {
   @Test
   void genericResourcesNeedTheirPrefix() {
     refused(SlurmError.ESLURM_INVALID_TRES, job().tresPerNode("gpu:1"), ALICE);
-    accepted(job().tresPerTask("cpu=1"), ALICE);
+    accepted(job().tresPerTask("cpu:1"), ALICE);
+  }
+
+  @Test
+  void beforeRelease2311ACountFollowsAColon() {
+    emulate(Release.V23_02);
+    refused(SlurmError.ESLURM_INVALID_TRES, job().tresPerTask("cpu=2"), ALICE);
+    refused(SlurmError.ESLURM_INVALID_TRES, job().tresPerTask("cpu:2,mem"), ALICE);
+    release = Release.V23_11; // such a client writes this form for --cpus-per-task
+    accepted(job().tresPerTask("cpu=2"), ALICE);
   }
 
   @Test

@@ -8,6 +8,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.tres.TresPerTask;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.net.server.Request;
@@ -115,6 +116,9 @@ final class DescriptionCheck {
     boolean knowsSlashes =
         Behaviour.GRES_ARE_ASKED_WITH_SLASHES.in(release)
             || Behaviour.GRES_ARE_ASKED_WITH_SLASHES.in(client);
+    if (!knowsSlashes && TresPerTask.lacksColon(asked.tresPerTask())) {
+      return SlurmError.ESLURM_INVALID_TRES;
+    }
     return Stream.of(
                 asked.tresPerJob(),
                 asked.tresPerNode(),

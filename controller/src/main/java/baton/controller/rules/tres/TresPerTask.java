@@ -5,6 +5,7 @@ import baton.protocol.type.NoVal;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Newer clients say a task's CPUs twice: as a number, and as {@code cpu=N} among its TRES. srun
@@ -36,6 +37,12 @@ public final class TresPerTask {
       }
     }
     return all.length() == 0 ? licenses : all.toString();
+  }
+
+  /** True if an item is written as {@code cpu=2} or {@code cpu}, which older releases refuse. */
+  public static boolean lacksColon(String tres) {
+    return tres != null
+        && Stream.of(tres.split(",")).anyMatch(item -> !item.isEmpty() && !item.contains(":"));
   }
 
   /** The request with its number of CPUs in its TRES, if they name CPUs. */
