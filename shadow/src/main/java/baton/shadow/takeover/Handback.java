@@ -48,6 +48,9 @@ public final class Handback {
   private boolean hasNodes = true;
   private boolean isForced;
 
+  /** Whether an earlier handback has put a state in place, on which slurmctld may be starting. */
+  private boolean wasGiven;
+
   public Handback(Migration move) {
     this(move, false);
   }
@@ -122,7 +125,9 @@ public final class Handback {
     HandMadePartitions made = HandMadePartitions.of(before, move.site().conf());
     requireKept(made);
     StrandedJobs.requireNone(before, move.site().conf());
-    requireKnown(before);
+    requireKnown(
+        before,
+        owner == Ownership.ACTIVE ? "" : ". No controller serves now, so run baton takeover first");
     if (owner == Ownership.ACTIVE) {
       requireFreeablePort();
       requireNoneInPassing(before);
@@ -136,14 +141,14 @@ public final class Handback {
       return;
     }
     Optional<ClusterState> last = Optional.empty();
-    boolean given = owner == Ownership.HANDED_BACK && move.mark().reason().isEmpty();
-    if (given && StateSwap.isUsed(move.site().state())) {
+    wasGiven = owner == Ownership.HANDED_BACK && move.mark().reason().isEmpty();
+    if (wasGiven && StateSwap.isUsed(move.site().state())) {
       move.say("slurmctld has already run with the state that was handed back");
       start(System.nanoTime());
       tellLeft(before);
       last = Optional.of(before);
     } else {
-      last = Optional.of(exportAndGive(before, given));
+      last = Optional.of(exportAndGive(before));
     }
     standBy();
     if (!made.names().isEmpty() && !HandMadePartitions.areKeptBy(move.site().conf())) {
@@ -158,12 +163,8 @@ public final class Handback {
     }
   }
 
-  /**
-   * Returns the state that slurmctld was given.
-   *
-   * @param given whether an earlier handback has already put a state in place
-   */
-  private ClusterState exportAndGive(ClusterState before, boolean given)
+  /** Returns the state that slurmctld was given. */
+  private ClusterState exportAndGive(ClusterState before)
       throws IOException, MigrationRefused, InterruptedException {
     StateSwap ahead = move.site().swap();
     try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
@@ -172,7 +173,7 @@ public final class Handback {
       move.say("the jobs can be handed back to slurmctld");
       return give(blobs, told, before);
     } catch (MigrationRefused refused) {
-      if (before.facts().ownership() == Ownership.ACTIVE || given) {
+      if (before.facts().ownership() == Ownership.ACTIVE || wasGiven) {
         throw refused;
       }
       // An interrupted handback has left nobody serving, and every remedy needs a controller.
@@ -301,16 +302,12 @@ public final class Handback {
   }
 
   /** slurmctld has nodes kill what it does not know. */
-  private static void requireKnown(ClusterState before) throws MigrationRefused {
-    String first =
-        before.facts().ownership() == Ownership.ACTIVE
-            ? ""
-            : ". No controller serves now, so run baton takeover first";
-    for (Node node : before.nodes().values()) {
+  private static void requireKnown(ClusterState state, String advice) throws MigrationRefused {
+    for (Node node : state.nodes().values()) {
       if (UnknownWork.isOn(node)) {
         throw new MigrationRefused(
             "node %s %s: slurmctld would kill it. Wait until it has ended, then run scontrol update nodename=%1$s state=resume, or give it a new reason if it is to stay drained%3$s"
-                .formatted(node.name(), node.reason(), first));
+                .formatted(node.name(), node.reason(), advice));
       }
     }
   }
@@ -409,6 +406,7 @@ public final class Handback {
     // if not, an interrupted handback may have started slurmctld already
     boolean wasServing = before.facts().ownership().runs();
     if (wasServing) {
+      move.requireAlone();
       // After baton import it has no mark, and its old files would pass for the handed-back state.
       move.mark(ClusterMark.Reason.ELSEWHERE);
     }
@@ -431,12 +429,16 @@ public final class Handback {
     move.say("the controllers stopped serving: %d ms", Migration.millisSince(began));
     try {
       ClusterState last = move.controllers().state();
+      requireKnown(last, "");
       if (wasServing && !isForced) {
         requireResumable(PendingSuspensions.lostWith(last));
       }
       List<Fault> behind = export(last, blobs, swap);
       move.requireAlone();
       move.interruption().check();
+      if (wasGiven && StateSwap.isUsed(move.site().state())) {
+        throw new IOException("slurmctld was started meanwhile");
+      }
       swap.commit();
       move.say(
           "%d jobs are in %s: %d ms",
@@ -529,6 +531,8 @@ public final class Handback {
   private void serveAgain(StateSwap swap) throws IOException, InterruptedException {
     if (!swap.isCommitted()) {
       abandon(swap);
+    }
+    if (!swap.isCommitted() && !wasGiven) {
       move.own(Ownership.ACTIVE);
       return;
     }

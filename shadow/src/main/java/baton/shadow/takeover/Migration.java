@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Both sides of a migration, and its progress output. Not thread-safe. */
 public final class Migration {
@@ -23,6 +24,8 @@ public final class Migration {
   private final ClusterMark mark;
   private final Consumer<String> steps;
   private Optional<String> post = Optional.empty();
+
+  private LongSupplier nanos = System::nanoTime;
 
   /** Null while only things are looked at. */
   private MigrationLease hold;
@@ -58,6 +61,12 @@ public final class Migration {
     return again;
   }
 
+  /** Sets the clock by which the lease notices that this process stood still. */
+  Migration timedBy(LongSupplier clock) {
+    nanos = clock;
+    return this;
+  }
+
   ClusterAccess controllers() {
     return hold == null ? controllers : hold;
   }
@@ -75,7 +84,7 @@ public final class Migration {
    */
   void alone(String command, Steps steps)
       throws IOException, MigrationRefused, InterruptedException {
-    try (MigrationLease taken = MigrationLease.take(controllers, command)) {
+    try (MigrationLease taken = MigrationLease.take(controllers, command, nanos)) {
       hold = taken;
       steps.take();
     } catch (OutOfMemoryError full) {

@@ -56,12 +56,6 @@ final class MigrationLease implements ClusterAccess {
    * @param command what moves it, for people
    * @throws MigrationRefused if another does
    */
-  static MigrationLease take(ClusterAccess controllers, String command)
-      throws MigrationRefused, IOException, InterruptedException {
-    return take(controllers, command, System::nanoTime);
-  }
-
-  /** The same with another clock. */
   static MigrationLease take(ClusterAccess controllers, String command, LongSupplier nanos)
       throws MigrationRefused, IOException, InterruptedException {
     HostProcess process = HostProcess.own();

@@ -1,10 +1,12 @@
 package baton.shadow.takeover;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.command.HoldMove;
 import baton.controller.model.Allocation;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
@@ -54,6 +56,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -190,18 +193,23 @@ final class HandbackTest {
   @Test
   void aJobThatTheStateLacksIsWaitedFor() throws Exception {
     new Takeover(site.move()).run(false);
-    site.view =
-        state -> {
-          Node node = state.nodes().values().iterator().next();
-          return state.with(
-              node.toBuilder()
-                  .flags(NodeFlag.DRAIN.bit())
-                  .reason("runs job 9, which is gone")
-                  .build());
-        };
+    site.view = HandbackTest::withUnknownJob;
     String refusal = assertThrows(MigrationRefused.class, this::handBack).getMessage();
     assertTrue(refusal.contains("runs job 9, which is gone"), refusal);
     assertEquals(Ownership.ACTIVE, site.ownership());
+
+    // the node reports it after the first check
+    site.view = state -> state.facts().ownership().runs() ? state : withUnknownJob(state);
+    refusal = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(refusal.contains("runs job 9, which is gone"), refusal);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    assertFalse(site.isRunning());
+  }
+
+  private static ClusterState withUnknownJob(ClusterState state) {
+    Node node = state.nodes().values().iterator().next();
+    return state.with(
+        node.toBuilder().flags(NodeFlag.DRAIN.bit()).reason("runs job 9, which is gone").build());
   }
 
   /** Ctrl-C while slurmctld starts: nobody would run the cluster. */
@@ -695,6 +703,87 @@ final class HandbackTest {
     new Takeover(site.move()).run(false);
     assertTrue(site.said().contains("the controllers resume with their"), site::said);
   }
+
+  /** A mark would make a takeover resume with the old jobs, beside the running slurmctld. */
+  @Test
+  void aHandbackThatStoodStillDoesNotMarkWhatAnotherHandedBack() throws Exception {
+    new Takeover(site.move()).run(false);
+    AtomicLong nanos = new AtomicLong();
+    site.heard =
+        step -> {
+          if (step.startsWith("the jobs can be handed back")) {
+            site.heard = any -> {};
+            assertDoesNotThrow(this::handBackInsteadOfTheHolder);
+            nanos.set(Duration.ofMinutes(1).toNanos());
+          }
+        };
+    Handback stalled = new Handback(site.move().timedBy(nanos::get));
+    assertThrows(IOException.class, () -> stalled.run(false));
+    assertTrue(site.isRunning());
+    assertEquals(Optional.empty(), site.mark());
+  }
+
+  private void handBackInsteadOfTheHolder() throws Exception {
+    long holder = site.controllers.state().facts().move();
+    HoldMove.Builder other = HoldMove.builder().move(2).mover("a colleague").process("other 1 0");
+    assertEquals(Optional.empty(), site.controllers.carryOut(other.insteadOf(holder).build()));
+    assertEquals(Optional.empty(), site.controllers.carryOut(other.ends(true).build()));
+    handBack();
+  }
+
+  /** The first one was killed just after it had ordered slurmctld's start. */
+  @Test
+  void aSecondHandbackThatFailsStopsTheSlurmctldOfTheFirst() throws Exception {
+    killBeforeSlurmctldStarts();
+    site.heard =
+        step -> {
+          if (step.startsWith("the controllers stopped serving")) {
+            shell(directory, site.start);
+            site.view = state -> withRebootFor(state, assertDoesNotThrow(this::runningScript));
+          }
+        };
+    String said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("serve again"), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    assertFalse(site.isRunning());
+    assertEquals(Optional.of(ClusterMark.Reason.ELSEWHERE), site.mark());
+  }
+
+  /** The scripts of the jobs that it has accepted would be moved away. */
+  @Test
+  void aSecondHandbackLeavesTheFilesOfASlurmctldThatStartedMeanwhile() throws Exception {
+    killBeforeSlurmctldStarts();
+    site.steps.clear();
+    site.heard =
+        step -> {
+          if (step.startsWith("the controllers stopped serving")) {
+            shell(site.state, site.start + "; touch -d '1 minute' job_state");
+          }
+        };
+    site.stop += " -d '2 minutes'";
+    String said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("serve again: slurmctld was started meanwhile"), said);
+    assertTrue(site.said().contains("the controllers took over the cluster"), site::said);
+    assertFalse(site.isRunning());
+  }
+
+  /** Leaves the handed-back state in place, and nobody serving. */
+  private void killBeforeSlurmctldStarts() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.heard =
+        step -> {
+          if (step.contains(" jobs are in ")) {
+            throw new ThreadKilled();
+          }
+        };
+    assertThrows(ThreadKilled.class, this::handBack);
+    site.heard = step -> {};
+    assertEquals(Ownership.HANDED_BACK, site.ownership());
+    assertEquals(Optional.empty(), site.mark());
+  }
+
+  /** No handler of a migration catches it, so it leaves what SIGKILL would. */
+  private static final class ThreadKilled extends Error {}
 
   @Test
   void aRehearsalDoesNotWaitForAReboot() throws Exception {

@@ -75,22 +75,24 @@ final class MigrationLeaseTest {
 
   private final Controllers controllers = new Controllers();
 
+  private MigrationLease take(String command) throws Exception {
+    return MigrationLease.take(controllers, command, System::nanoTime);
+  }
+
   private static ChangeOwnership closing() {
     return ChangeOwnership.builder().ownership(Ownership.CLOSING).build();
   }
 
   @Test
   void theSecondIsRefusedAndTheFirstGoesOn() throws Exception {
-    try (MigrationLease first = MigrationLease.take(controllers, "baton handback")) {
-      MigrationRefused refusal =
-          assertThrows(
-              MigrationRefused.class, () -> MigrationLease.take(controllers, "baton handback"));
+    try (MigrationLease first = take("baton handback")) {
+      MigrationRefused refusal = assertThrows(MigrationRefused.class, () -> take("baton handback"));
       assertTrue(refusal.getMessage().contains("moved by baton handback on "));
       assertTrue(controllers.carryOut(closing()).isPresent());
       assertEquals(Optional.empty(), first.carryOut(closing()));
       assertDoesNotThrow(first::require);
     }
-    MigrationLease.take(controllers, "baton takeover").close();
+    take("baton takeover").close();
   }
 
   @Test
@@ -99,7 +101,7 @@ final class MigrationLeaseTest {
     try (MigrationLease first = MigrationLease.take(controllers, "baton takeover", nanos::get)) {
       synchronized (controllers) {
         controllers.tick = 40;
-        MigrationLease.take(controllers, "baton takeover").close();
+        take("baton takeover").close();
       }
       nanos.set(TimeUnit.SECONDS.toNanos(80));
       String said = assertThrows(IOException.class, first::require).getMessage();
@@ -123,7 +125,7 @@ final class MigrationLeaseTest {
   void oneThatWasKilledOnThisHostIsSucceededAtOnce() throws Exception {
     HostProcess own = HostProcess.own();
     controllers.holds(7, new HostProcess(own.host(), own.pid(), 1).toString());
-    MigrationLease.take(controllers, "baton handback").close();
+    take("baton handback").close();
     assertEquals(0, controllers.state().facts().move());
   }
 
@@ -131,9 +133,9 @@ final class MigrationLeaseTest {
   void oneOfAnotherHostIsSucceededWhenItIsNotHeardAnyMore() throws Exception {
     controllers.holds(7, ELSEWHERE);
     controllers.tick = 20;
-    MigrationLease.take(controllers, "baton handback").close();
+    take("baton handback").close();
     controllers.holds(8, ELSEWHERE);
     controllers.meanwhile = () -> controllers.holds(8, ELSEWHERE);
-    assertThrows(MigrationRefused.class, () -> MigrationLease.take(controllers, "baton handback"));
+    assertThrows(MigrationRefused.class, () -> take("baton handback"));
   }
 }
