@@ -122,13 +122,32 @@ public final class Handback {
                   : "a takeover was interrupted. Run baton takeover again"));
     }
     move.site().requireOwnHost(Optional.empty());
+    wasGiven = owner == Ownership.HANDED_BACK && move.mark().reason().isEmpty();
+    boolean wasUsed = wasGiven && StateSwap.isUsed(move.site().state());
+    try {
+      checkAndGive(before, wasUsed, dryRun);
+    } catch (MigrationRefused refused) {
+      if (dryRun || owner == Ownership.ACTIVE || wasUsed) {
+        throw refused;
+      }
+      // An interrupted handback has left nobody serving, and every remedy needs a controller.
+      throw takeBack(wasGiven, new IOException(refused.getMessage(), refused));
+    }
+  }
+
+  /**
+   * @param wasUsed whether slurmctld has run with the state of an earlier handback
+   * @throws MigrationRefused only while nothing has changed
+   */
+  private void checkAndGive(ClusterState before, boolean wasUsed, boolean dryRun)
+      throws IOException, MigrationRefused, InterruptedException {
     HandMadePartitions made = HandMadePartitions.of(before, move.site().conf());
     requireKept(made);
     StrandedJobs.requireNone(before, move.site().conf());
-    requireKnown(
-        before,
-        owner == Ownership.ACTIVE ? "" : ". No controller serves now, so run baton takeover first");
-    if (owner == Ownership.ACTIVE) {
+    if (!wasUsed) {
+      requireKnown(before);
+    }
+    if (before.facts().ownership() == Ownership.ACTIVE) {
       requireFreeablePort();
       requireNoneInPassing(before);
       refuseUnlessForced(VictimsInGraceTime.of(before), "requeues it now");
@@ -140,15 +159,13 @@ public final class Handback {
       preview(before);
       return;
     }
-    Optional<ClusterState> last = Optional.empty();
-    wasGiven = owner == Ownership.HANDED_BACK && move.mark().reason().isEmpty();
-    if (wasGiven && StateSwap.isUsed(move.site().state())) {
+    ClusterState last = before;
+    if (wasUsed) {
       move.say("slurmctld has already run with the state that was handed back");
       start(System.nanoTime());
       tellLeft(before);
-      last = Optional.of(before);
     } else {
-      last = Optional.of(exportAndGive(before));
+      last = exportAndGive(before);
     }
     standBy();
     if (!made.names().isEmpty() && !HandMadePartitions.areKeptBy(move.site().conf())) {
@@ -157,9 +174,9 @@ public final class Handback {
               + " reconfigured, or slurmctld will drop them",
           made);
     }
-    if (hasNodes && last.isPresent() && move.site().start().isPresent()) {
+    if (hasNodes && move.site().start().isPresent()) {
       move.interruption().settle(); // the wait can take minutes, and the host may go down meanwhile
-      new MissingScripts(move, last.get()).find();
+      new MissingScripts(move, last).find();
     }
   }
 
@@ -172,12 +189,6 @@ public final class Handback {
       Set<Fault> told = tellAhead(export(settled, blobs, ahead));
       move.say("the jobs can be handed back to slurmctld");
       return give(blobs, told, before);
-    } catch (MigrationRefused refused) {
-      if (before.facts().ownership() == Ownership.ACTIVE || wasGiven) {
-        throw refused;
-      }
-      // An interrupted handback has left nobody serving, and every remedy needs a controller.
-      throw takeBack(ahead, new IOException(refused.getMessage(), refused));
     } finally {
       abandon(ahead);
     }
@@ -302,12 +313,12 @@ public final class Handback {
   }
 
   /** slurmctld has nodes kill what it does not know. */
-  private static void requireKnown(ClusterState state, String advice) throws MigrationRefused {
+  private static void requireKnown(ClusterState state) throws MigrationRefused {
     for (Node node : state.nodes().values()) {
       if (UnknownWork.isOn(node)) {
         throw new MigrationRefused(
-            "node %s %s: slurmctld would kill it. Wait until it has ended, then run scontrol update nodename=%1$s state=resume, or give it a new reason if it is to stay drained%3$s"
-                .formatted(node.name(), node.reason(), advice));
+            "node %s %s: slurmctld would kill it. Wait until it has ended, then run scontrol update nodename=%1$s state=resume, or give it a new reason if it is to stay drained"
+                .formatted(node.name(), node.reason()));
       }
     }
   }
@@ -429,7 +440,7 @@ public final class Handback {
     move.say("the controllers stopped serving: %d ms", Migration.millisSince(began));
     try {
       ClusterState last = move.controllers().state();
-      requireKnown(last, "");
+      requireKnown(last);
       if (wasServing && !isForced) {
         requireResumable(PendingSuspensions.lostWith(last));
       }
@@ -500,15 +511,25 @@ public final class Handback {
     }
   }
 
+  private IOException takeBack(StateSwap swap, IOException failure)
+      throws IOException, InterruptedException {
+    if (!swap.isCommitted()) {
+      abandon(swap);
+    }
+    return takeBack(wasGiven || swap.isCommitted(), failure);
+  }
+
   /**
    * The controllers go on. slurmctld must be gone for certain; what it did with the cluster
    * meanwhile counts, if it came that far. Returns what the administrator is told.
+   *
+   * @param isGiven whether slurmctld has a state to start on
    */
-  private IOException takeBack(StateSwap swap, IOException failure)
+  private IOException takeBack(boolean isGiven, IOException failure)
       throws IOException, InterruptedException {
     move.requireAlone();
     try {
-      serveAgain(swap);
+      serveAgain(isGiven);
     } catch (IOException second) {
       second.addSuppressed(failure);
       boolean isSlurmctlds = move.slurmctld().answering().isPresent();
@@ -528,11 +549,8 @@ public final class Handback {
         failure);
   }
 
-  private void serveAgain(StateSwap swap) throws IOException, InterruptedException {
-    if (!swap.isCommitted()) {
-      abandon(swap);
-    }
-    if (!swap.isCommitted() && !wasGiven) {
+  private void serveAgain(boolean isGiven) throws IOException, InterruptedException {
+    if (!isGiven) {
       move.own(Ownership.ACTIVE);
       return;
     }

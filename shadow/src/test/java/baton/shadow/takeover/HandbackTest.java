@@ -687,6 +687,44 @@ final class HandbackTest {
     assertEquals(Ownership.ACTIVE, site.ownership());
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CLOSING", "HANDED_BACK"})
+  void soDoesARefusalByTheFirstChecks(Ownership left) throws Exception {
+    new Takeover(site.move()).run(false);
+    site.move().own(left);
+    site.view = HandbackTest::withUnknownJob;
+    assertThrows(MigrationRefused.class, () -> new Handback(site.move()).run(true));
+    assertEquals(left, site.ownership(), "a dry run changes nothing");
+    String said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("serve again") && said.contains("runs job 9"), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+  }
+
+  @Test
+  void soDoesARefusalOfAStateThatSlurmctldHasNotUsed() throws Exception {
+    killBeforeSlurmctldStarts();
+    site.stop = "true";
+    site.view = PlayedSite::withJobOnRemovedNode;
+    String said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("serve again") && said.contains("does not have node n99"), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    assertEquals(Optional.of(ClusterMark.Reason.ELSEWHERE), site.mark());
+  }
+
+  /** The controllers' state is outdated then. */
+  @Test
+  void noRefusalTakesTheClusterFromASlurmctldThatHasRun() throws Exception {
+    killBeforeSlurmctldStarts();
+    shell(site.state, site.start + "; touch -d '1 minute' job_state");
+    site.view = PlayedSite::withJobOnRemovedNode;
+    assertThrows(MigrationRefused.class, this::handBack);
+    assertEquals(Ownership.HANDED_BACK, site.ownership());
+    site.view = HandbackTest::withUnknownJob;
+    handBack();
+    assertTrue(site.isRunning());
+    assertEquals(Ownership.STANDBY, site.ownership());
+  }
+
   /** As after baton import --data, which leaves StateSaveLocation as it is. */
   @Test
   void aKilledHandbackOfAnUnmarkedClusterDoesNotPassForComplete() throws Exception {
