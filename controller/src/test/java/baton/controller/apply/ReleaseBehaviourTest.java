@@ -8,6 +8,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.ScriptEnded;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.Effect;
+import baton.controller.model.Format;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
@@ -65,12 +66,15 @@ class ReleaseBehaviourTest {
 
   @ParameterizedTest
   @CsvSource({
-    "25.05, ESLURM_INVALID_NODE_STATE",
-    "25.11, ESLURM_INVALID_NODE_STATE_TRANSITION",
-    "26.05, ESLURM_INVALID_POWER_ACTION"
+    "25.05, V5, ESLURM_INVALID_NODE_STATE",
+    "25.11, V4, ESLURM_INVALID_NODE_STATE",
+    "25.11, V5, ESLURM_INVALID_NODE_STATE_TRANSITION",
+    "26.05, V4, ESLURM_INVALID_POWER_ACTION",
+    "26.05, V5, ESLURM_INVALID_POWER_ACTION"
   })
-  void noNodeIsPoweredUpWithoutPowerSaving(String release, SlurmError error) {
+  void noNodeIsPoweredUpWithoutPowerSaving(String release, Format format, SlurmError error) {
     Fixture cluster = standingInFor(release);
+    cluster.show(state -> state.with(state.facts().toBuilder().format(format).build()));
     UpdateNodes.Builder update =
         UpdateNodes.builder()
             .time(cluster.now())

@@ -63,6 +63,7 @@ public enum NodeRule implements FormatRule {
 
   /** With 25.11, a refused power state has the error of any other refused transition. */
   POWER_STATES_ARE_TRANSITIONS(Format.V5),
+
   /** A node's reason gets each note about a reboot once; it grew with every reboot. */
   REBOOT_NOTES_ARE_NOT_REPEATED(Format.V5),
 
