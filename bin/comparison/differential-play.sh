@@ -86,8 +86,8 @@ names_release() {
   local word
   for word in $1; do
     case $word in
-      '<'*) ((${release/./} >= ${word//[<.]/})) || return 0 ;;
-      *+) ((${release/./} < ${word//[+.]/})) || return 0 ;;
+      '<'*) is_at_least "$release" "${word#<}" || return 0 ;;
+      *+) ! is_at_least "$release" "${word%+}" || return 0 ;;
       "$release") return 0 ;;
     esac
   done

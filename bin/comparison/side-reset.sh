@@ -38,7 +38,7 @@ reset_cluster() {
   fi
   # Before 23.11, a reconfiguration counts a suspended job twice, and its nodes then never reboot.
   # Only a start counts anew.
-  if [[ $release < 23.11 && $played =~ reconfigure|event\ set ]] &&
+  if ! is_at_least "$release" 23.11 && [[ $played =~ reconfigure|event\ set ]] &&
     { [[ $played = *'scontrol suspend'* ]] || grep -q '^PreemptMode=.*GANG' "$dir/conf/slurm.conf"; }; then
     event_restart controller
   fi
@@ -101,7 +101,7 @@ reset_nodes() {
   done <"$dir/conf/slurm.conf"
   quietly 'for node in $(sinfo -a -h -o %n); do scontrol update NodeName=$node State=RESUME; done'
   within 30 all_nodes_idle || die "nodes do not become idle with ${controller##*/}: $(as_root sinfo -a -N)"
-  [[ $release < 23.11 || $release > 25.05 ]] || has_accounting || clear_node_reasons
+  ! is_at_least "$release" 23.11 || is_at_least "$release" 25.11 || has_accounting || clear_node_reasons
 }
 
 # Without accounting, 23.11 to 25.05 keep a node's reason and its author until a job starts there.

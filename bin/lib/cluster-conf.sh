@@ -96,7 +96,7 @@ write_release_conf() {
   mkdir -p "${releases[@]/#/$dir/conf/}"
   for release in "${releases[@]}"; do
     ln -sfn ../slurm.conf "$dir/conf/$release/slurm.conf"
-    if [ "${release/./}" -lt 2405 ]; then : >"$dir/conf/$release/cgroup.conf"; else
+    if ! is_at_least "$release" 24.05; then : >"$dir/conf/$release/cgroup.conf"; else
       echo "CgroupPlugin=disabled" >"$dir/conf/$release/cgroup.conf"
     fi
     for line in "$@"; do echo "${line/File=/File=$dir/devices/}"; done >"$dir/conf/$release/gres.conf"

@@ -86,6 +86,9 @@ find_root() {
   esac
 }
 
+# is_at_least RELEASE FIRST: whether a Slurm release, such as 24.11, is FIRST or a later one.
+is_at_least() { ((${1/./} >= ${2/./})); }
+
 # No Debian suite carries these, so no script can make their roots (docs/engineer/test-clusters.md).
 unpackaged_releases=(23.02 23.11 24.05 25.05 25.11)
 

@@ -11,7 +11,7 @@ phase_rare() {
 
 start_rare() {
   local conf topology=topology/block node
-  [ "${release/./}" -ge 2311 ] || topology=topology/tree
+  is_at_least "$release" 23.11 || topology=topology/tree
   "$cluster" create "$name" --nodes 3 --owner $$ --set SlurmctldParameters=enable_configless \
     --set TopologyPlugin=$topology --set MaxNodeCount=8 --set RebootProgram=/bin/true \
     --set 'NodeName=n[1-3] Port=[6821-6823] CPUs=4 RealMemory=2000 Feature=fast,old Weight=5' \
