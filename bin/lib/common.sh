@@ -37,6 +37,10 @@ use_jdk() {
 }
 use_jdk
 
+# For recorded clients. They send their whole environment, and no golden or fixture may show where this machine keeps its JDK.
+# shellcheck disable=SC2034  # for the recorders
+without_java=(env -u JAVA_HOME -u BATON_JAVA_OPTS)
+
 say() {
   printf '%s %s\n' "$(date +%H:%M:%S)" "$*" >&2
 }

@@ -192,6 +192,6 @@ from_release() {
   shift
   mark "$1-$other" "$* of $other"
   printf '### %s of %s\n' "$*" "$other" >>"$output"
-  timeout 20 "$cluster" client "$name" "$other" alice "${plain[@]}" "$@" >>"$output" 2>&1 || echo "[$?]" >>"$output"
+  timeout 20 "$cluster" client "$name" "$other" alice "${without_java[@]}" "$@" >>"$output" 2>&1 || echo "[$?]" >>"$output"
   sleep 0.2
 }

@@ -5,16 +5,13 @@
 
 phases=(jobs control steps scheduling configless backup tree rare questions several cron accounting mismatch)
 
-# Clients send their whole environment, and a golden must not show where this machine keeps its JDK.
-plain=(env -u JAVA_HOME -u BATON_JAVA_OPTS)
-
 # step NAME USER COMMAND...: runs a client of the release; what is sent from now until the next
 # step belongs to this one. Output goes to the phase's .out; `last` is its first line.
 step() {
   local step=$1 user=$2 status=0 text
   shift 2
   mark "$step" "$*"
-  text=$(timeout 60 "$cluster" client "$name" "$release" "$user" "${plain[@]}" "$@" 2>&1 </dev/null) || status=$?
+  text=$(timeout 60 "$cluster" client "$name" "$release" "$user" "${without_java[@]}" "$@" 2>&1 </dev/null) || status=$?
   last=${text%%$'\n'*}
   printf '### %s (%s): %s\n%s\n[%d]\n' "$step" "$user" "$*" "$text" "$status" >>"$output"
   sleep 0.2
@@ -30,7 +27,7 @@ background() {
   local step=$1 user=$2
   shift 2
   mark "$step" "$*"
-  timeout 90 "$cluster" client "$name" "$release" "$user" "${plain[@]}" "$@" >>"$output" 2>&1 </dev/null &
+  timeout 90 "$cluster" client "$name" "$release" "$user" "${without_java[@]}" "$@" >>"$output" 2>&1 </dev/null &
   sleep 0.7
 }
 
