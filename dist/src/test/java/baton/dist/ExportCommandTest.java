@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.clock.TimeSource;
+import baton.controller.command.Caller;
+import baton.controller.command.Command;
+import baton.controller.command.RequeueJob;
 import baton.controller.command.TimePassed;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.journal.ReplicatedCluster;
@@ -16,7 +19,9 @@ import baton.controller.model.JobState;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.dist.console.ExitCode;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -110,16 +116,20 @@ final class ExportCommandTest {
   /** Commits a time to a stopped controller of the 24.11 fixture, and returns the new state. */
   private static ClusterState commit(Path data, Function<ReplicatorLog, Instant> time)
       throws Exception {
+    return commit(
+        data, "24.11", log -> TimePassed.builder().time(time.apply(log)).namesJobs(true).build());
+  }
+
+  private static ClusterState commit(
+      Path data, String release, Function<ReplicatorLog, Command> command) throws Exception {
     try (var replicator =
         Replicator.start(
-            ReplicationSettings.alone(data, "state2411"),
+            ReplicationSettings.alone(data, "state" + release.replace(".", "")),
             new ReplicatedCluster(),
             new ProcessFaultHandler())) {
       assertTrue(replicator.awaitLeading(Duration.ofMinutes(2)));
       ReplicatorLog log = new ReplicatorLog(replicator, TimeSource.system());
-      log.submit(TimePassed.builder().time(time.apply(log)).namesJobs(true).build())
-          .toCompletableFuture()
-          .join();
+      log.submit(command.apply(log)).toCompletableFuture().join();
       return log.state();
     }
   }
@@ -188,6 +198,41 @@ final class ExportCommandTest {
     String partition = exportAfter(conf -> conf.replaceAll("(?m)^PartitionName=main .*$", ""));
     assertTrue(
         partition.contains("without -R: slurm.conf does not have partition main"), partition);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.05, false", "25.11, true"})
+  void aRequeuedHetJobIsNamedWhereSlurmctldCouldCancelIt(String release, boolean isNamed)
+      throws Exception {
+    String conf = conf(release);
+    Path data = directory.resolve("data");
+    String from = FIXTURES.resolve(release).toString();
+    assertEquals(
+        ExitCode.DONE,
+        run("import", "--slurm-conf", conf, "--state", from, "--data", data.toString()));
+    JobId leader = hetLeader(commit(data, release, ExportCommandTest::requeueOfTheHetJob));
+    String back = Files.createDirectory(directory.resolve("back")).toString();
+    List<String> export = new ArrayList<>(List.of("export", "--slurm-conf", conf, "--state", back));
+    export.addAll(List.of("--data", data.toString(), "--slurm-release", release));
+    assertEquals(ExitCode.DONE, run(export.toArray(String[]::new)), err::toString);
+    String warning =
+        "jobs %d,%d: slurmctld could cancel a heterogeneous job"
+            .formatted(leader.value(), leader.value() + 1);
+    assertEquals(isNamed, out.toString().contains(warning), out::toString);
+  }
+
+  /** No node reports here, so the job stays COMPLETING. */
+  private static Command requeueOfTheHetJob(ReplicatorLog log) {
+    Caller root = Caller.builder().uid(Uid.ROOT).gid(Gid.of(0)).operator(true).build();
+    return RequeueJob.builder().time(log.now()).caller(root).jobId(hetLeader(log.state())).build();
+  }
+
+  private static JobId hetLeader(ClusterState state) {
+    return state.jobs().values().stream()
+        .filter(job -> "het".equals(job.request().name()))
+        .findFirst()
+        .orElseThrow()
+        .hetJobId();
   }
 
   @ParameterizedTest
