@@ -112,8 +112,8 @@ final class MemberReplacement {
       throws GroupRefused, IOException, InterruptedException {
     control.open(new DamagedControl(id, counts));
     say.accept("the data is damaged: " + damage.getMessage());
-    if (counts) {
-      refuseWithoutOthers(Set.of(id));
+    if (counts && !isMajorityLeft(voters(), Set.of(id))) {
+      refuseWithoutOthers(Set.of(id), probeOthers());
     }
     while (true) {
       for (Map.Entry<String, String> peer : peers.entrySet()) {
@@ -125,10 +125,11 @@ final class MemberReplacement {
         }
       }
       if (counts) {
-        Set<String> damaged = damaged();
+        Map<String, ControlMessage> answers = probeOthers();
+        Set<String> damaged = damaged(answers);
         if (!isMajorityLeft(voters(), damaged)) {
           Thread.sleep(LINGER_MILLIS);
-          refuseWithoutOthers(damaged);
+          refuseWithoutOthers(damaged, answers);
         }
       }
       Thread.sleep(ROUND_MILLIS);
@@ -145,13 +146,12 @@ final class MemberReplacement {
     return sound > voters.size() / 2;
   }
 
-  private void refuseWithoutOthers(Set<String> damaged) throws GroupRefused {
-    if (isMajorityLeft(voters(), damaged)) {
-      return;
-    }
+  /** The known voters have no majority left. Returns only if another member knows ones that do. */
+  private void refuseWithoutOthers(Set<String> damaged, Map<String, ControlMessage> answers)
+      throws GroupRefused {
     // The record may predate the last change of members. A wrong answer only makes this member
     // wait, since the leader decides on the replacement.
-    for (ControlMessage answer : probeOthers().values()) {
+    for (ControlMessage answer : answers.values()) {
       String told = answer.get(ControlField.VOTERS);
       List<String> voters = told.isEmpty() ? List.of() : List.of(told.split(",", -1));
       if (isMajorityLeft(voters, damaged)) {
@@ -180,14 +180,13 @@ final class MemberReplacement {
   }
 
   /** Returns who is damaged, this member among them. */
-  private Set<String> damaged() {
+  private Set<String> damaged(Map<String, ControlMessage> answers) {
     Set<String> damaged = new LinkedHashSet<>(List.of(id));
-    probeOthers()
-        .forEach((peer, answer) -> {
-          if (!answer.get(ControlField.DAMAGED).isEmpty()) {
-            damaged.add(peer);
-          }
-        });
+    answers.forEach((peer, answer) -> {
+      if (!answer.get(ControlField.DAMAGED).isEmpty()) {
+        damaged.add(peer);
+      }
+    });
     return damaged;
   }
 
