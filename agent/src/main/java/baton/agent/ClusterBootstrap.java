@@ -166,7 +166,7 @@ public final class ClusterBootstrap {
             false,
             List.of());
     Map<String, String> files = SlurmFiles.of(roster);
-    ConfReconciler.check(files, options.paths(), /* isController= */ true);
+    ConfReconciler.check(files, options.paths(), ControllerReconciler.installedSlurm());
     ConfReconciler.write(files, HostPaths.SLURM_CONF.getParent());
   }
 

@@ -188,7 +188,7 @@ public final class ClusterRestore {
   /** Writes the controller's configuration. The agent must be stopped. */
   public void configure(HostPaths paths, String slurmVersion) throws IOException {
     if (startsController()) {
-      new ConfReconciler(paths, () -> List.of(member.address())).restore(roster());
+      new ConfReconciler(paths, () -> List.of(member.address())).restore(roster(), slurmVersion);
       ControllerReconciler.writeConf(
           paths, member.id(), member.id() + "=" + member.address(), slurmVersion);
     }

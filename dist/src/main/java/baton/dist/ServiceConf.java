@@ -40,7 +40,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * controllers through the data directory that it names.
  */
 final class ServiceConf {
-  private static final Path INSTALLED = Path.of("/etc/baton/baton.yaml");
+  private static final Path INSTALLED = HostPaths.BATON_CONF;
   private static final String DATA = "data";
   private static final String ID = "id";
   private static final String PEERS = "peers";
@@ -109,15 +109,14 @@ final class ServiceConf {
         : Optional.empty();
   }
 
-  /** This host's paths, with the data directory of its service. */
+  /** This host's paths, with the settings of its service. */
   static HostPaths installedPaths() {
-    return HostPaths.DEBIAN.withData(ServiceConf::installedData);
+    return pathsWith(INSTALLED);
   }
 
-  private static Path installedData() throws IOException {
-    Optional<String> data =
-        Files.isReadable(INSTALLED) ? read(INSTALLED).value(DATA) : Optional.empty();
-    return data.map(Path::of).orElse(HostPaths.DEBIAN.data());
+  static HostPaths pathsWith(Path file) {
+    return HostPaths.DEBIAN.withSettings(
+        key -> Files.isReadable(file) ? read(file).value(key) : Optional.empty());
   }
 
   /** Reads a file. */

@@ -3,6 +3,7 @@ package baton.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import baton.agent.host.HostPaths;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,23 @@ final class ServiceConfTest {
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void anyEncodingWithItsMarkIsRead(String charset) throws IOException {
     assertPlain(read(("\ufeff" + PLAIN).getBytes(Charset.forName(charset))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\ufeffslurm-version: 24.11.5",
+        "# slurm-version: 22.05.8\r\n\"slurm-version\" : '24.11.5' # as slurmdbd\r\n",
+        "SLURM_VERSION:\n  24.11.5\n",
+        "{id: a, slurm-version: 24.11.5}"
+      })
+  void theAgentReadsWhatTheControllerReads(String content) throws IOException {
+    Path file = directory.resolve("baton.yaml");
+    HostPaths paths = ServiceConf.pathsWith(file);
+    assertEquals(Optional.empty(), paths.settings().value("slurm-version"));
+    Files.writeString(file, content);
+    assertEquals(Optional.of("24.11.5"), paths.settings().value("slurm-version"));
+    assertEquals(Path.of("/var/lib/baton"), paths.data());
   }
 
   @Test

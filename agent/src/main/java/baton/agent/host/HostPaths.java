@@ -2,6 +2,7 @@ package baton.agent.host;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Where things are on a machine, as Debian has them.
@@ -9,15 +10,15 @@ import java.nio.file.Path;
  * @param state what the agent keeps, for root alone
  * @param run what is gone after a restart of the machine
  * @param log where what the agent starts writes to
- * @param dataSetting where the controller keeps its data
+ * @param settings what baton.yaml says
  */
-public record HostPaths(Path state, Path run, Path log, DataSetting dataSetting) {
+public record HostPaths(Path state, Path run, Path log, Settings settings) {
   public static final HostPaths DEBIAN =
       new HostPaths(
           Path.of("/var/lib/baton-agent"),
           Path.of("/run/baton-agent"),
           Path.of("/var/log/baton"),
-          () -> Path.of("/var/lib/baton"));
+          key -> Optional.empty());
 
   public static final Path MUNGE_KEY = Path.of("/etc/munge/munge.key");
   public static final Path MUNGE_RUN = Path.of("/run/munge");
@@ -25,16 +26,16 @@ public record HostPaths(Path state, Path run, Path log, DataSetting dataSetting)
   public static final Path BATON_CONF = Path.of("/etc/baton/baton.yaml");
 
   /** Read at each use, so that an unusable baton.yaml fails only what needs it. */
-  public interface DataSetting {
-    Path read() throws IOException;
+  public interface Settings {
+    Optional<String> value(String key) throws IOException;
   }
 
-  public HostPaths withData(DataSetting other) {
+  public HostPaths withSettings(Settings other) {
     return new HostPaths(state, run, log, other);
   }
 
   /** The controller's data directory. */
   public Path data() throws IOException {
-    return dataSetting.read().toAbsolutePath().normalize();
+    return Path.of(settings.value("data").orElse("/var/lib/baton")).toAbsolutePath().normalize();
   }
 }

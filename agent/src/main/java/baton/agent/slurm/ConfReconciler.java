@@ -16,6 +16,7 @@ import baton.controller.process.Programs;
 import baton.controller.snapshot.Digests;
 import baton.controller.startup.ControllerOptions;
 import baton.controller.startup.LoadedConfiguration;
+import baton.controller.startup.SlurmVersion;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,17 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Writes slurm.conf and the files beside it if the agents manage them. New files must pass the
  * controller's validation before they replace the old ones.
  */
 public final class ConfReconciler implements Reconciler {
-  private static final Pattern SLURM_VERSION =
-      Pattern.compile("(?m)^slurm-version:[ \\t]*[\"']?([0-9.]+)");
-
   /** A retry cannot help until somebody changes the site's lines. */
   private static final class InvalidConf extends IOException {
     InvalidConf(String faults) {
@@ -100,7 +96,7 @@ public final class ConfReconciler implements Reconciler {
         return List.of(Checks.good(name(), "unchanged until a machine has the role node"));
       }
       try {
-        checked = check(files, paths, roster.has(MachineRole.CONTROLLER));
+        checked = check(files, paths, emulated(roster, paths));
         if (roster.has(MachineRole.NODE)) {
           requirePluginFiles(checked);
         }
@@ -155,11 +151,15 @@ public final class ConfReconciler implements Reconciler {
     }
   }
 
-  /** Writes the files for a restored controller. Nobody can correct unusable lines without one. */
-  public void restore(Roster roster) throws IOException {
+  /**
+   * Writes the files for a restored controller. Nobody can correct unusable lines without one.
+   *
+   * @param version the Slurm version that it will emulate
+   */
+  public void restore(Roster roster, String version) throws IOException {
     Map<String, String> files = SlurmFiles.of(roster);
     try {
-      checked = check(files, paths, roster.has(MachineRole.CONTROLLER));
+      checked = check(files, paths, version);
     } catch (IOException unusable) {
       updateControllers(files);
       return;
@@ -229,12 +229,24 @@ public final class ConfReconciler implements Reconciler {
   }
 
   /**
+   * The Slurm version that this machine's controller emulates; empty if nothing names one. A former
+   * controller's files stay behind, and may name an earlier release.
+   */
+  static String emulated(Roster roster, HostPaths paths) throws IOException {
+    if (!roster.has(MachineRole.CONTROLLER)) {
+      return "";
+    }
+    Optional<String> set = paths.settings().value("slurm-version");
+    return set.isPresent() ? set.get() : SlurmVersion.rememberedIn(paths.data()).orElse("");
+  }
+
+  /**
    * Validates the files in a directory of their own.
    *
-   * @param isController false if baton.yaml is at most left over, and may name an earlier release
+   * @param emulated the Slurm version of this machine's controller; empty without one
    * @throws IOException if a controller or the installed Slurm would refuse them
    */
-  public static SlurmConf check(Map<String, String> files, HostPaths paths, boolean isController)
+  public static SlurmConf check(Map<String, String> files, HostPaths paths, String emulated)
       throws IOException {
     Path trial = paths.run().resolve("conf");
     HostFile.directory(paths.run(), "rwx------", null);
@@ -242,11 +254,7 @@ public final class ConfReconciler implements Reconciler {
     stage(files, HostPaths.SLURM_CONF.getParent(), trial);
     try {
       Path file = trial.resolve("slurm.conf");
-      String settings =
-          isController && Files.exists(HostPaths.BATON_CONF)
-              ? HostFile.read(HostPaths.BATON_CONF)
-              : "";
-      SlurmConf conf = read(file, settings, ControllerReconciler.installedSlurm());
+      SlurmConf conf = read(file, emulated, ControllerReconciler.installedSlurm());
       LoadedConfiguration.requireMunge(conf);
       checkWithSlurm(file);
       return conf;
@@ -259,15 +267,13 @@ public final class ConfReconciler implements Reconciler {
    * Reads it as this machine's controller would. Other machines are not told the cluster's release,
    * and refuse only what no release from their slurmd's on allows.
    *
-   * @param settings the text of baton.yaml; empty without one
+   * @param emulated the version of this machine's controller; empty without one
    * @param installed the version of this machine's slurmd; empty without one
    */
-  static SlurmConf read(Path file, String settings, String installed) throws StartRefused {
-    Matcher version = SLURM_VERSION.matcher(settings);
-    Optional<Release> emulated =
-        version.find() ? ControllerOptions.releaseOf(version.group(1)) : Optional.empty();
-    if (emulated.isPresent()) {
-      return LoadedConfiguration.quietly(file, emulated.get());
+  static SlurmConf read(Path file, String emulated, String installed) throws StartRefused {
+    Optional<Release> release = ControllerOptions.releaseOf(emulated);
+    if (release.isPresent()) {
+      return LoadedConfiguration.quietly(file, release.get());
     }
     Release unknown =
         installed.compareTo(Release.OLDEST.label()) < 0 ? Release.OLDEST : Release.NEWEST;

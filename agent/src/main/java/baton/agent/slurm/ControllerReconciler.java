@@ -218,8 +218,8 @@ public final class ControllerReconciler implements Reconciler {
   /**
    * Where the administrator has its figures served elsewhere, that it runs is all that is known.
    */
-  private static boolean isReady() throws IOException {
-    if (!HostFile.read(HostPaths.BATON_CONF).contains("http: " + HTTP)) {
+  private boolean isReady() throws IOException {
+    if (!paths.settings().value("http").equals(Optional.of(HTTP))) {
       return true;
     }
     HttpURLConnection page =

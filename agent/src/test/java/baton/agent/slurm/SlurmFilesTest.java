@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.agent.Machinery;
 import baton.agent.group.Roster;
+import baton.agent.host.HostPaths;
 import baton.controller.conf.SlurmConf;
 import baton.controller.host.StartRefused;
 import baton.controller.model.machine.ConfStamp;
@@ -16,6 +17,7 @@ import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.SiteFile;
 import baton.controller.model.machine.SiteFiles;
 import baton.controller.startup.LoadedConfiguration;
+import baton.controller.startup.SlurmVersion;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -276,12 +279,31 @@ final class SlurmFilesTest {
     for (String installed : List.of("24.05.1", "26.05.0", "99.05.0")) {
       assertThrows(StartRefused.class, () -> ConfReconciler.read(file, "", installed));
     }
-    assertThrows(
-        StartRefused.class,
-        () -> ConfReconciler.read(file, "id: c1\nslurm-version: 24.11.5\n", "22.05.8"));
+    assertThrows(StartRefused.class, () -> ConfReconciler.read(file, "24.11.5", "22.05.8"));
+    assertEquals(Release.V23_11, ConfReconciler.read(file, "23.11.4", "26.05.0").release());
+  }
+
+  @Test
+  void aControllersReleaseIsThatOfItsSettingsOrElseOfItsData(@TempDir Path data) throws Exception {
+    Roster controller = Machinery.roster(Machinery.settings(), Machinery.machine(1, BOTH));
+    assertEquals("", ConfReconciler.emulated(controller, paths(data, Map.of())));
+    SlurmVersion.remember(data, "24.11.5");
+    assertEquals("24.11.5", ConfReconciler.emulated(controller, paths(data, Map.of())));
+    HostPaths set = paths(data, Map.of("slurm-version", "23.11.4"));
+    assertEquals("23.11.4", ConfReconciler.emulated(controller, set));
+  }
+
+  @Test
+  void aFormerControllersReleaseIsIgnored(@TempDir Path data) throws Exception {
+    Roster node = Machinery.roster(Machinery.settings(), Machinery.machine(1, MachineRole.NODE));
+    SlurmVersion.remember(data, "22.05.8");
     assertEquals(
-        Release.V23_11,
-        ConfReconciler.read(file, "slurm-version: '23.11.4'\r\n", "26.05.0").release());
+        "", ConfReconciler.emulated(node, paths(data, Map.of("slurm-version", "22.05.8"))));
+  }
+
+  private static HostPaths paths(Path data, Map<String, String> settings) {
+    return HostPaths.DEBIAN.withSettings(
+        key -> Optional.ofNullable(key.equals("data") ? data.toString() : settings.get(key)));
   }
 
   private static String checkedSwitch(Map<String, String> files, Path etc, Path trial)
