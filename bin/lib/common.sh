@@ -99,7 +99,7 @@ unpackaged_releases=(23.02 23.11 24.05 25.05 25.11)
 # run_test_class MODULE CLASS ARGUMENT...: replaces this shell by a program that lies among a module's tests; builds it if need be.
 java_options=() # the JVM's
 run_test_class() {
-  local top module=$1 class=$2 lib classes
+  local top module=$1 class=$2 lib classes libraries
   shift 2
   top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
   lib=$top/dist/target/baton/lib
@@ -107,8 +107,9 @@ run_test_class() {
   if ! compgen -G "$lib/baton-*.jar" >/dev/null || [ ! -e "$classes/${class//.//}.class" ]; then
     (cd "$top" && mvn -B -q -ntp -P fast -DskipTests package >&2)
   fi
+  libraries=$(sed -n "s/^libraries='\(.*\)'$/\1/p" "$top/dist/src/main/bin/baton")
   # shellcheck disable=SC2086  # several options
-  exec java --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${BATON_JAVA_OPTS:-} -XX:-UsePerfData -Dfile.encoding=UTF-8 "${java_options[@]}" -cp "$classes:$top/protocol/codec/target/test-classes:$lib/*" "$class" "$@"
+  exec java $libraries ${BATON_JAVA_OPTS:-} -XX:-UsePerfData -Dfile.encoding=UTF-8 "${java_options[@]}" -cp "$classes:$top/protocol/codec/target/test-classes:$lib/*" "$class" "$@"
 }
 
 # within SECONDS CONDITION...: waits until it holds, and fails if it has not come to hold by then.

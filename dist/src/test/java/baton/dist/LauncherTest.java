@@ -157,6 +157,7 @@ final class LauncherTest {
     String said = launch(command);
     assertTrue(said.contains(" --enable-native-access=ALL-UNNAMED "), said);
     assertTrue(said.contains(" --sun-misc-unsafe-memory-access=allow "), said);
+    assertTrue(said.contains(" -Dbaton.libraryOptions=--enable-native-access="), said);
   }
 
   /** Makes a Java home whose java prints the name of that home. */

@@ -66,9 +66,8 @@ public final class Rehearsal {
           "--kill-child",
           "--mount-proc");
 
-  /** As in the launcher: without these, each JVM warns of what its libraries do. */
-  private static final String JVM_OPTIONS =
-      "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
+  /** From the launcher: without these, each JVM warns of what its libraries do. */
+  private static final String LIBRARY_OPTIONS = System.getProperty("baton.libraryOptions", "");
 
   /** As the script says it of jobs that are gone. */
   private static final int STRANGE = 3;
@@ -137,7 +136,11 @@ public final class Rehearsal {
       copy(conf.toRealPath().getParent(), work.resolve("conf"), one -> true);
       configure(work);
       withoutTriggers(work.resolve("state"));
-      writeCommand(work.resolve("baton"), baton, Files.createDirectory(work.resolve("tmp")));
+      writeCommand(
+          work.resolve("baton"),
+          baton,
+          LIBRARY_OPTIONS,
+          Files.createDirectory(work.resolve("tmp")));
       boolean fine = lookAhead(work.resolve("state"));
       int code = play(work);
       if (code == 0 && !fine) {
@@ -314,14 +317,15 @@ public final class Rehearsal {
   }
 
   /** This program, as it was started, but for where temporary files can be written. */
-  static void writeCommand(Path file, Class<?> baton, Path temporary) throws IOException {
+  static void writeCommand(Path file, Class<?> baton, String options, Path temporary)
+      throws IOException {
     Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxrwxrwx"));
     String java = ProcessHandle.current().info().command().orElse("java");
     String classes = System.getProperty("java.class.path");
     Files.writeString(
         file,
         "#!/bin/sh\nexec '%s' %s -Djava.io.tmpdir='%s' -cp '%s' %s \"$@\"\n"
-            .formatted(java, JVM_OPTIONS, temporary, classes, baton.getName()));
+            .formatted(java, options, temporary, classes, baton.getName()));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +39,11 @@ final class RehearsalTest {
   @Test
   void itsJvmsPrintNoWarnings(@TempDir Path work) throws IOException {
     Path command = work.resolve("baton");
-    Rehearsal.writeCommand(command, RehearsalTest.class, work);
+    Matcher options =
+        Pattern.compile("(?m)^libraries='(.*)'$")
+            .matcher(Files.readString(Path.of("../dist/src/main/bin/baton")));
+    assertTrue(options.find());
+    Rehearsal.writeCommand(command, RehearsalTest.class, options.group(1), work);
     Programs.Result ran =
         Programs.run(Duration.ofMinutes(5), Map.of(), List.of("sh", command.toString()), "");
     assertEquals("true", ran.line());
