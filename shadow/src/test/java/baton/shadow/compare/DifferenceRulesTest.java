@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.conf.value.PluginDirectories;
 import baton.controller.model.JobState;
 import baton.protocol.message.JobInfo;
 import baton.protocol.type.Release;
@@ -72,8 +73,9 @@ class DifferenceRulesTest {
   @Test
   void aBuildOtherThanDebiansDoesNotBlockAMigration() {
     String build = "REQUEST_BUILD_INFO";
-    String debian = "/usr/lib/x86_64-linux-gnu/slurm-wlm";
-    assertTrue(isKnown(Release.V23_02, build, "pluginDir", debian, "/usr/lib64/slurm"));
+    for (String installed : PluginDirectories.USUAL) {
+      assertTrue(isKnown(Release.V23_02, build, "pluginDir", installed, "/opt/lib"), installed);
+    }
     assertFalse(isKnown(Release.V23_02, build, "pluginDir", "/opt/slurm", "/usr/lib64/slurm"));
     assertTrue(isKnown(Release.V23_02, build, "mpiConf", "[PMIxDebug]", "null"));
   }
