@@ -28,8 +28,6 @@ class RpcCoverageTest {
   private static final Path PAGE = REFERENCE.resolve("rpc-coverage.md");
   private static final Path GOLDENS = Path.of("../protocol/codec/src/test/golden");
   private static final Path SENDERS = Path.of("src/main/java/baton/controller");
-  private static final List<Release> RECORDED =
-      List.of(Release.V22_05, Release.V24_11, Release.V26_05);
 
   /** One line of a table. */
   private record Row(
@@ -101,7 +99,7 @@ class RpcCoverageTest {
         .append("Written by `bin/reference`.\n\n")
         .append("*yes*: done. *unconfigured*: answered as slurmctld answers where what it is ")
         .append("about is not configured. *no*: refused with an error, never met with silence.\n")
-        .append("Goldens: recorded bodies of real 22.05, 24.11 and 26.05 programs; – where the ")
+        .append("Goldens: recorded bodies of each release's real programs; – where the ")
         .append("release has no such message.\n\n");
     List<Row> requests = rows("rpcs.tsv");
     summary(page, requests, handled);
@@ -117,10 +115,9 @@ class RpcCoverageTest {
   }
 
   private static String head() {
-    return """
-    | message | tier | releases | done | about | 22.05 | 24.11 | 26.05 |
-    |---|---|---|---|---|---|---|---|
-    """;
+    List<String> columns = new ArrayList<>(List.of("message", "tier", "releases", "done", "about"));
+    Stream.of(Release.values()).map(Release::label).forEach(columns::add);
+    return "| " + String.join(" | ", columns) + " |\n" + "|---".repeat(columns.size()) + "|\n";
   }
 
   private static void summary(
@@ -159,7 +156,7 @@ class RpcCoverageTest {
     page.append("| ").append(row.rpc()).append(" | ").append(row.tier()).append(" | ");
     page.append(row.first()).append(row.last().isEmpty() ? "+" : "–" + row.last());
     page.append(" | ").append(standing).append(" | ").append(row.topic()).append(" |");
-    for (Release release : RECORDED) {
+    for (Release release : Release.values()) {
       page.append(' ').append(row.isIn(release) ? goldens(row.rpc(), release) : "–").append(" |");
     }
     page.append('\n');
