@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the Debian package's scripts do with the jobs of a cluster, below another root. */
@@ -39,9 +40,9 @@ final class PackageScriptsTest {
     TestProgram.write(file, "#!/bin/sh\n" + line + "\n");
   }
 
-  private int run(String script, String argument) throws IOException, InterruptedException {
-    ProcessBuilder shell =
-        new ProcessBuilder("/bin/sh", SCRIPTS.resolve(script).toString(), argument);
+  private int run(String script, String... arguments) throws IOException, InterruptedException {
+    ProcessBuilder shell = new ProcessBuilder("/bin/sh", SCRIPTS.resolve(script).toString());
+    shell.command().addAll(List.of(arguments));
     shell.environment().put("DPKG_ROOT", root.toString());
     shell.environment().put("BATON_CONF", root.resolve("etc/baton/baton.yaml").toString());
     shell.environment().remove("JAVA_HOME");
@@ -148,11 +149,12 @@ final class PackageScriptsTest {
 
   /** After an update of Java's package, jspawnhelper refuses a JVM that still runs. */
   @ParameterizedTest
-  @ValueSource(strings = {"controller", "shadow"})
-  void aServiceStartsProgramsWithoutJavasHelper(String command) throws Exception {
+  @CsvSource({"controller, -v, VFORK", "shadow, -v, VFORK", "agent, run, FORK"})
+  void aServiceStartsProgramsWithoutJavasHelper(String command, String next, String mechanism)
+      throws Exception {
     program("java", "echo \"$@\"");
-    assertEquals(0, run("../src/main/bin/baton", command), said);
-    assertTrue(said.contains("-Djdk.lang.Process.launchMechanism=VFORK"), said);
+    assertEquals(0, run("../src/main/bin/baton", command, next), said);
+    assertTrue(said.contains("-Djdk.lang.Process.launchMechanism=" + mechanism), said);
   }
 
   /** An upgrade took the cluster over from a slurmctld that was stopped for maintenance. */
