@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
  *
  * @param statedCpusPerTask from {@code --cpus-per-task}; 0 to derive them from the step's CPUs
  * @param sharesCores whether threads of one core may be for different tasks
+ * @param needsAllThreads whether the job must hold all threads of the cores that the step uses
  * @param ownTasksPerCore whether the step's {@code --ntasks-per-core} counts, and not its job's
  * @param singleThreads whether threads that the step leaves out cost it nothing
  * @param usableThreads whether a node holds only as many CPUs as the job may use of its cores
@@ -24,12 +25,13 @@ import java.util.regex.Pattern;
 public record StepCpuRules(
     int statedCpusPerTask,
     boolean sharesCores,
+    boolean needsAllThreads,
     boolean ownTasksPerCore,
     boolean singleThreads,
     boolean usableThreads) {
 
   /** What formats before 5 use for all releases. */
-  public static final StepCpuRules OLDEST = new StepCpuRules(0, false, false, false, false);
+  public static final StepCpuRules OLDEST = new StepCpuRules(0, false, false, false, false, false);
 
   private static final Pattern CPUS = Pattern.compile("(?:^|,)cpu:(\\d{1,4})(?:,|$)");
 
@@ -46,6 +48,7 @@ public record StepCpuRules(
             ? Integer.parseInt(cpus.group(1))
             : 0,
         Behaviour.TASKS_SHARE_CORES.in(release),
+        Behaviour.STEPS_NEED_ALL_THREADS_OF_THEIR_CORES.in(release),
         Behaviour.STEPS_HAVE_TASKS_PER_CORE.in(release),
         Behaviour.STEPS_TAKE_SINGLE_THREADS.in(release)
             && SelectTypeParameter.CR_CPU.isIn(config.selectTypeParameters()),

@@ -335,7 +335,8 @@ public final class StepPlacement {
     if (rules.sharesCores()) {
       long fit = (long) ofNode * (limitsTasksPerCore() ? request.tasksPerCore() : perCore);
       all &= tasks <= fit || has(StepFlag.OVERCOMMIT);
-      most = has(StepFlag.OVERCOMMIT) ? needed : (most + perCore - 1) / perCore;
+      long ofJob = rules.needsAllThreads() ? most / perCore : Math.ceilDiv(most, perCore);
+      most = has(StepFlag.OVERCOMMIT) ? needed : ofJob;
     }
     if (!all && needed > most) {
       return new StepCoreSelection.Taken(null, SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS);

@@ -25,11 +25,19 @@ final class StepCpuRulesTest {
   private final Fixture cluster = Fixture.withNodes(1);
 
   private JobId start(String release, SelectTypeParameter unit, JobRequest.Builder job) {
+    return start(release, unit, 2, job);
+  }
+
+  private JobId start(
+      String release, SelectTypeParameter unit, int threads, JobRequest.Builder job) {
     NodeDefinition node =
-        cluster.state().config().nodes().get(0).toBuilder().cpus(8).threadsPerCore(2).build();
+        cluster.state().config().nodes().get(0).toBuilder()
+            .cpus(4 * threads)
+            .threadsPerCore(threads)
+            .build();
     cluster.configure(
         config -> config.release(release).nodes(List.of(node)).selectTypeParameters(unit.bit()));
-    cluster.register(node.name(), told -> told.cpus(8).threadsPerCore(2));
+    cluster.register(node.name(), told -> told.cpus(4 * threads).threadsPerCore(threads));
     JobId id = cluster.accepted(job);
     cluster.schedule();
     return id;
@@ -74,6 +82,16 @@ final class StepCpuRulesTest {
     JobId job =
         start(release, SelectTypeParameter.CR_CPU, Fixture.batch().minCpus(2).threadsPerCore(1));
     assertEquals(cpus, cpus(job, tasks(1)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, true", "23.02, false", "24.05, false", "24.11, true"})
+  void aStepUsesPartOfACoreOnlyInSomeReleases(String release, boolean runs) {
+    JobId job =
+        start(release, SelectTypeParameter.CR_CPU, 4, Fixture.batch().minCpus(3).taskCount(3));
+    Reply refusal = new Reply.Accepted(SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS);
+    assertEquals(runs, !refusal.equals(create(job, tasks(2))));
+    assertEquals(3, cpus(job, tasks(3).flags(StepFlag.OVERLAP.bit())));
   }
 
   @Test

@@ -659,6 +659,8 @@ public enum Behaviour {
   FAILED_PROLOGS_HAVE_EXIT_CODES(V23_11),
   /** A step's CPUs on a node are rounded up to cores together, not task by task (step_mgr.c). */
   TASKS_SHARE_CORES(V23_02),
+  /** Those cores must not exceed the job's CPUs, which are not rounded up (step_mgr.c). */
+  STEPS_NEED_ALL_THREADS_OF_THEIR_CORES(V23_02, V24_05),
   /** A job's count of used CPUs rises and falls by a step's whole cores (stepmgr.c). */
   STEPS_FREE_WHOLE_CORES(V24_11),
   /** srun states a step's CPUs per task, so they need not fit every node (stepmgr.c). */
