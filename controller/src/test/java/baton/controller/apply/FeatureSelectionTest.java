@@ -187,6 +187,22 @@ final class FeatureSelectionTest {
         cluster.update(id, JobChanges.builder().prefer("slow")));
   }
 
+  @ParameterizedTest
+  @CsvSource({"23.02, false", "23.11, true", "24.05, true", "24.11, true"})
+  void anOperatorMustFollowAParenthesisFrom2311(String release, boolean isRefused) {
+    cluster.configure(config -> config.release(release));
+    String text = "(fast)ssd";
+    Reply ofFeature = Reply.rejected(SlurmError.ESLURM_INVALID_FEATURE);
+    Reply ofPreference = Reply.rejected(SlurmError.ESLURM_INVALID_PREFER);
+    assertEquals(isRefused, ofFeature.equals(cluster.submit(sized(1, 1).features(text).build())));
+    assertEquals(isRefused, ofPreference.equals(cluster.submit(sized(1, 1).prefer(text).build())));
+    JobId id = cluster.accepted(sized(1, 1).features("(fast)&ssd"));
+    assertEquals(
+        isRefused, ofFeature.equals(cluster.update(id, JobChanges.builder().features(text))));
+    assertEquals(
+        isRefused, ofPreference.equals(cluster.update(id, JobChanges.builder().prefer(text))));
+  }
+
   @Test
   void alternativesAreTakenWhereThereIsRoom() {
     cluster.accepted(sized(1, 4).requiredNodes("n1"));

@@ -26,6 +26,9 @@ public enum SubmissionRule implements FormatRule {
   /** {@code --batch} must agree with {@code --prefer} too, and with an update of either list. */
   BATCH_FEATURES_MATCH_EACH_LIST(Format.V5),
 
+  /** 23.11 and 24.05 also refuse a constraint that lacks an operator, as in {@code (a)b}. */
+  CONSTRAINTS_NEED_THEIR_OPERATORS(Format.V5),
+
   /** A new job is refused if it needs more nodes than a limit or MaxNodes lets it select. */
   NEW_JOBS_FIT_THEIR_MOST_NODES(Format.V5),
 

@@ -240,7 +240,7 @@ final class ReservationCreation {
     // From 23.11, an unknown feature only matches no node.
     Set<String> known =
         Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(release) ? null : FeatureCheck.features(change);
-    return Constraints.refusal(text, known, release) == null
+    return FeatureCheck.refusal(change, text, known) == null
         && !Constraints.of(text).wantsOneOfAll();
   }
 

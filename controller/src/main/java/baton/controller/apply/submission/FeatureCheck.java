@@ -58,12 +58,15 @@ public final class FeatureCheck {
     Set<String> known = features(change);
     Release release = EmulatedRelease.of(change.config());
     SlurmError refusal =
-        Constraints.refusal(request.features(), ignoresConstraint(change) ? null : known, release);
+        refusal(change, request.features(), ignoresConstraint(change) ? null : known);
     if (refusal != null) {
       return refusal;
     }
     Set<String> judged = ignoresPreference(change) ? null : known;
-    refusal = Constraints.refusalOfPreference(request.prefer(), judged, release);
+    refusal =
+        lacksOperator(change, request.prefer())
+            ? SlurmError.ESLURM_INVALID_PREFER
+            : Constraints.refusalOfPreference(request.prefer(), judged, release);
     if (FeatureRequest.isForbidden(change.state(), request.features(), request.userId())) {
       return SlurmError.ESLURM_INVALID_FEATURE;
     }
@@ -71,6 +74,23 @@ public final class FeatureCheck {
             && FeatureRequest.isForbidden(change.state(), request.prefer(), request.userId())
         ? SlurmError.ESLURM_INVALID_PREFER
         : refusal;
+  }
+
+  /**
+   * Why the emulated release refuses an expression; null if it does not.
+   *
+   * @param known the features that some node has; null if that does not matter
+   */
+  public static SlurmError refusal(Change change, String expression, Set<String> known) {
+    return lacksOperator(change, expression)
+        ? SlurmError.ESLURM_INVALID_FEATURE
+        : Constraints.refusal(expression, known, EmulatedRelease.of(change.config()));
+  }
+
+  private static boolean lacksOperator(Change change, String expression) {
+    return Constraints.lacksOperator(expression)
+        && Behaviour.OPERATORS_FOLLOW_BRACKETS.in(EmulatedRelease.of(change.config()))
+        && change.follows(SubmissionRule.CONSTRAINTS_NEED_THEIR_OPERATORS);
   }
 
   /** True if only the syntax of {@code --constraint} is checked. */

@@ -26,7 +26,6 @@ import baton.controller.rules.node.SystemCores;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
-import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -195,10 +194,9 @@ final class JobPlacement {
       return SlurmError.ESLURM_JOB_NOT_PENDING;
     }
     request.features(features);
-    Release release = EmulatedRelease.of(change.config());
     Set<String> known =
         FeatureCheck.ignoresConstraint(change) ? null : FeatureCheck.features(change);
-    SlurmError refusal = Constraints.refusal(features, known, release);
+    SlurmError refusal = FeatureCheck.refusal(change, features, known);
     return refusal == null
             && (FeatureCheck.omitsBatchFeatures(change, job.request(), features)
                 || FeatureRequest.isForbidden(change.state(), features, job.request().userId()))
@@ -218,7 +216,7 @@ final class JobPlacement {
     request.prefer(prefer);
     Set<String> known =
         FeatureCheck.ignoresPreference(change) ? null : FeatureCheck.features(change);
-    SlurmError refusal = Constraints.refusal(prefer, known, EmulatedRelease.of(change.config()));
+    SlurmError refusal = FeatureCheck.refusal(change, prefer, known);
     return refusal == null
             && !FeatureCheck.omitsBatchFeatures(change, job.request(), prefer)
             && !FeatureRequest.isForbidden(change.state(), prefer, job.request().userId())

@@ -6,6 +6,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Reads an expression of node features. Like slurmctld it forgives an operator at the end, and up
@@ -56,6 +57,16 @@ final class ConstraintReader {
       }
     }
     return reader.inParentheses && !reader.inBrackets;
+  }
+
+  /** True if a name directly follows a closing parenthesis or bracket. */
+  static boolean lacksOperator(String text) {
+    return IntStream.range(1, text.length())
+        .anyMatch(at -> ")]".indexOf(text.charAt(at - 1)) >= 0 && !isSign(text.charAt(at)));
+  }
+
+  private static boolean isSign(char character) {
+    return "&|*[]()".indexOf(character) >= 0;
   }
 
   /** Whether counts stand where they make sense: in brackets with {@code &} only. */
@@ -129,13 +140,13 @@ final class ConstraintReader {
 
   /** Whether what comes after what is closed may stand there. */
   private boolean isFollowed() {
-    boolean strict = Behaviour.OPERATORS_FOLLOW_BRACKETS.in(release);
-    return !strict || at == text.length() || "&|*[]()".indexOf(text.charAt(at)) >= 0;
+    boolean strict = Behaviour.OPERATORS_FOLLOW_BRACKETS_IN_ALL_FORMATS.in(release);
+    return !strict || at == text.length() || isSign(text.charAt(at));
   }
 
   private void word() {
     int begin = at;
-    while (at < text.length() && "&|*[]()".indexOf(text.charAt(at)) < 0) {
+    while (at < text.length() && !isSign(text.charAt(at))) {
       at++;
     }
     if (name == null) {

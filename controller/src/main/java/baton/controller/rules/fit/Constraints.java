@@ -117,6 +117,13 @@ public final class Constraints {
         || ConstraintReader.read(normal(expression), Release.OLDEST) != null;
   }
 
+  /** True for an expression such as {@code (fast)ssd}, whose last name {@link #of} ignores. */
+  public static boolean lacksOperator(String expression) {
+    return expression != null
+        && !expression.isEmpty()
+        && ConstraintReader.lacksOperator(normal(expression));
+  }
+
   /** Whether all nodes must have the same one of several features: {@code [a|b]}. */
   public boolean wantsOneOfAll() {
     return terms.stream().anyMatch(term -> term.next() == Joint.EITHER);
