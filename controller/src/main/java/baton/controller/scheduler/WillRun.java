@@ -114,7 +114,18 @@ public final class WillRun {
     return estimates(snapshot, wanted, now)
         .flatMap(estimate -> estimate.floatingObstacle().stream())
         .findFirst()
-        .orElse(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE);
+        .orElseGet(() ->
+            endsInEmptyPartition(snapshot, wanted)
+                ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE
+                : SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE);
+  }
+
+  /** slurmctld reports the error of the last partition that it has tried. */
+  private static boolean endsInEmptyPartition(ClusterState snapshot, Job wanted) {
+    List<Partition> tried = JobQueue.byTier(snapshot, wanted);
+    return Behaviour.ESTIMATES_NAME_EMPTY_PARTITIONS.in(EmulatedRelease.of(snapshot.config()))
+        && !tried.isEmpty()
+        && tried.getLast().members().isEmpty();
   }
 
   private static Stream<WillRun> estimates(ClusterState snapshot, Job wanted, Instant now) {

@@ -32,6 +32,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code --test-only}: when a job would start, were there no limits. */
 final class WillRunTest {
@@ -318,5 +320,28 @@ final class WillRunTest {
         job().minNodes(1).maxNodes(2).bitFlags(RequestFlag.USE_MIN_NODES.bit());
     assertEquals("n[1-2]", ((JobWillRunResponse) ask(job).body()).nodeList());
     starts(ask(job.bitFlags(0).requiredNodes("n1")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "25.05, 'main,empty', ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE",
+    "25.11, 'main,empty', ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE",
+    "26.05, empty, ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE",
+    "26.05, 'empty,main', ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE"
+  })
+  void anEmptyLastPartitionDecidesTheError(String release, String asked, SlurmError error) {
+    Partition main = RpcFixture.config().partitions().get(0);
+    Partition empty =
+        main.toBuilder().name(PartitionName.of("empty")).nodes(null).members(List.of()).build();
+    controller.apply(
+        Configure.builder()
+            .time(controller.now())
+            .config(
+                RpcFixture.config().toBuilder()
+                    .release(release)
+                    .partitions(List.of(main, empty))
+                    .build())
+            .build());
+    assertEquals(Message.returnCode(error), ask(job().partition(asked).minCpusPerNode(999)));
   }
 }

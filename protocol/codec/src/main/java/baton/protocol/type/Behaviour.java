@@ -418,6 +418,8 @@ public enum Behaviour {
   DENYING_PARTITIONS_GIVE_THE_ERROR(V25_05),
   /** --test-only uses each partition's sharing and limits, not those of the job's first one. */
   ESTIMATES_FOLLOW_EACH_PARTITION(V25_11),
+  /** --test-only has its own error for a partition without nodes. In 25.11 it has from 25.11.7. */
+  ESTIMATES_NAME_EMPTY_PARTITIONS(V25_11),
   /** There may be MaxJobCount jobs, and not one fewer. */
   MAX_JOB_COUNT_IS_REACHED(V25_05),
   /** A job beyond MaxJobCount gets an error of its own instead of EAGAIN. */
