@@ -71,7 +71,7 @@ public final class JobImport {
         .requestedTres(SavedTresIds.count(saved.tresRequested()))
         .lastRunTres(allocation.isEmpty() ? SavedTresIds.count(saved.tresAllocated()) : null)
         .lastRunNodes(allocation.isEmpty() && saved.restartCount() > 0 ? saved.totalNodes() : 0)
-        .trialNodes(saved.totalNodes())
+        .trialNodes(trialNodes(saved, request, allocation))
         .startMaxShare(allocation.isEmpty() ? NoVal.NO_VAL16 : Allocations.startMaxShare(saved))
         .associationId(AssociationId.of(saved.associationId()))
         .qosId(QosId.of(saved.qosId()))
@@ -85,6 +85,13 @@ public final class JobImport {
         // who waits for it may have been heard last just then
         .clientSeen(interactive && request.responseHost() != null ? savedAt : null)
         .build();
+  }
+
+  /** A shrunk job saves only the nodes that are left. After a requeue it asks for all again. */
+  private static long trialNodes(SavedJob saved, JobRequest request, List<Allocation> allocation) {
+    return allocation.isEmpty() || saved.resizeTime() == 0
+        ? saved.totalNodes()
+        : Math.max(saved.totalNodes(), request.minNodes());
   }
 
   /** A requeued job holds them until its cleanup ends. Up to 24.11 they are those it asked for. */

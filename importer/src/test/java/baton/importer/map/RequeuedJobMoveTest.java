@@ -76,6 +76,17 @@ class RequeuedJobMoveTest {
     assertEquals(expected, moved(waits).expectedStart());
   }
 
+  /** The job asks for all its nodes again if it is requeued. */
+  @Test
+  void aShrunkJobKeepsTheSizeOfItsRequest() throws IOException {
+    Job.Builder job = fixture.job("two").toBuilder();
+    int asked = job.allocation().getFirst().nodes().size() + 1;
+    job.request(job.request().toBuilder().minNodes(asked).maxNodes(asked).build())
+        .resizeTime(job.startTime())
+        .trialNodes(asked);
+    assertEquals(asked, moved(job.build()).trialNodes());
+  }
+
   @Test
   void aJobThatRanBetweenTwoWaitsKeepsTheSizeOfThatRun() throws IOException {
     TresCount run = JobTres.held(fixture.state(), fixture.job("completing")).stored();
