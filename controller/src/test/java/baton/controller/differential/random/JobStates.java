@@ -3,8 +3,10 @@ package baton.controller.differential.random;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What one side says about the states of a session's jobs. */
 record JobStates(List<String> output) {
@@ -15,6 +17,9 @@ record JobStates(List<String> output) {
 
   private static final Pattern IN_PROGRESS =
       Pattern.compile("\\|(COMPLETING|CONFIGURING|Prolog)\\||" + SHORT_SCRIPT.pattern());
+
+  private static final Pattern UNFIT =
+      Pattern.compile("^(\\{\\w+})[^|]*\\|PENDING\\|\\|BadConstraints\\|");
 
   private static final Pattern MAY_START = Pattern.compile("\\|PENDING\\|\\|(?!JobHeld|BeginTime)");
 
@@ -31,6 +36,11 @@ record JobStates(List<String> output) {
 
   boolean runsShortScript() {
     return output.stream().anyMatch(SHORT_SCRIPT.asPredicate());
+  }
+
+  /** The names of the jobs that show {@code BadConstraints}, in braces. */
+  Stream<String> unfitJobs() {
+    return output.stream().map(UNFIT::matcher).filter(Matcher::find).map(job -> job.group(1));
   }
 
   boolean hasJobThatMayStart() {

@@ -33,6 +33,21 @@ final class ListedCausesTest {
   }
 
   @Test
+  void onlyAJobThatSlurmctldHasFoundUnfitMayLoseThatReason() throws IOException {
+    String steps = "a = alice sbatch x;b = alice sbatch x;%sroot squeue";
+    Results released = reasons("Priority", "BadConstraints");
+    assertTrue(released.passAfter(steps.formatted("note unfit {a};")));
+    assertTrue(
+        released.passAfter(
+            steps.formatted("note unfit {a};root scontrol update JobId={b} NumNodes=2;")));
+    assertFalse(released.passAfter(steps.formatted("")));
+    assertFalse(released.passAfter(steps.formatted("note unfit {b};")));
+    assertFalse(
+        released.passAfter(
+            steps.formatted("note unfit {a};root scontrol update JobId={a} NumNodes=2;")));
+  }
+
+  @Test
   void countedNodesExcuseAnErasedReasonOnlyBesideTheirLimit() throws IOException {
     String steps = "root sacctmgr -i modify user alice set %s;a = alice sbatch x;root squeue";
     String running = STATES + "RUNNING|n1|None";

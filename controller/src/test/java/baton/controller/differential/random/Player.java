@@ -335,6 +335,7 @@ final class Player {
             theirs.agreesWith(ours) && (isLast || !(theirs.isInProgress() || ours.isInProgress()));
         boolean mayChange = ours.hasJobThatMayStart() || theirs.hasJobThatMayStart();
         if (agree && (isLast || agreedBefore || !mayChange)) {
+          noteUnfitJobs(theirs);
           return true;
         }
         if (isLast) {
@@ -349,6 +350,15 @@ final class Player {
         sleepMillis.accept(agree ? confirmMillis : POLL_MILLIS.get(poll));
         agreedBefore = agree;
       }
+    }
+
+    /** slurmctld may later drop that reason by itself, and no command then shows the cause. */
+    private void noteUnfitJobs(JobStates theirs) {
+      theirs
+          .unfitJobs()
+          .map(job -> new Step("note unfit " + job))
+          .filter(note -> !effective.contains(note))
+          .forEachOrdered(effective::add);
     }
 
     private Optional<Finding> compare(List<Step> steps, Outputs outputs) {
