@@ -111,6 +111,26 @@ final class PartitionFitTest {
     assertInstanceOf(Reply.JobFailed.class, cluster.submit(three.requiredNodes("n1").build()));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"23.02", "24.05"})
+  void maxCpusPerSocketOnlyClosesSocketsInEarlierReleases(String release) {
+    twoSocketsWithALimit(2);
+    cluster.configure(config -> config.release(release));
+    JobRequest.Builder three =
+        Fixture.batch().taskCount(3).minCpus(3).maxNodes(1).requiredNodes("n1");
+    assertEquals(JobState.RUNNING, scheduled(three, "few").state());
+    assertEquals(JobReason.RESOURCES, scheduled(three.taskCount(1).minCpus(1), "few").reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.05, false", "24.11, true"})
+  void maxCpusPerSocketHidesCpusFromMaxCpusPerNodeInLaterReleases(String release, boolean fits) {
+    Partition few = partition("few", "n1").maxCpusPerSocket(2).maxCpusPerNode(2).build();
+    cluster.configure(config -> config.release(release).partitions(List.of(few)));
+    JobRequest whole = Fixture.batch().shareMode(0).partitions(List.of(few.name())).build();
+    assertEquals(fits, cluster.submit(whole) instanceof Reply.JobAccepted);
+  }
+
   @Test
   void anExclusiveJobCountsCpusWithinMaxCpusPerSocketButGetsAll() {
     twoSocketsWithALimit(1);

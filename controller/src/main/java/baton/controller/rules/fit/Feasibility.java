@@ -463,8 +463,9 @@ public record Feasibility(ClusterState state) {
     int cores = NodeResources.coreCount(node);
     int threads = Math.max(1, node.cpus() / cores);
     int left = cores - SystemCores.of(config).keptFrom(request, node).cardinality();
-    // slurmctld counts no more of a socket than MaxCPUsPerSocket, and then gives all of it
-    long counted = Math.min(left, node.sockets() * (partition.maxCpusPerSocket() / threads));
+    // slurmctld may count only a part of each socket, and then gives all of it
+    long ofSocket = NodeCapacity.mostCpusOfSocket(config, partition) / threads;
+    long counted = Math.min(left, node.sockets() * ofSocket);
     return counted * threads > partition.maxCpusPerNode();
   }
 

@@ -83,7 +83,7 @@ final class GresFit {
     NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
     return SelectPlugin.isLinear(config)
         ? open
-        : open.limitedPerSocket(request, partition, new BitSet());
+        : open.limitedPerSocket(config, request, partition, new BitSet());
   }
 
   /** The node, but for cores that are kept for others. */

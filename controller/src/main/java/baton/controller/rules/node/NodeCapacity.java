@@ -7,7 +7,9 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
@@ -181,14 +183,14 @@ public record NodeCapacity(
   }
 
   /**
-   * The same under MaxCPUsPerSocket. Like slurmctld, it limits each job, and closes a socket once
-   * the partition has reached the limit there. So the last job may take the partition beyond it. An
-   * exclusive job counts only these cores too, but gets all, and needs memory for all.
+   * The same under MaxCPUsPerSocket. Like slurmctld, it closes a socket once the partition has
+   * reached the limit there. So the last job may take the partition beyond it. An exclusive job
+   * counts only the {@link #mostCpusOfSocket} too, but gets all cores, and needs memory for all.
    *
    * @param ofPartition the cores of the partition's jobs; those that are free to share do not count
    */
   public NodeCapacity limitedPerSocket(
-      JobRequest request, Partition partition, BitSet ofPartition) {
+      ClusterConfig config, JobRequest request, Partition partition, BitSet ofPartition) {
     long cpus = partition.maxCpusPerSocket();
     if (cpus == NoVal.INFINITE) {
       return this;
@@ -203,10 +205,17 @@ public record NodeCapacity(
     for (int socket = 0; socket < defined.sockets(); socket++) {
       int first = socket * defined.coresPerSocket();
       if ((long) held.get(first, first + defined.coresPerSocket()).cardinality() * threads < cpus) {
-        first(usable, socket, cpus / threads);
+        first(usable, socket, mostCpusOfSocket(config, partition) / threads);
       }
     }
     return withCores(BitString.of(free.cores().size(), usable));
+  }
+
+  /** The CPUs that one job may count of a socket that MaxCPUsPerSocket has not closed. */
+  public static long mostCpusOfSocket(ClusterConfig config, Partition partition) {
+    return Behaviour.SOCKET_LIMITS_CAP_EACH_JOB.in(EmulatedRelease.of(config))
+        ? partition.maxCpusPerSocket()
+        : NoVal.INFINITE;
   }
 
   /** All CPUs of the free cores that the request could use. */

@@ -214,7 +214,9 @@ final class NodeOffers {
     PlannedNodes.Rules rules = pool.nodes().rules;
     NodeCapacity capacity = available;
     if (!rules.wholeNodes() && partition.maxCpusPerSocket() != NoVal.INFINITE) {
-      capacity = capacity.limitedPerSocket(request, partition, coresOf(pool, place, partition));
+      ClusterConfig config = pool.nodes().snapshot().config();
+      capacity =
+          capacity.limitedPerSocket(config, request, partition, coresOf(pool, place, partition));
     }
     Resources free = capacity.free();
     GresOffer gres = null;

@@ -608,6 +608,8 @@ public enum Behaviour {
   PREFERENCES_HOLD_NOBODY_UP(V25_11),
   /** A node offers no cores beyond those that whole tasks fill (select/cons_tres). */
   NODES_OFFER_WHOLE_TASKS(V23_02),
+  /** MaxCPUsPerSocket caps each job; before 24.11.1, it only closes sockets (job_test.c). */
+  SOCKET_LIMITS_CAP_EACH_JOB(V24_11),
   /** A job limited to one node gets the first of the lightest, not the tightest (job_test.c). */
   SINGLE_NODES_ARE_FIRST_FIT(V26_05),
   /** In a tree, a node range grows into heavier nodes, and shrinks for --switches (job_test.c). */
