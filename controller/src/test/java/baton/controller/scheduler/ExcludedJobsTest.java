@@ -179,6 +179,16 @@ final class ExcludedJobsTest {
   }
 
   @Test
+  void aDependencyHidesExclusionsByQosAndGroup() {
+    cluster.configure(config -> config.release("25.05"));
+    JobId first = scheduled(Fixture.batch());
+    limited.partition(main -> main.denyQos("normal").allowGroups("staff"));
+    JobId id = scheduled(Fixture.batch().dependency("afterok:" + first));
+    assertEquals(JobReason.DEPENDENCY, reason(id));
+    assertNull(cluster.job(id).stateDescription());
+  }
+
+  @Test
   void behindOthersOnlyANewJobLearnsOfItsAccount() {
     cluster.configure(config -> config.release("22.05").accountingStorageEnforce(0));
     scheduled(everything());

@@ -78,7 +78,12 @@ final class JobCreation {
     if (verdict.refusal() != null) {
       return failed(change, job, verdict.refusal(), verdict.text());
     }
-    job.stateDescription(held ? null : RunnableCheck.allowGroupsText(change, request));
+    // Without a limit the job waits for another reason, which the text would hide.
+    boolean namesGroups =
+        !held
+            && (verdict.limit() != null
+                || !change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION));
+    job.stateDescription(namesGroups ? RunnableCheck.allowGroupsText(change, request) : null);
     waiting(change, job, held, verdict.limit(), dependency);
     if (verdict.sorts() && request.partitions().size() > 1) {
       // only now, because the job's record for slurmdbd may need the order that was asked for
