@@ -335,6 +335,21 @@ class AllocationTest {
   }
 
   @Test
+  void aRefusalByTheLastPartitionsGroupsSaysWhyTheFirstDoesNotSuit() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition closed =
+        main.toBuilder().name(PartitionName.of("closed")).flags(0).allowGroups("staff").build();
+    cluster.configure(config -> config.release("25.05").partitions(List.of(main, closed)));
+    assertEquals(
+        new Reply.JobFailed(
+            JobId.of(1),
+            SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE,
+            "Memory specification can not be satisfied"),
+        immediateFailure(
+            job -> job.memoryMiB(5000).partitions(List.of(main.name(), closed.name()))));
+  }
+
+  @Test
   void anArrayAtItsThrottleDoesNotGoFirst() {
     cluster.accepted(Fixture.batch().arrayIndexes("1-4%1"));
     cluster.schedule();

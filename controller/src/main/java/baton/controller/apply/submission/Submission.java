@@ -209,9 +209,8 @@ public final class Submission {
             && FirstAttempt.needsAllPartitions(change.config());
     if (command.immediate() || isDenied) {
       SlurmError error = hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance;
-      // An error about the queue comes before any trial, and so has no detail.
       String text =
-          triesEach && FirstAttempt.letsJobWait(error)
+          triesEach
               ? TrialSelection.textAfter(
                   change, job, FirstAttempt.hasChoices(command.request()), error)
               : null;

@@ -69,7 +69,13 @@ final class TrialSelection implements FirstAttempt.Selection {
    * trial, a start goes on after a partition whose cores are busy.
    */
   static String textAfter(Change change, Job job, boolean hadChoices, SlurmError failure) {
-    TrialSelection trial = new TrialSelection(change, failure, hadChoices);
+    boolean isDenied = failure == SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
+    if (!isDenied && !FirstAttempt.letsJobWait(failure)) {
+      // An error about the queue comes before any trial, and so has no detail.
+      return null;
+    }
+    // A denial is the answer of a partition that was not searched, so it leaves the earlier text.
+    TrialSelection trial = new TrialSelection(change, isDenied ? null : failure, hadChoices);
     trial.run(job, true);
     return trial.text;
   }
