@@ -59,6 +59,21 @@ final class ListedCausesTest {
   }
 
   @Test
+  void threadsExcuseTheOtherLimitOnlyIfBothAreSet() throws IOException {
+    String steps =
+        "conf NodeName=n1 ThreadsPerCore=1 Weight=1;conf NodeName=n2 ThreadsPerCore=2 Weight=1;"
+            + "root sacctmgr -i modify qos shared set MaxTRESMinsPerJob=cpu=25;"
+            + "root sacctmgr -i modify qos normal set GrpTRES=cpu=2;a = alice sbatch x;root squeue";
+    String running = STATES + "RUNNING|n1|None";
+    String minutes = "QOSMaxCpuMinutesPerJobLimit";
+    Results limit = reasons(minutes, "QOSGrpCpuLimit");
+    assertTrue(limit.passAfter(steps, running));
+    assertFalse(limit.passAfter(steps.replace("GrpTRES=cpu", "GrpTRES=node"), running));
+    assertFalse(limit.passAfter(steps.replace("Core=2", "Core=1"), running));
+    assertFalse(earlyStart("24.11", minutes).passAfter(steps, running));
+  }
+
+  @Test
   void aSmallFirstPartitionAlsoExcusesTheErasedReasonOfAnAllocation() throws IOException {
     String steps =
         "conf PartitionName=long Nodes=n[2-3];"
