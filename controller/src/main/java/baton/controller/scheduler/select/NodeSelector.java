@@ -325,12 +325,20 @@ public final class NodeSelector {
             || !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(pool.nodes().placement.release()));
   }
 
-  /** True if what is not reserved would do, were it idle, or if not even all nodes would. */
+  /**
+   * True if what is not reserved would do, were it idle, or if not even all nodes would. The trial
+   * of select/linear counts no memory, so a job that lacks it may still miss the reserved nodes.
+   */
   private static boolean isEverOpen(
       NodePool pool, Job job, Partition partition, ReservedNodes reserved) {
     NodePool idle = pool.idle();
-    return of(idle, job, partition, reserved).allocate() != null
-        || of(idle, job, partition).allocate() == null;
+    NodeSelector open = of(idle, job, partition, reserved);
+    if (open.allocate() != null) {
+      return true;
+    }
+    NodeSelector all = of(idle, job, partition);
+    return all.allocate() == null
+        && (open.passesLinearTrial(reserved) || !all.passesLinearTrial(all.reserved));
   }
 
   /**

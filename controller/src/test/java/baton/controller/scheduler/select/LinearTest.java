@@ -8,6 +8,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
 import baton.controller.model.Format;
 import baton.controller.model.GresGroup;
 import baton.controller.model.Job;
@@ -121,6 +122,23 @@ final class LinearTest extends SelectionScene {
     assertEquals(JobReason.RESOURCES, cluster.job(one).reason());
     assertNull(cluster.job(one).stateDescription());
     assertEquals("n1", nodesOf(in("main")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n[1-4], NODE_NOT_AVAILABLE", "n[1-3], RESOURCES"})
+  void aJobWithoutMemoryForAllCpusBlamesAReservationThatLeavesItNoNode(
+      String reserved, JobReason reason) {
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("his")
+            .users("root")
+            .nodes(reserved)
+            .start(cluster.now())
+            .durationMinutes(60)
+            .build());
+    JobId one = cluster.accepted(in("main").memoryPerCpu(true).memoryMiB(600));
+    cluster.schedule();
+    assertEquals(reason, cluster.job(one).reason());
   }
 
   @Test
