@@ -24,6 +24,7 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.MailAddress;
 import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.partition.TierOrder;
@@ -40,6 +41,7 @@ import baton.protocol.type.WireTimes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -53,6 +55,15 @@ public final class JobView {
   private static final int MULTI_CORE_PRESENT = 0xff;
   private static final long SIGNAL_OF_STATUS = 0x7f;
 
+  /** The reasons of a job that a partition keeps out of its queue. */
+  private static final Set<JobReason> UNQUEUED =
+      Set.of(
+          JobReason.PARTITION_CONFIG,
+          JobReason.PARTITION_DOWN,
+          JobReason.PARTITION_INACTIVE,
+          JobReason.PARTITION_NODE_LIMIT,
+          JobReason.PARTITION_TIME_LIMIT);
+
   private final ClusterState state;
   private final Job job;
   private final JobRequest request;
@@ -62,11 +73,33 @@ public final class JobView {
   private JobView(ClusterState state, Job job, Requester requester) {
     this.state = state;
     this.job = job;
-    this.partition = state.partitions().get(job.partition()).orElse(null);
+    this.partition = currentPartition(state, job);
     JobRequest fitted = fitted(state, job);
     this.request =
         isHeldSinceSubmission(job) ? fitted : GpuDefaults.in(state.config(), partition, fitted);
     this.requester = requester;
+  }
+
+  /** Each pass of slurmctld leaves a job in its last partition, if none of them queues it. */
+  private static Partition currentPartition(ClusterState state, Job job) {
+    Partition stored = state.partitions().get(job.partition()).orElse(null);
+    if (job.request().partitions().size() < 2
+        || !JobLifecycle.isPending(job)
+        || job.priority() == 0
+        || !UNQUEUED.contains(job.reason())) {
+      return stored;
+    }
+    PartitionAdmission admission = new PartitionAdmission(state);
+    PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(state, job);
+    List<Partition> all =
+        TierOrder.tried(job).stream()
+            .flatMap(name -> state.partitions().get(name).stream())
+            .sorted(TierOrder.PARTITIONS)
+            .toList();
+    boolean isQueued =
+        all.stream()
+            .anyMatch(one -> admission.isQueuedIn(candidate, JobsPartition.of(state, job, one)));
+    return isQueued || all.isEmpty() ? stored : all.getLast();
   }
 
   /**

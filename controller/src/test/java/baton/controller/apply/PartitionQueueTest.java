@@ -19,11 +19,17 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.query.JobView;
+import baton.controller.query.Requester;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -91,6 +97,19 @@ final class PartitionQueueTest {
     assertEquals(reason, cluster.job(waits).reason());
     assertNotNull(cluster.job(waits).expectedStart());
     assertEquals(behind, cluster.job(later).reason());
+  }
+
+  @Test
+  void aJobThatNoPartitionQueuesShowsTheMaxTimeOfItsLastAfterAReconfiguration() {
+    JobId nowhere = cluster.accepted(asking(NoVal.NO_VAL, "tiny", "urgent"));
+    List<Partition> narrowed =
+        cluster.state().config().partitions().stream()
+            .map(one -> one.toBuilder().minNodes(2).build())
+            .toList();
+    cluster.configure(config -> config.partitions(narrowed));
+    cluster.schedule();
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, cluster.now());
+    assertEquals(10, JobView.of(cluster.state(), cluster.job(nowhere), root).timeLimit());
   }
 
   @Test
