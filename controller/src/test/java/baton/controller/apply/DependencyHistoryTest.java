@@ -90,9 +90,9 @@ final class DependencyHistoryTest {
 
     Map<Long, Dependencies.Status> tasks = new TreeMap<>();
     for (Job job : cluster.state().pendingJobs()) {
-      tasks.put(JobArrays.isUnsplit(job) ? 3 : job.arrayTaskId(), Dependencies.standing(job));
+      tasks.put(job.arrayTaskId(), Dependencies.standing(job));
     }
-    assertEquals("{0=MET, 1=NEVER, 2=MET, 3=NEVER}", tasks.toString());
+    assertEquals("{0=MET, 1=NEVER, 2=MET, 3=NEVER, 4=NEVER}", tasks.toString());
   }
 
   private void act(Job job) {

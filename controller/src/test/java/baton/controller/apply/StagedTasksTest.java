@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.ArrayIndex;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Arrays with {@code --bb}, on a cluster without a burst buffer plugin. */
+/** Arrays with {@code --bb} or {@code aftercorr}, on a cluster without a burst buffer plugin. */
 class StagedTasksTest {
   private final Fixture cluster = Fixture.withNodes(2);
 
@@ -32,6 +35,38 @@ class StagedTasksTest {
     assertEquals(2, counts.running());
     assertEquals(10, counts.pending());
     StateAudit.check(cluster.state());
+  }
+
+  @Test
+  void theOnlyTaskOfAnArrayWithAftercorrIsNoLongerARange() {
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId id = cluster.accepted(after(first).arrayIndexes("5"));
+    assertNull(cluster.job(id).arrayPendingTasks());
+    assertEquals(5, cluster.job(id).arrayTaskId());
+    cluster.schedule();
+    assertEquals(JobReason.DEPENDENCY, cluster.job(id).reason());
+    cluster.end(first, 0);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    StateAudit.check(cluster.state());
+  }
+
+  @Test
+  void tenTasksWithAftercorrHaveRecordsWhileOthersStart() {
+    JobId first = cluster.accepted(Fixture.batch().arrayIndexes("0-99%1"));
+    JobId id = cluster.accepted(after(first).arrayIndexes("0-99"));
+    assertEquals(10, cluster.state().arrays().size(id));
+    cluster.schedule();
+    cluster.end(cluster.state().arrays().tasksOf(first).getFirst(), 0);
+    cluster.schedule();
+    ArrayIndex.Counts counts = cluster.state().arrays().counts(id);
+    assertEquals(1, counts.running());
+    assertEquals(10, counts.pending());
+    StateAudit.check(cluster.state());
+  }
+
+  private static JobRequest.Builder after(JobId other) {
+    return Fixture.batch().dependency("aftercorr:" + other.value());
   }
 
   @Test

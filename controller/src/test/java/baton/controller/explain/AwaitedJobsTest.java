@@ -61,7 +61,7 @@ class AwaitedJobsTest {
     assertEquals(JobState.RUNNING, cluster.job(running).state());
     JobId free = cluster.accepted(job().arrayIndexes("1-3").dependency("aftercorr:" + array));
     JobId stuck = cluster.accepted(job().arrayIndexes("2-3").dependency("aftercorr:" + array));
-    assertEquals(Outlook.YES, outlook(free));
+    assertEquals(Outlook.YES, outlook(cluster.state().arrays().task(free, 1).orElseThrow()));
     assertEquals(Outlook.WHEN_OTHERS_ACT, outlook(stuck));
   }
 

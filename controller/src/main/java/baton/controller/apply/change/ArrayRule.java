@@ -17,7 +17,10 @@ public enum ArrayRule implements FormatRule {
   ARRAYS_ACCRUE_BY_TASK(Format.V5),
 
   /** Ten pending tasks of an array with a burst buffer have records ({@code StagedTasks}). */
-  BURST_BUFFERS_SPLIT_ARRAYS(Format.V5);
+  BURST_BUFFERS_SPLIT_ARRAYS(Format.V5),
+
+  /** So do ten pending tasks of an array that waits with aftercorr. */
+  CORRESPONDING_TASKS_WAIT_IN_RECORDS(Format.V5);
 
   private final Format since;
 
