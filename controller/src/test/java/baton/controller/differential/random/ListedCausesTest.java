@@ -1742,14 +1742,41 @@ final class ListedCausesTest {
   }
 
   @Test
-  void onlyAnEarlierSessionsArrayMayBeReportedAsARange() throws IOException {
-    String steps = "a = bob sbatch --array=1-2 x;root scontrol update JobName=x TimeLimit=20";
-    String finished = "stderr: %s: Job has already finished";
-    String tasks = finished.formatted("%1$s_1") + ";" + finished.formatted("%1$s_2");
-    for (String job : List.of("j...", "{a}")) {
-      Results range = new Results("24.11", tasks.formatted(job), finished.formatted(job + "_1-2"));
-      assertEquals(job.equals("j..."), range.passAfter(steps));
-    }
+  void onlyARunningJobExcusesComponentsThatStartBeyondALimitOnJobs() throws IOException {
+    String steps =
+        "conf AccountingStorageEnforce=limits;"
+            + "root sacctmgr -i modify qos normal set MaxJobsPerAccount=2;"
+            + "b = bob sbatch x;a = bob sbatch -n1 : -n1 x";
+    String started = "JOBID|STATE|NODELIST|REASON;{a}+0|RUNNING|n1|None;{a}+1|RUNNING|n2|None";
+    String waits = "JOBID|STATE|NODELIST|REASON;{a}+0|PENDING||Resources;{a}+1|PENDING||";
+    String other = "JOBID|STATE|NODELIST|REASON;{b}|RUNNING|n3|None";
+    assertTrue(new Results("26.05", started, waits + "MaxJobsPerAccount").passAfter(steps, other));
+    assertFalse(new Results("26.05", started, waits + "MaxJobsPerAccount").passAfter(steps));
+    assertFalse(new Results("26.05", started, waits + "Resources").passAfter(steps, other));
+    assertFalse(new Results("25.11", started, waits + "MaxJobsPerAccount").passAfter(steps, other));
+  }
+
+  @Test
+  void onlyAHeterogeneousJobMayGetJustItsTimeMinFrom2505() throws IOException {
+    String shown = "JobId={a};   TimeLimit=";
+    String steps = "a = bob sbatch --time-min=40 %s x;root scontrol show job {a}";
+    Results longer = new Results("26.05", shown + "00:40:00", shown + "01:00:00");
+    assertTrue(longer.passAfter(steps.formatted("-n1 : -n1")));
+    assertFalse(longer.passAfter(steps.formatted("-n1")));
+    Results shorter = new Results("26.05", shown + "00:40:00", shown + "00:30:00");
+    assertFalse(shorter.passAfter(steps.formatted("-n1 : -n1")));
+  }
+
+  @Test
+  void aNewMaxWallExcusesAStartOnlyIfItsMinutesFit() throws IOException {
+    String steps =
+        "root scontrol update PartitionName=main QOS=shared;"
+            + "root sacctmgr -i modify qos shared set MaxTRESMinsPerJob=cpu=25;a = bob sbatch %s;"
+            + "root sacctmgr -i modify qos shared set MaxWall=%d";
+    Results start = earlyStart("23.11", "QOSMaxCpuMinutesPerJobLimit");
+    assertTrue(start.passAfter(steps.formatted("x", 10)));
+    assertFalse(start.passAfter(steps.formatted("x", 30)));
+    assertFalse(start.passAfter(steps.formatted("--ntasks=3 x", 10)));
   }
 
   @Test
