@@ -279,7 +279,7 @@ final class Importing {
             job.id(),
             job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList());
       }
-      if (ControllerScripts.hasProlog(change)) {
+      if (ControllerScripts.hasProlog(change) && !UnsavedWork.mayHaveRun(change, job)) {
         ControllerScripts.oweProlog(change, job);
       } else if (JobLifecycle.isRunning(job)) {
         JobLaunch.configured(change, job);

@@ -24,6 +24,8 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.gang.Gang;
+import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
@@ -500,12 +502,12 @@ final class JobExport {
 
   /**
    * A launch that no node was sent has not been: the job waits again, with all components if it is
-   * a heterogeneous one.
+   * a heterogeneous one. It is held if a crashed slurmctld may have sent the script.
    */
   static Job settled(ClusterState state, Job job) {
     Job leader = HetGroups.isComponent(job) ? state.jobs().get(job.hetJobId()).orElse(job) : job;
     return JobLifecycle.isRunningOrGangSuspended(job) && isUnsent(leader)
-        ? job.toBuilder()
+        ? heldIfInDoubt(job)
             .state(JobState.PENDING)
             .stateFlags(0)
             .allocation(List.of())
@@ -518,6 +520,16 @@ final class JobExport {
             .endTime(null)
             .build()
         : job;
+  }
+
+  private static Job.Builder heldIfInDoubt(Job job) {
+    return job.mayBeUnsent() && !Cron.isOf(job)
+        ? job.toBuilder()
+            .priority(0)
+            .prioritySetByAdmin(true)
+            .reason(JobReason.HELD_BY_USER)
+            .stateDescription(DoubtfulHolds.UNSENT)
+        : job.toBuilder();
   }
 
   /** A task that left the record of its array since that was saved. */

@@ -492,6 +492,18 @@ class StateExportTest {
     assertEquals(0, saved(fixture, afterDeath, unseen).get(0).details().requeue());
   }
 
+  /** It returns as pending, and a crashed slurmctld may have sent its script. */
+  @Test
+  void aBootingJobThatMayHaveRunReturnsHeld() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job.Builder booting =
+        fixture.job("two").toBuilder()
+            .stateFlags(JobFlag.CONFIGURING.bit())
+            .launchState(LaunchState.NONE);
+    assertEquals(booting.build().priority(), savedAlone(fixture, booting.build()).priority());
+    assertEquals(0, savedAlone(fixture, booting.mayBeUnsent(true).build()).priority());
+  }
+
   /** slurmctld queues those again that ended by a node's failure, at each start. */
   @ParameterizedTest
   @FieldSource(Fixture.EACH_RELEASE)

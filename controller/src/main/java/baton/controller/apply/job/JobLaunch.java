@@ -191,6 +191,7 @@ public final class JobLaunch {
         !HetGroups.isComponent(job) || (HetGroups.isLeader(job) && othersAreReady(change, job));
     boolean batch = job.request().batch() && alone;
     boolean prolog = hasPrologAtAllocation(change);
+    boolean mayHaveRun = batch && UnsavedWork.mayHaveRun(change, job);
     change.put(
         job.toBuilder()
             .stateFlags(job.stateFlags() & ~JobFlag.CONFIGURING.bit())
@@ -198,14 +199,17 @@ public final class JobLaunch {
                 prolog && !isNotHeld(change) ? JobReason.PROLOG : reasonWhileRunning(change, job))
             .prologNodes(prolog ? nodes : List.of())
             .launchState(batch ? LaunchState.OWED : LaunchState.NONE)
-            .launchAnswerTime(batch ? unanswered(change, job) : job.launchAnswerTime())
+            .launchAnswerTime(
+                batch && !mayHaveRun ? unanswered(change, job) : job.launchAnswerTime())
             .launchTime(launchTime(change))
             .launchDoubtTime(null)
             .nothingLate(false));
     if (prolog) {
       change.owe(owed(job, EffectKind.LAUNCH_PROLOG, nodes));
     }
-    if (batch) {
+    if (mayHaveRun) {
+      lookForScript(change, change.job(job.id()).toBuilder().unseen(true).build());
+    } else if (batch) {
       change.owe(owed(job, EffectKind.LAUNCH_BATCH, List.of(job.batchHost())));
     }
   }
@@ -273,7 +277,9 @@ public final class JobLaunch {
 
   private static void launchHeldBack(Change change, JobId id) {
     Job leader = change.job(id);
-    if (isHeldBack(leader)) {
+    if (UnsavedWork.mayHaveRun(change, leader)) {
+      lookForScript(change, leader.toBuilder().unseen(true).launchTime(launchTime(change)).build());
+    } else if (isHeldBack(leader)) {
       change.put(
           leader.toBuilder()
               .launchState(LaunchState.OWED)

@@ -207,13 +207,17 @@ public final class Requeueing {
   /**
    * Holds a --no-requeue job that loses a node while its batch host has not confirmed the launch.
    * Ending it would lose a job that may never have run, and a requeue could run it twice (ADR
-   * 0002).
+   * 0002). So with any job whose script a crashed slurmctld may have sent since it saved the job.
    *
    * @param job any component
    * @return false if it is no such job
    */
   public static boolean holdIfLaunchIsUnanswered(Change change, Job job, NodeName failed) {
     Job leader = HetGroups.isFollower(job) ? change.job(job.hetJobId()) : job;
+    if (UnsavedWork.mayHaveRun(change, job)) {
+      return UnsavedWork.holdIfUnsent(
+          change, leader.toBuilder().unseen(true).failedNode(failed).build());
+    }
     return change.follows(LaunchRule.UNANSWERED_LAUNCHES_OUTLIVE_THEIR_NODE)
         && leader != null
         && JobLifecycle.isActive(leader)

@@ -3,6 +3,7 @@ package baton.controller.apply.job;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.model.ClusterFacts;
+import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -191,11 +192,34 @@ public final class UnsavedWork {
         && change.follows(ClusterRule.SHOWN_SCRIPTS_ARE_LAUNCHED);
   }
 
-  /** True while the only node that could show such a script has not registered. */
+  /**
+   * True if the import has found that a script which is still held back may have been sent, and
+   * have ended. It is never launched. It is looked for instead, and held if it is missing.
+   *
+   * @param job any component
+   */
+  public static boolean mayHaveRun(Change change, Job job) {
+    Job leader = HetGroups.isFollower(job) ? change.job(job.hetJobId()) : job;
+    return leader != null
+        && leader.mayBeUnsent()
+        && JobLifecycle.isActive(leader)
+        && JobLaunch.isHeldBack(leader)
+        && change.follows(ClusterRule.SHOWN_SCRIPTS_ARE_LAUNCHED);
+  }
+
+  /** Where slurmctld may have sent such a script. Features decide, and may have changed since. */
+  public static List<NodeName> possibleHosts(Job job) {
+    return job.request().batchFeatures() == null
+        ? List.of(job.batchHost())
+        : Holding.heldBy(job).stream().map(Holding::node).toList();
+  }
+
+  /** True while a node that could show such a script has not registered. */
   static boolean awaitsHost(Change change, Job job) {
     return HetGroups.withOthers(change.state(), job).stream()
         .filter(one -> !HetGroups.isFollower(one) && mayBeLaunched(change, one))
-        .flatMap(leader -> change.nodes().get(leader.batchHost()).stream())
+        .flatMap(leader -> possibleHosts(leader).stream())
+        .flatMap(name -> change.nodes().get(name).stream())
         .anyMatch(host -> host.registration().isEmpty());
   }
 
@@ -227,6 +251,7 @@ public final class UnsavedWork {
     change.put(
         change.job(leader.id()).toBuilder()
             .launchState(LaunchState.ACCEPTED)
+            .mayBeUnsent(false)
             .launchTime(change.now())
             .launchAnswerTime(change.now()));
   }

@@ -7,13 +7,16 @@ import java.util.Set;
 public final class DoubtfulHolds {
   public static final String BEGUN = "slurmctld may have started it before it died";
 
+  public static final String LOGGED = "slurmctld started it before it died";
+
   public static final String UNSENT =
       "slurmctld may have run it before it ended; release it if it has not";
 
   public static final String INTERRUPTED =
       "it may have run before its node failed or restarted; release it if it has not";
 
-  private static final Set<String> ALL = Set.of(BEGUN, UNSENT, INTERRUPTED, BackedUpRuns.IN_DOUBT);
+  private static final Set<String> ALL =
+      Set.of(BEGUN, LOGGED, UNSENT, INTERRUPTED, BackedUpRuns.IN_DOUBT);
 
   private DoubtfulHolds() {}
 

@@ -12,6 +12,7 @@ import baton.controller.command.CronStart;
 import baton.controller.command.CronStarts;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
+import baton.controller.command.LaunchLost;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
@@ -174,6 +175,105 @@ final class UnsavedWorkTest {
     assertEquals(JobState.RUNNING, job.state());
     assertEquals(0, job.stateFlags());
     assertEquals(cluster.now().plusSeconds(600), job.endTime(), "the boot is no run time");
+  }
+
+  /** As the import does for a script that slurmctld's log has. */
+  private void markAsRun(JobId id) {
+    cluster.show(now -> now.with(cluster.job(id).toBuilder().mayBeUnsent(true).build()));
+  }
+
+  private void giveUpSearch() {
+    cluster.state().effects().values().stream()
+        .filter(effect -> effect.kind() == EffectKind.LAUNCH_BATCH)
+        .toList()
+        .forEach(effect ->
+            cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(effect.id()).build()));
+  }
+
+  @Test
+  void aScriptThatMayHaveEndedSinceItsBootIsLookedForAndHeld() {
+    takeBooting(JobState.RUNNING);
+    markAsRun(ID);
+    register();
+    assertEquals(LaunchState.SENDING, cluster.job(ID).launchState());
+    giveUpSearch();
+    assertTrue(DoubtfulHolds.isOn(cluster.job(ID)));
+  }
+
+  @Test
+  void suchAScriptGoesOnIfItsNodeShowsIt() {
+    takeBooting(JobState.RUNNING);
+    markAsRun(ID);
+    register(7);
+    assertEquals(LaunchState.ACCEPTED, cluster.job(ID).launchState());
+    assertFalse(cluster.job(ID).mayBeUnsent());
+  }
+
+  @Test
+  void suchAScriptIsHeldIfItsNodeNeverRegisters() {
+    takeBooting(JobState.RUNNING);
+    markAsRun(ID);
+    letTimePass(200);
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+    assertTrue(DoubtfulHolds.isOn(cluster.job(ID)));
+  }
+
+  /** A prolog that fails the second time would requeue the job. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void suchAScriptGetsNoSecondPrologSlurmctld(boolean mayHaveRun) {
+    cluster.configure(config -> config.parameters(Fixture.parameters("PrologSlurmctld=/prolog")));
+    take(
+        running(true)
+            .stateFlags(JobFlag.CONFIGURING.bit())
+            .launchState(LaunchState.NONE)
+            .mayBeUnsent(mayHaveRun),
+        true);
+    assertEquals(!mayHaveRun, owes(EffectKind.RUN_PROLOG));
+  }
+
+  /** The job was saved while n2 booted, and n1 has not registered with Baton. */
+  private JobId startBeforeCrash(boolean together) {
+    cluster.configure(config ->
+        config.parameters(
+            Fixture.parameters("SuspendProgram=/off", "ResumeProgram=/on", "SuspendTime=60")));
+    cluster.show(now -> now.with(poweredDown(now.nodes().require(N2))));
+    JobId id =
+        together
+            ? cluster.acceptedTogether(
+                Fixture.batch().requiredNodes("n1"), Fixture.batch().requiredNodes("n2"))
+            : cluster.accepted(Fixture.batch().minNodes(2));
+    cluster.schedule();
+    Node unheard = cluster.state().nodes().require(N1).toBuilder().registration(List.of()).build();
+    cluster.show(
+        now -> now.with(unheard).with(now.facts().toBuilder().unsavedAt(cluster.now()).build()));
+    cluster.pass(5);
+    return id;
+  }
+
+  @Test
+  void suchAScriptOfAHeterogeneousJobIsLookedForToo() {
+    JobId id = startBeforeCrash(true);
+    markAsRun(id);
+    register();
+    cluster.register(N2, said -> said.bootTime(cluster.now()));
+    assertEquals(LaunchState.SENDING, cluster.job(id).launchState());
+    giveUpSearch();
+    assertTrue(DoubtfulHolds.isOn(cluster.job(id)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, ACCEPTED, n1", "false, OWED, n2"})
+  void aGuessedHostThatRegistersFirstDecidesNothing(boolean shown, LaunchState then, String host) {
+    JobId id = startBeforeCrash(false);
+    Job job = cluster.job(id);
+    JobRequest asked = job.request().toBuilder().batchFeatures("fast").build();
+    cluster.show(now -> now.with(job.toBuilder().request(asked).batchHost(N2).build()));
+    cluster.register(N2, said -> said.bootTime(cluster.now()));
+    assertEquals(LaunchState.NONE, cluster.job(id).launchState());
+    register(shown ? new int[] {(int) id.value()} : new int[0]);
+    assertEquals(then, cluster.job(id).launchState());
+    assertEquals(NodeName.of(host), cluster.job(id).batchHost());
   }
 
   private static Node poweredDown(Node node) {
