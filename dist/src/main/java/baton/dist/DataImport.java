@@ -31,10 +31,13 @@ final class DataImport {
    * Imports all.
    *
    * @param slurmVersion what controllers that start there stand in for
-   * @param withoutLost whether to go on without jobs and reservations that cannot be taken
    */
   static ClusterImport run(
-      StateSource source, Path slurmConf, Path data, String slurmVersion, boolean withoutLost)
+      StateSource source,
+      Path slurmConf,
+      Path data,
+      String slurmVersion,
+      ClusterImport.Manner manner)
       throws StartRefused, NotEmpty, IOException, InterruptedException {
     ControllerOptions options = options(slurmConf, data, slurmVersion);
     try (StoppedController target = StoppedController.open(options, new ProcessFaultHandler())) {
@@ -45,12 +48,7 @@ final class DataImport {
       target.configure();
       ClusterImport made =
           ClusterImport.run(
-              target,
-              target.state(),
-              source,
-              new ClusterImport.Manner(true, withoutLost),
-              ClusterImport.nothingAhead(),
-              () -> {});
+              target, target.state(), source, manner, ClusterImport.nothingAhead(), () -> {});
       SlurmVersion.remember(data, slurmVersion);
       target.takeSnapshot();
       return made;

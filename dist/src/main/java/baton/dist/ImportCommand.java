@@ -86,6 +86,13 @@ final class ImportCommand implements Callable<Integer> {
               + " killed if running.")
   private boolean withoutLost;
 
+  @Option(
+      names = "--hold-pending",
+      description =
+          "With --data: assume that slurmctld crashed, and hold all pending batch jobs. It may"
+              + " have run them without saving or logging it.")
+  private boolean holdPending;
+
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
@@ -120,7 +127,11 @@ final class ImportCommand implements Callable<Integer> {
       try {
         DamagedState.refuse(state.get());
         String version = version(state.get().release());
-        made = Optional.of(DataImport.run(source, slurmConf.file(), data, version, withoutLost));
+        ClusterImport.Manner manner =
+            new ClusterImport.Manner(true, withoutLost)
+                .holdingPending(holdPending)
+                .afterUnseenEnd(conf.get(), state.get().release());
+        made = Optional.of(DataImport.run(source, slurmConf.file(), data, version, manner));
       } catch (DataImport.NotEmpty e) {
         return fail(err, ExitCode.UNSAFE, e.getMessage());
       } catch (StartRefused e) {

@@ -58,6 +58,13 @@ final class TakeoverCommand implements Callable<Integer> {
   private boolean withoutLost;
 
   @Option(
+      names = "--hold-pending",
+      description =
+          "Hold all pending batch jobs, unless this command sees slurmctld shut down cleanly. A"
+              + " crashed slurmctld may have run them without saving or logging it.")
+  private boolean holdPending;
+
+  @Option(
       names = "--rehearse",
       description =
           "Simulate whether all jobs would start and finish. Then rehearse takeover and handback"
@@ -71,13 +78,14 @@ final class TakeoverCommand implements Callable<Integer> {
       return cluster.rehearse(withoutLost);
     }
     if (waitAt == null) {
-      return cluster.takeOver((move, dryRun) -> new Takeover(move, withoutLost).run(dryRun));
+      return cluster.takeOver((move, dryRun) ->
+          new Takeover(move, withoutLost).holdingPending(holdPending).run(dryRun));
     }
     return cluster.takeOverFromAfar((move, dryRun) -> {
       if (dryRun) {
-        new Takeover(move, withoutLost).run(true);
+        new Takeover(move, withoutLost).holdingPending(holdPending).run(true);
       } else {
-        new StandbyTakeover(move, index(move), whenSilent, withoutLost).run();
+        new StandbyTakeover(move, index(move), whenSilent, withoutLost, holdPending).run();
       }
     });
   }

@@ -11,6 +11,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,6 +111,44 @@ final class ImportCommandTest {
     assertEquals(ExitCode.UNSAFE, run(state, "--data", data.toString()));
     assertTrue(err.toString().startsWith("nothing was imported: job_state at byte "), "" + err);
     assertFalse(Files.exists(data));
+  }
+
+  private String imported(String logged, String... options) throws IOException {
+    Path log = Files.writeString(directory.resolve("slurmctld.log"), logged);
+    Files.writeString(
+        conf,
+        Files.readString(FIXTURES.resolve("slurm.conf"))
+                .replaceAll("(?m)^ClusterName=.*$", "ClusterName=state2411")
+                .replaceAll("(?m)^SlurmUser=.*$", "SlurmUser=" + System.getProperty("user.name"))
+            + "SlurmctldLogFile=%s\n".formatted(log));
+    Stream<String> data = Stream.of("--data", directory.resolve("data").toString());
+    String[] all = Stream.concat(data, Arrays.stream(options)).toArray(String[]::new);
+    assertEquals(ExitCode.DONE, run(FIXTURES.resolve("24.11"), all), err::toString);
+    return out.toString();
+  }
+
+  private static String endsOfAllJobs() {
+    return IntStream.range(1, 100)
+        .mapToObj("_job_complete: JobId=%d done\n"::formatted)
+        .collect(Collectors.joining());
+  }
+
+  @Test
+  void aRunThatOnlyTheLogHasIsHeld() throws IOException {
+    String said = imported(endsOfAllJobs());
+    assertTrue(said.contains("is held: slurmctld's log has a run that it did not save"), said);
+  }
+
+  @Test
+  void theLogOfACleanShutdownHoldsNothing() throws IOException {
+    String said = imported(endsOfAllJobs() + "Saving all slurm state\n");
+    assertFalse(said.contains(" held"), said);
+  }
+
+  @Test
+  void allPendingJobsAreHeldOnRequest() throws IOException {
+    String said = imported("", "--hold-pending");
+    assertTrue(said.contains("pending jobs or arrays are held"), said);
   }
 
   @Test

@@ -17,6 +17,7 @@ import baton.importer.map.JobImport.Blobs;
 import baton.importer.map.PartitionFacts;
 import baton.importer.map.StateImport;
 import baton.importer.map.log.LoggedRuns;
+import baton.importer.map.log.UnloggedRuns;
 import baton.importer.read.DamagedState;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
@@ -77,6 +78,9 @@ public final class StateImporter {
   /** Its heartbeat goes on while it waits for slurmdbd and for programs that power nodes. */
   private static final int ENDING_SECONDS = 30;
 
+  /** It saves all files this often, or a little later if it is busy. */
+  private static final int PERIOD_SECONDS = 300;
+
   private final StateDirectory directory;
   private final StateFiles files;
   private final ImportAhead before;
@@ -91,6 +95,7 @@ public final class StateImporter {
   private SlurmctldEnd end = SlurmctldEnd.UNKNOWN;
   private Optional<NodeInfoResponse> shown = Optional.empty();
   private LoggedRuns logged = LoggedRuns.NONE;
+  private boolean holdsPending;
   private AuxiliaryState beside;
   private JobId lastOwner;
   private BlobId lastScript;
@@ -134,6 +139,12 @@ public final class StateImporter {
   /** Gives the runs that slurmctld has logged, in case it died before it saved them. */
   public StateImporter knowing(LoggedRuns runs) {
     logged = runs;
+    return this;
+  }
+
+  /** Says whether to hold every waiting script if slurmctld died, whatever its log has. */
+  public StateImporter holdingPending(boolean all) {
+    holdsPending = all;
     return this;
   }
 
@@ -268,12 +279,18 @@ public final class StateImporter {
     if (!losses.isEmpty() && !withoutLost) {
       throw new LeftBehind(losses);
     }
-    ClusterState state =
-        withShownNodes(
-            PartitionFacts.withUnsaved(
-                logged.hold(scripts.state(), savedAt(), changes::add), told));
-    boolean dropsReboots = !stillRuns() && isUnfinished();
-    return dropsReboots ? SavedReboots.withoutRequests(state, changes::add) : state;
+    ClusterState state = withShownNodes(PartitionFacts.withUnsaved(scripts.state(), told));
+    boolean died = !stillRuns() && isUnfinished();
+    return died ? SavedReboots.withoutRequests(withHolds(state), changes::add) : state;
+  }
+
+  private ClusterState withHolds(ClusterState saved) {
+    ClusterState state = logged.hold(saved, savedAt(), changes::add);
+    if (holdsPending) {
+      return UnloggedRuns.hold(state, changes::add);
+    }
+    UnloggedRuns.warning(state, logged).ifPresent(changes::add);
+    return state;
   }
 
   /** Whether slurmctld has just answered, and has not been stopped since. */
@@ -299,13 +316,13 @@ public final class StateImporter {
     if (end == SlurmctldEnd.ORDERLY) {
       return UnsentScripts.afterGoodOrder(taken, savedAt());
     }
-    return UnsentScripts.toBeSeen(UnsentScripts.afterDeath(taken), savedAt());
+    return UnsentScripts.toBeSeen(UnsentScripts.afterDeath(taken, isUnfinished()), savedAt());
   }
 
   /**
    * Whether slurmctld died, and may have done more than it had saved. One that ends saves all files
    * one after the other, and jobs first; else it saves each when that changes, or after minutes. It
-   * saves them all every five minutes, too: only a heartbeat tells that it lived on after that.
+   * saves them all every five minutes, too: a heartbeat or the period tells that from an end.
    */
   private boolean isUnfinished() {
     if (end != SlurmctldEnd.UNKNOWN) {
@@ -317,7 +334,23 @@ public final class StateImporter {
         files.reservations().header().map(ReservationStateHeader::savedAt).orElse(jobs);
     long alive = directory.header(StateFormats.HEARTBEAT).map(Heartbeat::time).orElse(0L);
     return Math.min(partitions, reservations) + SAVING_SECONDS < jobs
-        || jobs + ENDING_SECONDS < alive;
+        || jobs + ENDING_SECONDS < alive
+        || isLastSavePeriodic();
+  }
+
+  /**
+   * Only a save of all files writes last_tres, and at once. That of a shutdown comes before the
+   * period is over. A much longer gap spans a time in which slurmctld did not run.
+   *
+   * <p>Source: 22.05-26.05 src/slurmctld/controller.c.
+   */
+  private boolean isLastSavePeriodic() {
+    return directory
+        .header(StateFormats.TRES)
+        .flatMap(last ->
+            directory.previousHeader(StateFormats.TRES).map(old -> last.savedAt() - old.savedAt()))
+        .filter(gap -> gap >= PERIOD_SECONDS && gap <= PERIOD_SECONDS + ENDING_SECONDS)
+        .isPresent();
   }
 
   private ClusterState withShownNodes(ClusterState state) {

@@ -1,6 +1,7 @@
 package baton.importer;
 
 import baton.controller.apply.job.JobLaunch;
+import baton.controller.apply.job.UnsavedWork;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -81,12 +82,20 @@ final class UnsentScripts {
 
   /**
    * It does not save when a job's nodes have become ready: one that died may have sent the script
-   * since. Its node is asked.
+   * since. Its node is asked. With {@code --batch} that may be any of the job's nodes, so the job
+   * waits until all have registered.
+   *
+   * @param died false if it has probably ended in good order
    */
-  static ClusterState afterDeath(ClusterState state) {
+  static ClusterState afterDeath(ClusterState state, boolean died) {
     ClusterState next = state;
     for (Job job : state.jobs().values()) {
-      if (mayBeReadySince(state, job)) {
+      if (!mayBeReadySince(state, job)) {
+        continue;
+      }
+      if (died && UnsavedWork.possibleHosts(job).size() > 1) {
+        next = next.with(job.toBuilder().mayBeUnsent(true).build());
+      } else {
         next =
             next.with(
                 job.toBuilder()

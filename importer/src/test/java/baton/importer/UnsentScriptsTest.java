@@ -3,6 +3,8 @@ package baton.importer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
@@ -66,6 +68,22 @@ final class UnsentScriptsTest {
     assertEquals(expected, afterDeath(job));
   }
 
+  /** Looking on the guessed host alone would end a script on the other one. */
+  @ParameterizedTest
+  @CsvSource({"true, NONE", "false, SENDING"})
+  void aScriptWhoseHostIsGuessedWaitsForAllNodes(boolean died, LaunchState expected) {
+    setFlags("n2", NodeFlag.POWERED_DOWN.bit());
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2));
+    cluster.schedule();
+    setFlags("n2", 0);
+    Job saved = cluster.job(id);
+    JobRequest asked = saved.request().toBuilder().batchFeatures("big").build();
+    cluster.show(state -> state.with(saved.toBuilder().request(asked).build()));
+    Job job = UnsentScripts.afterDeath(cluster.state(), died).jobs().require(id);
+    assertEquals(expected, job.launchState());
+    assertEquals(died, job.mayBeUnsent());
+  }
+
   /** The leader is on n1. */
   private JobId startWhileOff(String node) {
     setFlags(node, NodeFlag.POWERED_DOWN.bit());
@@ -82,6 +100,6 @@ final class UnsentScriptsTest {
   }
 
   private LaunchState afterDeath(JobId leader) {
-    return UnsentScripts.afterDeath(cluster.state()).jobs().require(leader).launchState();
+    return UnsentScripts.afterDeath(cluster.state(), true).jobs().require(leader).launchState();
   }
 }

@@ -134,7 +134,15 @@ public final class StateDirectory {
 
   /** What a file opens with; empty if it is missing or damaged, which its records tell. */
   public <H, R> Optional<H> header(StateFormat<H, R> format) {
-    String path = generation(format);
+    return header(format, generation(format));
+  }
+
+  /** The header of the save before that, which slurmctld keeps beside it. */
+  public <H, R> Optional<H> previousHeader(StateFormat<H, R> format) {
+    return header(format, format.fileName() + PREVIOUS);
+  }
+
+  private <H, R> Optional<H> header(StateFormat<H, R> format, String path) {
     try (InputStream in = source.open(path).orElse(null)) {
       return in == null ? Optional.empty() : new RecordReader<>(format, path, in, release).header();
     } catch (IOException e) {

@@ -36,6 +36,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What slurmctld had not sent, or not saved, when it ended. */
 final class HeldScriptsTest {
@@ -245,6 +247,23 @@ final class HeldScriptsTest {
     assertFalse(isUnsaved(taken(saved, config -> config, false)), "it ends its heartbeat last");
     beat(savedAt + 120);
     assertTrue(isUnsaved(taken(saved, config -> config, false)));
+  }
+
+  /** There is no heartbeat with one SlurmctldHost. */
+  @ParameterizedTest
+  @CsvSource({"299, false", "300, true", "304, true", "7200, false"})
+  void whoDiedAfterSavingAllIsKnownByThePeriod(long gap, boolean died) throws IOException {
+    StateSource saved = ImportedFixture.saved("24.11", fixture.state(), directory);
+    writeTres("last_tres", 1_800_000_000);
+    writeTres("last_tres.old", 1_800_000_000 - gap);
+    assertEquals(died, isUnsaved(taken(saved, config -> config, false)));
+    assertFalse(isUnsaved(taken(saved, config -> config, true)));
+  }
+
+  /** The time follows the two bytes of the version. */
+  private void writeTres(String name, long savedAt) throws IOException {
+    byte[] file = Files.readAllBytes(Path.of("src/test/state/24.11/last_tres"));
+    Files.write(directory.resolve(name), ByteBuffer.wrap(file).putLong(2, savedAt).array());
   }
 
   private void beat(long time) throws IOException {

@@ -1,6 +1,7 @@
 package baton.shadow.takeover;
 
 import baton.controller.access.ClusterAccess;
+import baton.controller.conf.SlurmConf;
 import baton.controller.model.ClusterState;
 import baton.importer.ImportAhead;
 import baton.importer.JobReview;
@@ -13,6 +14,7 @@ import baton.importer.read.StateSource;
 import baton.importer.state.Fault;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfo;
+import baton.protocol.type.Release;
 import baton.shadow.takeover.host.SlurmctldLog;
 import java.io.IOException;
 import java.util.List;
@@ -40,6 +42,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
    *
    * @param beforeStart true if no controller runs on the target
    * @param withoutLost whether to go on without jobs and reservations that cannot be taken
+   * @param holdPending whether to hold all waiting scripts, unless slurmctld is seen to end cleanly
    * @param told partitions as slurmctld showed them last; empty if it was not asked
    * @param nodes likewise
    * @param end how slurmctld ended
@@ -48,6 +51,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
   public record Manner(
       boolean beforeStart,
       boolean withoutLost,
+      boolean holdPending,
       List<PartitionInfo> told,
       Optional<NodeInfoResponse> nodes,
       SlurmctldEnd end,
@@ -57,10 +61,29 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
       this(
           beforeStart,
           withoutLost,
+          false,
           List.of(),
           Optional.empty(),
           SlurmctldEnd.UNKNOWN,
           LoggedRuns.NONE);
+    }
+
+    /** With {@code --hold-pending}, or without. */
+    public Manner holdingPending(boolean all) {
+      return new Manner(beforeStart, withoutLost, all, told, nodes, end, logged);
+    }
+
+    /** For a slurmctld that nobody saw end. Its log counts even if only its files show a death. */
+    public Manner afterUnseenEnd(SlurmConf conf, Release release) {
+      boolean died = holdPending || SlurmctldLog.showsDeath(conf, release);
+      return new Manner(
+          beforeStart,
+          withoutLost,
+          holdPending,
+          told,
+          nodes,
+          died ? SlurmctldEnd.DIED : SlurmctldEnd.UNKNOWN,
+          SlurmctldLog.runs(conf, release));
     }
 
     Manner after(SlurmctldEnd known, Site site) {
@@ -68,15 +91,15 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
           known == SlurmctldEnd.DIED
               ? SlurmctldLog.runs(site.conf(), site.release())
               : LoggedRuns.NONE;
-      return new Manner(beforeStart, withoutLost, told, nodes, known, runs);
+      return new Manner(beforeStart, withoutLost, holdPending, told, nodes, known, runs);
     }
 
     Manner telling(List<PartitionInfo> partitions) {
-      return new Manner(beforeStart, withoutLost, partitions, nodes, end, logged);
+      return new Manner(beforeStart, withoutLost, holdPending, partitions, nodes, end, logged);
     }
 
     Manner showing(Optional<NodeInfoResponse> shown) {
-      return new Manner(beforeStart, withoutLost, told, shown, end, logged);
+      return new Manner(beforeStart, withoutLost, holdPending, told, shown, end, logged);
     }
   }
 
@@ -167,6 +190,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
             state, StateFiles.read(state), before, target, manner.withoutLost(), manner.told())
         .showing(manner.nodes())
         .knowing(manner.logged())
+        .holdingPending(manner.holdPending())
         .after(manner.end());
   }
 

@@ -17,6 +17,7 @@ public final class StandbyTakeover {
   private final int index;
   private final boolean whenSilent;
   private final boolean withoutLost;
+  private final boolean holdPending;
   private final Duration timeout;
   private Instant heard = Instant.now();
   private Optional<Instant> beat = Optional.empty();
@@ -26,12 +27,15 @@ public final class StandbyTakeover {
    * @param whenSilent whether it is time when slurmctld has died, and not only when an
    *     administrator says so
    * @param withoutLost whether to go on without jobs and reservations that cannot be taken over
+   * @param holdPending see {@link Takeover#holdingPending}
    */
-  public StandbyTakeover(Migration move, int index, boolean whenSilent, boolean withoutLost) {
+  public StandbyTakeover(
+      Migration move, int index, boolean whenSilent, boolean withoutLost, boolean holdPending) {
     this.move = move;
     this.index = index;
     this.whenSilent = whenSilent;
     this.withoutLost = withoutLost;
+    this.holdPending = holdPending;
     this.timeout = move.site().conf().slurmctldTimeout();
   }
 
@@ -51,7 +55,9 @@ public final class StandbyTakeover {
       while (await(post)) {
         try {
           // it may have waited for months
-          new Takeover(move.withConfReadAgain(), withoutLost, () -> leave(post)).run(false);
+          new Takeover(move.withConfReadAgain(), withoutLost, () -> leave(post))
+              .holdingPending(holdPending)
+              .run(false);
           return;
         } catch (MigrationRefused | IOException failure) {
           post.answer(SlurmError.ESLURM_DISABLED);

@@ -41,6 +41,7 @@ public final class Takeover {
   private final Function<RunningController.Response, List<PartitionInfo>> partitions;
   private final Runnable owned;
   private ClusterImport.Manner manner;
+  private boolean holdPending;
   private ImportAhead ahead = ClusterImport.nothingAhead();
 
   /** Of jobs none may be left behind, and slurmctld is not asked for its partitions. */
@@ -76,6 +77,12 @@ public final class Takeover {
     this.owned = owned;
   }
 
+  /** Says whether to hold all waiting scripts, unless slurmctld is seen to end cleanly. */
+  public Takeover holdingPending(boolean all) {
+    holdPending = all;
+    return this;
+  }
+
   /**
    * Moves the cluster.
    *
@@ -108,8 +115,14 @@ public final class Takeover {
     move.say("the controllers are on standby with %d nodes", configured.nodes().size());
     move.say("slurmctld %s", running.map(place -> "answers at " + place).orElse("does not answer"));
     List<PartitionInfo> told = seen.live().map(partitions).orElse(List.of());
-    manner = new ClusterImport.Manner(false, manner.withoutLost()).telling(told);
+    manner =
+        new ClusterImport.Manner(false, manner.withoutLost())
+            .holdingPending(holdPending)
+            .telling(told);
     if (dryRun) {
+      if (running.isEmpty()) {
+        manner = manner.afterUnseenEnd(move.site().conf(), move.site().release());
+      }
       ClusterImport would =
           lastSaved().read(saved -> ClusterImport.look(configured, saved, manner, review()));
       move.say(
@@ -131,7 +144,9 @@ public final class Takeover {
     }
     long began = System.nanoTime();
     stop(running.isPresent());
-    if (manner.end() == SlurmctldEnd.DIED) {
+    if (running.isEmpty() && holdPending) {
+      move.say("slurmctld was not seen to shut down, and counts as crashed (--hold-pending)");
+    } else if (manner.end() == SlurmctldEnd.DIED) {
       // started again, it would know no more than its files, and kill what they lack
       move.say(
           "slurmctld exited without saving its state: see its log. Baton asks the nodes"
@@ -140,10 +155,11 @@ public final class Takeover {
     } else if (running.isPresent()) {
       move.say("slurmctld saved its state and exited: %d ms", Migration.millisSince(began));
     }
-    boolean mayHaveDied = running.isEmpty() || manner.end() == SlurmctldEnd.DIED;
-    if (mayHaveDied && SlurmctldLog.isMissing(move.site().conf(), move.site().release())) {
+    if (running.isEmpty()
+        && manner.end() == SlurmctldEnd.UNKNOWN
+        && SlurmctldLog.isMissing(move.site().conf(), move.site().release())) {
       move.say(
-          "SlurmctldLogFile is not set, empty or unreadable: if slurmctld died, a job that both started and ended after its last save runs again");
+          "SlurmctldLogFile is not set, empty or unreadable: a crash of slurmctld may go unnoticed, and a job that it started after its last save may run again");
     }
     take(configured, began);
   }
@@ -328,8 +344,8 @@ public final class Takeover {
       }
       if (ran) {
         manner = manner.after(saved.end(), move.site());
-      } else if (SlurmctldLog.showsDeath(move.site().conf(), move.site().release())) {
-        manner = manner.after(SlurmctldEnd.DIED, move.site());
+      } else {
+        manner = manner.afterUnseenEnd(move.site().conf(), move.site().release());
       }
       move.interruption().check();
     } catch (IOException failure) {

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
+import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -19,6 +20,8 @@ import baton.controller.model.Ownership;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.NodeInfo;
@@ -398,6 +401,38 @@ final class TakeoverTest {
   void aSlurmctldThatSavedAllLeavesNoDoubt() throws Exception {
     takeOver();
     assertNull(site.controllers.state().facts().unsavedAt());
+  }
+
+  private List<Job> heldInDoubt() {
+    return site.controllers.state().jobs().values().stream().filter(DoubtfulHolds::isOn).toList();
+  }
+
+  @Test
+  void holdingPendingJobsChangesNothingAfterACleanShutdown() throws Exception {
+    new Takeover(site.move()).holdingPending(true).run(false);
+    assertNull(site.controllers.state().facts().unsavedAt());
+    assertEquals(List.of(), heldInDoubt());
+  }
+
+  @Test
+  void allPendingScriptsAreHeldOnRequestIfNobodySawTheEnd() throws Exception {
+    Files.delete(directory.resolve("running"));
+    site.stop = "true";
+    new Takeover(site.move()).holdingPending(true).run(false);
+    assertNotNull(site.controllers.state().facts().unsavedAt());
+    assertFalse(heldInDoubt().isEmpty());
+    for (Job job : site.controllers.state().jobs().values()) {
+      boolean mayStart = JobLifecycle.isPending(job) && job.priority() != 0;
+      assertFalse(mayStart && job.request().batch() && !Cron.isOf(job), job.id()::toString);
+    }
+  }
+
+  @Test
+  void aDryRunAfterACrashNamesTheRisk() throws Exception {
+    Files.delete(directory.resolve("running"));
+    Files.delete(site.state.resolve("part_state"));
+    new Takeover(site.move()).run(true);
+    assertTrue(site.said().contains("runs twice. --hold-pending holds them all"), site::said);
   }
 
   /** It would take the cluster some day. */

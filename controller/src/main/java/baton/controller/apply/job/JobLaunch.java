@@ -19,6 +19,7 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -270,9 +271,7 @@ public final class JobLaunch {
 
   /** True for a script that is not owed yet. */
   public static boolean isHeldBack(Job leader) {
-    return leader.request().batch()
-        && leader.launchState() == LaunchState.NONE
-        && leader.batchHost() != null;
+    return LaunchLifecycle.isHeldBack(leader);
   }
 
   private static void launchHeldBack(Change change, JobId id) {

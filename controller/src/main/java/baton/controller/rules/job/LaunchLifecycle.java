@@ -72,6 +72,13 @@ public final class LaunchLifecycle {
     return job.suspendTime() == null ? job.startTime() : job.suspendTime();
   }
 
+  /** True for a script that is not owed yet. */
+  public static boolean isHeldBack(Job leader) {
+    return leader.request().batch()
+        && leader.launchState() == LaunchState.NONE
+        && leader.batchHost() != null;
+  }
+
   /** True while nothing is known of what became of the launch. */
   public static boolean isUnanswered(Job job) {
     return job.launchState() == LaunchState.OWED || job.launchState() == LaunchState.SENDING;

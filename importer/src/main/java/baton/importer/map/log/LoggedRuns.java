@@ -4,8 +4,11 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.DoubtfulHolds;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import java.time.Instant;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The runs of jobs that slurmctld has logged since its last start. A job that both started and
@@ -27,12 +31,10 @@ import java.util.regex.Pattern;
  * keeps it from running twice.
  *
  * <p>Source: 22.05-26.05 src/slurmctld/job_scheduler.c, job_mgr.c, and backfill.c, which logs no
- * starts in 26.05.
+ * starts from 26.05.0 to 26.05.5.
  */
 public final class LoggedRuns {
   public static final LoggedRuns NONE = new LoggedRuns();
-
-  private static final String REASON = "slurmctld started it before it died";
 
   /** Ids may have begun anew before this. */
   private static final String NEW_START = "Running as primary controller";
@@ -43,6 +45,8 @@ public final class LoggedRuns {
   private static final Pattern START =
       Pattern.compile("(?:sched: Allocate|: Started) " + JOB + " ");
   private static final Pattern END = Pattern.compile("_job_complete: " + JOB + " done$");
+  private static final Pattern READY =
+      Pattern.compile("Configuration for " + JOB + " (?:is )?complete$");
 
   private static final Pattern UNDONE = Pattern.compile("Deallocate " + JOB + " due to hetjob");
 
@@ -55,6 +59,7 @@ public final class LoggedRuns {
 
   private final Map<Long, Seen> starts = new HashMap<>();
   private final Map<Long, Seen> ends = new HashMap<>();
+  private final Map<Long, Seen> launches = new HashMap<>();
   private final Map<Long, BitSet> tasksByArray = new HashMap<>();
 
   /**
@@ -87,6 +92,7 @@ public final class LoggedRuns {
         runs.note(START.matcher(line), once, runs.starts);
         runs.note(UNDONE.matcher(line), new Seen(-1, Instant.EPOCH), runs.starts);
         runs.note(END.matcher(line), once, runs.ends);
+        runs.note(READY.matcher(line), once, runs.launches);
       }
     }
     return runs;
@@ -114,9 +120,14 @@ public final class LoggedRuns {
     }
   }
 
+  /** True if there is no log, or it names no run. */
+  boolean isEmpty() {
+    return starts.isEmpty() && ends.isEmpty();
+  }
+
   /**
-   * Holds the jobs that wait for a run which the log has already. Nobody could release a crontab's
-   * job, so that waits for its next time.
+   * Holds the jobs that wait for a run which the log has already. A job that was saved while it
+   * waited for its nodes may still run. It is marked, so that its script is only looked for.
    *
    * @param told hears of each
    */
@@ -124,18 +135,12 @@ public final class LoggedRuns {
     ClusterState next = saved;
     for (Job job : saved.jobs().values()) {
       Optional<String> ran = JobLifecycle.isPending(job) ? whatRan(job, savedAt) : Optional.empty();
-      if (ran.isPresent() && Cron.isOf(job)) {
-        next = next.with(job.toBuilder().cronDue(true).build());
-      } else if (ran.isPresent()) {
-        next =
-            next.with(
-                job.toBuilder()
-                    .priority(0)
-                    .prioritySetByAdmin(true)
-                    .reason(JobReason.HELD_BY_ADMIN)
-                    .stateDescription(REASON)
-                    .accrueTime(null)
-                    .build());
+      if (ran.isPresent()) {
+        next = next.with(held(job, DoubtfulHolds.LOGGED));
+      } else if (awaitsLaunch(job) && wasLaunched(job, savedAt)) {
+        next = next.with(job.toBuilder().mayBeUnsent(true).build());
+      }
+      if (ran.isPresent() && !Cron.isOf(job)) {
         told.accept(
             Fault.of(
                 StateFormats.JOBS.fileName(),
@@ -148,6 +153,32 @@ public final class LoggedRuns {
       }
     }
     return next;
+  }
+
+  /** Nobody could release a crontab's job, so that waits for its next time. */
+  static Job held(Job job, String why) {
+    return Cron.isOf(job)
+        ? job.toBuilder().cronDue(true).build()
+        : job.toBuilder()
+            .priority(0)
+            .prioritySetByAdmin(true)
+            .reason(JobReason.HELD_BY_ADMIN)
+            .stateDescription(why)
+            .accrueTime(null)
+            .build();
+  }
+
+  /** True for a job that has its nodes, and whose script was still held back at the last save. */
+  static boolean awaitsLaunch(Job job) {
+    return JobLifecycle.isActive(job)
+        && !HetGroups.isFollower(job)
+        && LaunchLifecycle.isHeldBack(job);
+  }
+
+  private boolean wasLaunched(Job job, Instant savedAt) {
+    return Stream.of(launches, ends)
+        .map(lines -> lines.getOrDefault(job.id().value(), Seen.NEVER))
+        .anyMatch(seen -> !seen.last().isBefore(savedAt) || seen.count() > job.restartCount());
   }
 
   /** As scancel takes it. */

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.RequestFlag;
 import baton.importer.state.Fault;
@@ -93,6 +95,28 @@ final class LoggedRunsTest {
     assertFalse(isHeld(array, "_job_complete: JobId=12_2(14) done"));
     assertTrue(isHeld(array, "_job_complete: JobId=12_3(15) done"));
     assertTrue(told.get(0).reason().startsWith("job 12_[3] is held"), told::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10:00:06.000] job_time_limit: Configuration for JobId=12 complete, true",
+    "10:00:06.000] prolog_running_decr: Configuration for JobId=12 is complete, true",
+    "10:00:06.000] _job_complete: JobId=12 done, true",
+    "10:00:01.000] _job_complete: JobId=12 done, false",
+    "10:00:05.000] " + STARTED + ", false"
+  })
+  void aScriptThatWaitedForItsNodesIsMarkedIfItWasSent(String line, boolean marked) {
+    Job booting =
+        waiting()
+            .request(JobRequest.builder().batch(true).build())
+            .state(JobState.RUNNING)
+            .batchHost(NodeName.of("n1"))
+            .restartCount(1)
+            .build();
+    ClusterState held =
+        LoggedRuns.of(List.of("[2026-01-01T" + line), ZoneOffset.UTC)
+            .hold(ClusterState.builder().build().with(booting), SAVED_AT, told::add);
+    assertEquals(booting.toBuilder().mayBeUnsent(marked).build(), held.jobs().require(ID));
   }
 
   /** Nobody could release it. */

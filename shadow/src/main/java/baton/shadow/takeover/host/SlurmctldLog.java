@@ -23,7 +23,8 @@ public final class SlurmctldLog {
 
   private static final int MOST_LINES = 8;
   private static final String ENDS = "Saving all slurm state";
-  private static final Pattern STARTS = Pattern.compile("(Started|Allocate|_job_complete:) JobId=");
+  private static final Pattern STARTS =
+      Pattern.compile("(Started|Allocate|_job_complete:) JobId=|Running as primary controller");
 
   private final Optional<Path> file;
   private final long from;
@@ -45,18 +46,21 @@ public final class SlurmctldLog {
   }
 
   /**
-   * Whether its log has the start or end of a job after the last orderly end. Files cannot tell a
-   * death soon after a periodic save from such an end, and backfill starts jobs without saving
-   * them.
+   * Whether its log has its own start, or the start or end of a job, after the last orderly end.
+   * Files cannot always tell a death after a periodic save from such an end, and backfill starts
+   * jobs without saving them.
    *
    * <p>Source: 22.05-26.05 src/slurmctld/controller.c, job_scheduler.c, backfill.c.
    */
   public static boolean showsDeath(SlurmConf conf, Release release) {
-    boolean started = false;
-    for (String line : lastLines(conf, release, MOST_BYTES)) {
-      started = !line.contains(ENDS) && (started || STARTS.matcher(line).find());
+    for (String line : lastLines(conf, release, MOST_BYTES_OF_RUNS).reversed()) {
+      if (line.contains(ENDS)) {
+        return false;
+      } else if (STARTS.matcher(line).find()) {
+        return true;
+      }
     }
-    return started;
+    return false;
   }
 
   /** The runs of jobs that its end tells of; none if there is no log. */

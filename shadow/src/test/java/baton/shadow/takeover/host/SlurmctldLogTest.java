@@ -102,4 +102,14 @@ final class SlurmctldLogTest {
     Files.writeString(file, end + "_job_complete: JobId=7 done\n");
     assertTrue(SlurmctldLog.showsDeath(conf, Release.V26_05), "its backfill logs no starts");
   }
+
+  @Test
+  void aStartWithoutAnOrderlyEndShowsADeathHoweverMuchFollows() throws IOException {
+    SlurmConf conf = conf("SlurmctldLogFile=" + file);
+    write("Saving all slurm state\nRunning as primary controller\n");
+    write("debug: nothing about a job\n".repeat(10_000));
+    assertTrue(SlurmctldLog.showsDeath(conf, Release.V26_05));
+    write("Saving all slurm state\nlayouts unloaded\n");
+    assertFalse(SlurmctldLog.showsDeath(conf, Release.V26_05));
+  }
 }
