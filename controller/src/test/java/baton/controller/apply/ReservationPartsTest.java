@@ -376,6 +376,14 @@ class ReservationPartsTest {
     assertEquals("RESOURCES", place(null, 1, 0));
   }
 
+  @Test
+  void beforeRelease2411GpusAloneBringOneCore() {
+    configure("24.05");
+    assertEquals("n1:0/0-1", make(wish("one").nodes("n1"), "gres/gpu=2"));
+    assertEquals("n1:0/0-1", place("one", 1, 2));
+    assertEquals("n1:1", place(null, 1, 0));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "nosuch=1, ESLURM_INVALID_TRES",

@@ -41,6 +41,7 @@ import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -248,11 +249,7 @@ public final class PartSearch {
       Resources selected = NodeResources.heldBy(share);
       // an EXCLUSIVE partition adds devices that nobody asked for
       Resources held = wanted.gres() == null ? Resources.ofCores(selected.cores()) : selected;
-      // who asks for devices alone has all cores beside them, though others may have them as well
-      parts.add(
-          NodeResources.reserved(
-              share.node(),
-              isCounted() ? held : held.withCores(BitString.full(held.cores().size()))));
+      parts.add(NodeResources.reserved(share.node(), isCounted() ? held : besideDevices(held)));
     }
     return parts;
   }
@@ -377,6 +374,17 @@ public final class PartSearch {
       }
     }
     return plain;
+  }
+
+  /** The cores for a reservation of only devices. Another such reservation may have them too. */
+  private Resources besideDevices(Resources held) {
+    int size = held.cores().size();
+    if (Behaviour.RESERVED_GRES_BRING_ALL_CORES.in(EmulatedRelease.of(state.config()))) {
+      return held.withCores(BitString.full(size));
+    }
+    BitSet first = new BitSet();
+    held.cores().indices().limit(1).forEach(first::set);
+    return held.withCores(BitString.of(size, first));
   }
 
   private boolean isCounted() {

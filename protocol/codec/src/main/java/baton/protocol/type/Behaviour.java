@@ -109,6 +109,8 @@ public enum Behaviour {
    * later time will do (reservation.c).
    */
   RESERVED_CORES_NEED_FREE_MEMORY(V25_11),
+  /** A reservation of only generic resources gets all cores of their nodes, not one of each. */
+  RESERVED_GRES_BRING_ALL_CORES(V24_11),
   /**
    * Each user of a reservation must be in each of its accounts, enforced or not (reservation.c).
    */
