@@ -124,7 +124,8 @@ public final class SlurmctldLog {
   }
 
   private List<String> lines(int mostBytes) {
-    if (file.isEmpty()) {
+    // opening a named pipe would wait for a writer
+    if (file.filter(Files::isRegularFile).isEmpty()) {
       return List.of();
     }
     try (RandomAccessFile log = new RandomAccessFile(file.get().toFile(), "r")) {

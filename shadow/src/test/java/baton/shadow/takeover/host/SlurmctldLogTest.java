@@ -3,15 +3,18 @@ package baton.shadow.takeover.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
 import baton.protocol.type.Release;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +81,20 @@ final class SlurmctldLogTest {
     SlurmctldLog none = SlurmctldLog.from(conf(""), Release.V24_11);
     assertFalse(none.isFatal());
     assertTrue(none.end().contains("journalctl"), none.end());
+  }
+
+  /** Opening it would wait for a writer, and slurmctld has ended. */
+  @Test
+  void aNamedPipeIsNotOpened() throws Exception {
+    Path pipe = directory.resolve("pipe");
+    assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+    SlurmConf conf = conf("SlurmctldLogFile=" + pipe);
+    try {
+      assertTimeoutPreemptively(
+          Duration.ofSeconds(20), () -> assertTrue(SlurmctldLog.isMissing(conf, Release.V24_11)));
+    } finally {
+      new RandomAccessFile(pipe.toFile(), "rw").close(); // frees a reader that waits
+    }
   }
 
   @Test
