@@ -3,6 +3,7 @@ package baton.importer;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -88,12 +89,14 @@ final class UnsentScripts {
    * @param died false if it has probably ended in good order
    */
   static ClusterState afterDeath(ClusterState state, boolean died) {
+    // the old format would drop the mark, and launch the script without looking for it
+    boolean waits = died && state.facts().format().atLeast(Format.V5);
     ClusterState next = state;
     for (Job job : state.jobs().values()) {
       if (!mayBeReadySince(state, job)) {
         continue;
       }
-      if (died && UnsavedWork.possibleHosts(job).size() > 1) {
+      if (waits && UnsavedWork.possibleHosts(job).size() > 1) {
         next = next.with(job.toBuilder().mayBeUnsent(true).build());
       } else {
         next =

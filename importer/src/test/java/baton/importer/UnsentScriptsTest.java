@@ -3,6 +3,7 @@ package baton.importer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -68,10 +69,14 @@ final class UnsentScriptsTest {
     assertEquals(expected, afterDeath(job));
   }
 
-  /** Looking on the guessed host alone would end a script on the other one. */
+  /**
+   * Looking on the guessed host alone would end a script on the other one. The old format has no
+   * such wait, and would launch the script unseen.
+   */
   @ParameterizedTest
-  @CsvSource({"true, NONE", "false, SENDING"})
-  void aScriptWhoseHostIsGuessedWaitsForAllNodes(boolean died, LaunchState expected) {
+  @CsvSource({"true, V5, NONE", "false, V5, SENDING", "true, V4, SENDING"})
+  void aScriptWhoseHostIsGuessedWaitsForAllNodes(
+      boolean died, Format format, LaunchState expected) {
     setFlags("n2", NodeFlag.POWERED_DOWN.bit());
     JobId id = cluster.accepted(Fixture.batch().minNodes(2));
     cluster.schedule();
@@ -79,9 +84,10 @@ final class UnsentScriptsTest {
     Job saved = cluster.job(id);
     JobRequest asked = saved.request().toBuilder().batchFeatures("big").build();
     cluster.show(state -> state.with(saved.toBuilder().request(asked).build()));
+    cluster.show(state -> state.with(state.facts().toBuilder().format(format).build()));
     Job job = UnsentScripts.afterDeath(cluster.state(), died).jobs().require(id);
     assertEquals(expected, job.launchState());
-    assertEquals(died, job.mayBeUnsent());
+    assertEquals(expected == LaunchState.NONE, job.mayBeUnsent());
   }
 
   /** The leader is on n1. */
