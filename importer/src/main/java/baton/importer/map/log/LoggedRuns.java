@@ -11,10 +11,12 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
+import baton.protocol.type.BitString;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -26,9 +28,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The runs of jobs that slurmctld has logged since its last start. A job that both started and
- * ended after its last save still waits in the saved state, and no node shows it: only the log
- * keeps it from running twice.
+ * The runs of jobs that slurmctld has logged. A job that both started and ended after its last save
+ * still waits in the saved state, and no node shows it: only the log keeps it from running twice.
  *
  * <p>Source: 22.05-26.05 src/slurmctld/job_scheduler.c, job_mgr.c, and backfill.c, which logs no
  * starts from 26.05.0 to 26.05.5.
@@ -54,24 +55,27 @@ public final class LoggedRuns {
   private static final Pattern TIME =
       Pattern.compile("^\\[(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d)");
 
-  /** Far beyond MaxArraySize, and a bound on what a damaged line can cost. */
-  private static final int MOST_TASKS = 1 << 24;
-
   private final Map<Long, Seen> starts = new HashMap<>();
   private final Map<Long, Seen> ends = new HashMap<>();
   private final Map<Long, Seen> launches = new HashMap<>();
-  private final Map<Long, BitSet> tasksByArray = new HashMap<>();
+  private final Map<Long, Map<Integer, Seen>> tasksByArray = new HashMap<>();
+
+  /** When slurmctld started, which includes a reconfiguration from 23.11. */
+  private final List<Instant> restarts = new ArrayList<>();
 
   /**
    * Lines of one kind about one job.
    *
    * @param last the second of the last one; the epoch if that cannot be read
+   * @param restartsBefore how many starts of slurmctld precede them
    */
-  private record Seen(int count, Instant last) {
-    static final Seen NEVER = new Seen(0, Instant.EPOCH);
+  private record Seen(int count, Instant last, int restartsBefore) {
+    static final Seen NEVER = new Seen(0, Instant.EPOCH, 0);
 
     Seen and(Seen later) {
-      return new Seen(count + later.count, later.last);
+      return restartsBefore == later.restartsBefore
+          ? new Seen(count + later.count, later.last, restartsBefore)
+          : later;
     }
   }
 
@@ -86,11 +90,12 @@ public final class LoggedRuns {
     LoggedRuns runs = new LoggedRuns();
     for (String line : lines) {
       if (line.endsWith(NEW_START)) {
-        runs = new LoggedRuns();
+        runs.restarts.add(timeOf(line, zone));
       } else if (line.contains("JobId=")) {
-        Seen once = new Seen(1, timeOf(line, zone));
+        Seen once = new Seen(1, timeOf(line, zone), runs.restarts.size());
         runs.note(START.matcher(line), once, runs.starts);
-        runs.note(UNDONE.matcher(line), new Seen(-1, Instant.EPOCH), runs.starts);
+        runs.note(
+            UNDONE.matcher(line), new Seen(-1, Instant.EPOCH, once.restartsBefore()), runs.starts);
         runs.note(END.matcher(line), once, runs.ends);
         runs.note(READY.matcher(line), once, runs.launches);
       }
@@ -115,9 +120,23 @@ public final class LoggedRuns {
     }
     long named = Long.parseLong(line.group(1));
     byJob.merge(line.group(4) == null ? named : Long.parseLong(line.group(4)), seen, Seen::and);
-    if ("_".equals(line.group(2)) && Integer.parseInt(line.group(3)) < MOST_TASKS) {
-      tasksByArray.computeIfAbsent(named, id -> new BitSet()).set(Integer.parseInt(line.group(3)));
+    if ("_".equals(line.group(2))) {
+      tasksByArray
+          .computeIfAbsent(named, id -> new HashMap<>())
+          .put(Integer.valueOf(line.group(3)), seen);
     }
+  }
+
+  /** Lines before a start of slurmctld are about this job only if it is older than that start. */
+  private boolean isAbout(Job job, Seen seen) {
+    return seen.restartsBefore() == restarts.size()
+        || (job.submitTime() != null
+            && job.submitTime().isBefore(restarts.get(seen.restartsBefore())));
+  }
+
+  private Seen about(Job job, Map<Long, Seen> byJob) {
+    Seen seen = byJob.getOrDefault(job.id().value(), Seen.NEVER);
+    return isAbout(job, seen) ? seen : Seen.NEVER;
   }
 
   /** True if there is no log, or it names no run. */
@@ -177,7 +196,7 @@ public final class LoggedRuns {
 
   private boolean wasLaunched(Job job, Instant savedAt) {
     return Stream.of(launches, ends)
-        .map(lines -> lines.getOrDefault(job.id().value(), Seen.NEVER))
+        .map(lines -> about(job, lines))
         .anyMatch(seen -> !seen.last().isBefore(savedAt) || seen.count() > job.restartCount());
   }
 
@@ -185,14 +204,21 @@ public final class LoggedRuns {
   private Optional<String> whatRan(Job job, Instant savedAt) {
     long id = job.id().value();
     if (JobArrays.isUnsplit(job)) {
-      BitSet tasks = job.arrayPendingTasks().toBitSet();
-      tasks.and(tasksByArray.getOrDefault(id, new BitSet()));
+      BitString pending = job.arrayPendingTasks();
+      BitSet tasks = new BitSet();
+      tasksByArray
+          .getOrDefault(id, Map.of())
+          .forEach((task, seen) -> {
+            if (task < pending.size() && pending.get(task) && isAbout(job, seen)) {
+              tasks.set(task);
+            }
+          });
       return tasks.isEmpty()
           ? Optional.empty()
           : Optional.of(id + "_[" + JobArrays.text(tasks, Integer.MAX_VALUE) + "]");
     }
-    Seen start = starts.getOrDefault(id, Seen.NEVER);
-    Seen end = ends.getOrDefault(id, Seen.NEVER);
+    Seen start = about(job, starts);
+    Seen end = about(job, ends);
     // the log may lack earlier runs, and its times may be unreadable: either sign is enough
     boolean ran =
         !start.last().isBefore(savedAt)

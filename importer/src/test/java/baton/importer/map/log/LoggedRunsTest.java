@@ -14,10 +14,13 @@ import baton.controller.model.flag.RequestFlag;
 import baton.importer.state.Fault;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +90,34 @@ final class LoggedRunsTest {
   @Test
   void anIdBeforeSlurmctldsLastStartMayBeAnotherJobs() {
     assertFalse(isHeld(waiting(), STARTED, "Running as primary controller"));
+  }
+
+  /** A job that was submitted before that start has kept its id. */
+  @ParameterizedTest
+  @CsvSource({"09:00:00, true", "10:00:31, false"})
+  void aRunBeforeARestartCountsForAnOlderJob(String submitted, boolean held) {
+    Instant submitTime = Instant.parse("2026-01-01T" + submitted + "Z");
+    String[] log = {
+      "[2026-01-01T10:00:06.000] " + STARTED,
+      "[2026-01-01T10:00:06.000] _job_complete: JobId=12_3(15) done",
+      "[2026-01-01T10:00:30.000] Running as primary controller",
+      "[2026-01-01T10:00:40.000] Running as primary controller"
+    };
+    Job.Builder array = waiting().arrayJobId(ID).arrayPendingTasks(BitString.ofIndices(9, 3, 4));
+    assertEquals(held, isHeld(waiting().submitTime(submitTime), log));
+    assertEquals(held, isHeld(array.submitTime(submitTime), log));
+  }
+
+  @Test
+  void highTaskIdsCostNoMemory() {
+    List<String> log =
+        IntStream.range(100, 500)
+            .mapToObj("_job_complete: JobId=%d_4000000(9) done"::formatted)
+            .toList();
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    long before = threads.getCurrentThreadAllocatedBytes();
+    assertFalse(LoggedRuns.of(log, ZoneOffset.UTC).isEmpty());
+    assertTrue(threads.getCurrentThreadAllocatedBytes() - before < 20 << 20);
   }
 
   @Test
