@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The runs of jobs that slurmctld has logged. A job that both started and ended after its last save
@@ -156,7 +155,7 @@ public final class LoggedRuns {
       Optional<String> ran = JobLifecycle.isPending(job) ? whatRan(job, savedAt) : Optional.empty();
       if (ran.isPresent()) {
         next = next.with(held(job, DoubtfulHolds.LOGGED));
-      } else if (awaitsLaunch(job) && wasLaunched(job, savedAt)) {
+      } else if (awaitsLaunch(job) && wasLaunched(saved, job, savedAt)) {
         next = next.with(job.toBuilder().mayBeUnsent(true).build());
       }
       if (ran.isPresent() && !Cron.isOf(job)) {
@@ -194,10 +193,20 @@ public final class LoggedRuns {
         && LaunchLifecycle.isHeldBack(job);
   }
 
-  private boolean wasLaunched(Job job, Instant savedAt) {
-    return Stream.of(launches, ends)
-        .map(lines -> about(job, lines))
-        .anyMatch(seen -> !seen.last().isBefore(savedAt) || seen.count() > job.restartCount());
+  /** The script of a heterogeneous job is sent when the last of its components is ready. */
+  private boolean wasLaunched(ClusterState saved, Job leader, Instant savedAt) {
+    List<Job> awaited =
+        HetGroups.of(saved, leader).stream()
+            .filter(job -> JobLifecycle.isActive(job) && JobLifecycle.isConfiguring(job))
+            .toList();
+    return isUnsaved(leader, ends, savedAt)
+        || (awaited.isEmpty() ? List.of(leader) : awaited)
+            .stream().allMatch(job -> isUnsaved(job, launches, savedAt));
+  }
+
+  private boolean isUnsaved(Job job, Map<Long, Seen> byJob, Instant savedAt) {
+    Seen seen = about(job, byJob);
+    return !seen.last().isBefore(savedAt) || seen.count() > job.restartCount();
   }
 
   /** As scancel takes it. */

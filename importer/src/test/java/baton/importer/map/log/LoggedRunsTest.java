@@ -4,13 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.job.LaunchState;
 import baton.importer.state.Fault;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -21,6 +24,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -148,6 +152,33 @@ final class LoggedRunsTest {
         LoggedRuns.of(List.of("[2026-01-01T" + line), ZoneOffset.UTC)
             .hold(ClusterState.builder().build().with(booting), SAVED_AT, told::add);
     assertEquals(booting.toBuilder().mayBeUnsent(marked).build(), held.jobs().require(ID));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0, false", "false, 1, true", "true, 0, false", "true, 0 1, true"})
+  void aHeterogeneousScriptIsSentWhenTheLastComponentIsReady(
+      boolean leaderBoots, String ready, boolean marked) {
+    Fixture cluster = Fixture.withNodes(2);
+    JobId id = cluster.acceptedTogether(Fixture.batch(), Fixture.batch());
+    cluster.schedule();
+    ClusterState saved = cluster.state();
+    for (Job job : saved.jobs().values()) {
+      boolean boots = leaderBoots || !job.id().equals(id);
+      saved =
+          saved.with(
+              job.toBuilder()
+                  .launchState(LaunchState.NONE)
+                  .stateFlags(boots ? JobFlag.CONFIGURING.bit() : 0)
+                  .build());
+    }
+    List<String> log =
+        Stream.of(ready.split(" ", -1))
+            .map(Integer::parseInt)
+            .map(at ->
+                "Configuration for JobId=%s+%d(%d) complete".formatted(id, at, id.value() + at))
+            .toList();
+    ClusterState held = LoggedRuns.of(log, ZoneOffset.UTC).hold(saved, SAVED_AT, told::add);
+    assertEquals(marked, held.jobs().require(id).mayBeUnsent());
   }
 
   /** Nobody could release it. */
