@@ -240,7 +240,7 @@ public final class StateMachine {
       return change.outcome(reply);
     }
     GangScheduling.update(change);
-    StagedTasks.update(change);
+    StagedTasks.update(change, head -> Dependents.update(change, head));
     Dependents.update(change);
     Set<JobId> followed = new HashSet<>();
     while (HetJobs.update(change, followed)

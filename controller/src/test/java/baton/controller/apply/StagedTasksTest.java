@@ -65,6 +65,37 @@ class StagedTasksTest {
     StateAudit.check(cluster.state());
   }
 
+  @Test
+  void tasksOfASingletonDoNotWaitForEachOther() {
+    JobId first = cluster.accepted(Fixture.batch().name("first").arrayIndexes("0-2%1"));
+    JobId id =
+        cluster.accepted(
+            Fixture.batch().arrayIndexes("0-2").dependency("singleton,aftercorr:" + first.value()));
+    cluster.schedule();
+    cluster.end(cluster.state().arrays().tasksOf(first).getFirst(), 0);
+    cluster.schedule();
+    JobId task = cluster.state().arrays().task(id, 0).orElseThrow();
+    assertEquals(JobState.RUNNING, cluster.job(task).state());
+    StateAudit.check(cluster.state());
+  }
+
+  @Test
+  void neitherDoThoseWithABurstBuffer() {
+    JobRequest.Builder array = Fixture.batch().arrayIndexes("0-1").burstBuffer("one");
+    JobId id = cluster.accepted(array.dependency("singleton"));
+    cluster.schedule();
+    assertEquals(2, cluster.state().arrays().running(id));
+  }
+
+  @Test
+  void tasksOfASingletonWaitForAnEarlierNamesake() {
+    cluster.accepted(Fixture.batch());
+    JobRequest.Builder array = Fixture.batch().arrayIndexes("0-1").burstBuffer("one");
+    JobId id = cluster.accepted(array.dependency("singleton"));
+    cluster.schedule();
+    assertEquals(2, cluster.state().arrays().counts(id).pending());
+  }
+
   private static JobRequest.Builder after(JobId other) {
     return Fixture.batch().dependency("aftercorr:" + other.value());
   }

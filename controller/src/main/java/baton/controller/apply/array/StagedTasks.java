@@ -12,6 +12,7 @@ import baton.controller.rules.setting.Settings;
 import baton.protocol.type.JobId;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The next tasks of an array with {@code --bb} or {@code aftercorr} have their own records and job
@@ -26,8 +27,12 @@ public final class StagedTasks {
 
   private StagedTasks() {}
 
-  /** Splits tasks off the arrays in which this command changed a job's state. */
-  public static void update(Change change) {
+  /**
+   * Splits tasks off the arrays in which this command changed a job's state.
+   *
+   * @param judge brings a job's own dependency up to date
+   */
+  public static void update(Change change, Consumer<Job> judge) {
     List<JobId> arrays =
         change.transitions().stream()
             .map(JobTransition::to)
@@ -36,7 +41,24 @@ public final class StagedTasks {
             .distinct()
             .filter(id -> needsRecords(change, change.job(id)))
             .toList();
-    change.each("splitting the array", arrays, id -> id, id -> split(change, change.job(id)));
+    change.each(
+        "splitting the array",
+        arrays,
+        id -> id,
+        id -> {
+          judgeSingleton(change.job(id), judge);
+          if (needsRecords(change, change.job(id))) {
+            split(change, change.job(id));
+          }
+        });
+  }
+
+  /** Tasks that copied a singleton which is already met would wait for their own array. */
+  private static void judgeSingleton(Job head, Consumer<Job> judge) {
+    String open = StateIndex.openDependency(head);
+    if (open != null && open.contains(DependencyTerm.Kind.SINGLETON.word())) {
+      judge.accept(head);
+    }
   }
 
   private static boolean needsRecords(Change change, Job head) {

@@ -176,7 +176,8 @@ public final class Dependents {
     store(change, job, Dependencies.judge(known(change), job, left, stirred, change.now()));
   }
 
-  private static void update(Change change, Job job) {
+  /** Brings a job's own dependency up to date. */
+  public static void update(Change change, Job job) {
     // A doomed job is judged once more, when its time is up or its hold ends.
     boolean awaitsKill =
         job.dependencyKillTime() != null && isSpared(change, job, job.request().dependency());
