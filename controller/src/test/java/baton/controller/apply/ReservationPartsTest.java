@@ -24,6 +24,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gres.GresFlag;
@@ -382,6 +383,23 @@ class ReservationPartsTest {
     assertEquals("n1:0/0-1", make(wish("one").nodes("n1"), "gres/gpu=2"));
     assertEquals("n1:0/0-1", place("one", 1, 2));
     assertEquals("n1:1", place(null, 1, 0));
+  }
+
+  @Test
+  void beforeRelease2411GpusAloneBringAllCoresInAnExclusivePartition() {
+    configure("24.05");
+    Partition whole = cluster.state().config().partitions().get(0).toBuilder().maxShare(0).build();
+    cluster.configure(config -> config.partitions(List.of(whole)));
+    assertEquals("n1:0-7/0-3", make(wish("one").nodes("n1"), "gres/gpu=4"));
+  }
+
+  @Test
+  void beforeRelease2411GpusAloneBringASocketIfJobsGetWholeSockets() {
+    configure("24.05");
+    cluster.configure(config -> config.selectTypeParameters(SelectTypeParameter.CR_SOCKET.bit()));
+    String made = make(wish("one").nodes("n1"), "gres/gpu=2");
+    assertEquals("n1:0-7/0-1", place("one", 1, 2));
+    assertEquals("n1:0-7/0-1", made);
   }
 
   @ParameterizedTest

@@ -18,9 +18,11 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.Instants;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.NodeLists;
@@ -249,7 +251,9 @@ public final class PartSearch {
       Resources selected = NodeResources.heldBy(share);
       // an EXCLUSIVE partition adds devices that nobody asked for
       Resources held = wanted.gres() == null ? Resources.ofCores(selected.cores()) : selected;
-      parts.add(NodeResources.reserved(share.node(), isCounted() ? held : besideDevices(held)));
+      parts.add(
+          NodeResources.reserved(
+              share.node(), isCounted() ? held : besideDevices(held, share.node(), partition)));
     }
     return parts;
   }
@@ -376,15 +380,26 @@ public final class PartSearch {
     return plain;
   }
 
-  /** The cores for a reservation of only devices. Another such reservation may have them too. */
-  private Resources besideDevices(Resources held) {
+  /**
+   * The cores for a reservation of only devices. Another such reservation may have them too. Where
+   * it does not get all, it gets what a job of one task would, or its jobs could not start.
+   */
+  private Resources besideDevices(Resources held, NodeName node, Partition partition) {
     int size = held.cores().size();
     if (Behaviour.RESERVED_GRES_BRING_ALL_CORES.in(EmulatedRelease.of(state.config()))) {
       return held.withCores(BitString.full(size));
     }
-    BitSet first = new BitSet();
-    held.cores().indices().limit(1).forEach(first::set);
-    return held.withCores(BitString.of(size, first));
+    if (partition.maxShare() == 0) {
+      return held;
+    }
+    int unit =
+        SelectTypeParameter.CR_SOCKET.isIn(SelectPlugin.parameters(state.config(), partition))
+            ? state.nodes().require(node).definition().coresPerSocket()
+            : 1;
+    int first = held.cores().indices().findFirst().orElse(0) / unit;
+    BitSet kept = new BitSet();
+    held.cores().indices().filter(core -> core / unit == first).forEach(kept::set);
+    return held.withCores(BitString.of(size, kept));
   }
 
   private boolean isCounted() {
