@@ -10,6 +10,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SuspendJob;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -375,6 +376,17 @@ class ReservationPartsTest {
     assertEquals("n1:0/0-1", place("one", 1, 2));
     assertEquals("n1:1/2", place("two", 1, 1));
     assertEquals("RESOURCES", place(null, 1, 0));
+  }
+
+  @Test
+  void anExclusiveJobStartsWhereItsReservationHasAllCoresAndGpus() {
+    configure("24.11");
+    assertEquals("n1:0-7/0-3", make(wish("one").nodes("n1"), "gres/gpu=4"));
+    JobId id =
+        cluster.accepted(
+            batch().userName("alice").reservation("one").timeLimitMinutes(10).shareMode(0));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
 
   @Test

@@ -85,8 +85,9 @@ public record Gres(Map<GresKind, GresAmount> amounts) {
     other.amounts.keySet().forEach(kind -> names.add(kind.name()));
     Map<GresKind, GresAmount> rest = new LinkedHashMap<>();
     amounts.forEach((kind, amount) -> {
-      if (names.contains(kind.name())) {
-        rest.put(kind, amount.minus(other.of(kind)));
+      GresAmount left = amount.minus(other.of(kind));
+      if (names.contains(kind.name()) && left.count() != 0) {
+        rest.put(kind, left);
       }
     });
     return new Gres(rest);
