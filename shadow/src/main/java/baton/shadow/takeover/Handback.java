@@ -123,6 +123,7 @@ public final class Handback {
     }
     move.site().requireOwnHost(Optional.empty());
     wasGiven = owner == Ownership.HANDED_BACK && move.mark().reason().isEmpty();
+    requireGivenDirectory();
     boolean wasUsed = wasGiven && StateSwap.isUsed(move.site().state());
     try {
       checkAndGive(before, wasUsed, dryRun);
@@ -132,6 +133,17 @@ public final class Handback {
       }
       // An interrupted handback has left nobody serving, and every remedy needs a controller.
       throw takeBack(wasGiven, new IOException(refused.getMessage(), refused));
+    }
+  }
+
+  /** Another directory cannot show that slurmctld has run, so a failure would discard its jobs. */
+  private void requireGivenDirectory() throws IOException, MigrationRefused, InterruptedException {
+    if (wasGiven
+        && !StateSwap.wasHandedBack(move.site().state())
+        && move.slurmctld().answering().isPresent()) {
+      throw new MigrationRefused(
+          "slurmctld runs, and %s is not the directory that was handed back. Name its StateSaveLocation with --state"
+              .formatted(move.site().state()));
     }
   }
 

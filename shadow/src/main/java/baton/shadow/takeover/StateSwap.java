@@ -228,6 +228,11 @@ final class StateSwap {
     return isYounger(place, SlurmctldFile::isOne);
   }
 
+  /** True if a handback has put this directory's state in place. */
+  static boolean wasHandedBack(Path place) {
+    return Files.exists(place.resolve(STAMP_FILE));
+  }
+
   /** True if it has saved jobs since: one that cannot load them writes other files, and ends. */
   static boolean hasSavedJobs(Path place) throws IOException {
     return isYounger(place, StateFormats.JOBS.fileName()::equals);

@@ -711,6 +711,18 @@ final class HandbackTest {
     assertEquals(Optional.of(ClusterMark.Reason.ELSEWHERE), site.mark());
   }
 
+  /** With a wrong --state, nothing shows that slurmctld has run. */
+  @Test
+  void aDirectoryThatWasNotHandedBackIsNoReasonToStopSlurmctld() throws Exception {
+    killBeforeSlurmctldStarts();
+    shell(site.state, site.start + "; rm .handed-back");
+    site.view = PlayedSite::withJobOnRemovedNode;
+    String said = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    assertTrue(said.contains("is not the directory that was handed back"), said);
+    assertTrue(site.isRunning());
+    assertEquals(Ownership.HANDED_BACK, site.ownership());
+  }
+
   /** The controllers' state is outdated then. */
   @Test
   void noRefusalTakesTheClusterFromASlurmctldThatHasRun() throws Exception {
