@@ -214,7 +214,7 @@ public final class Requeueing {
    */
   public static boolean holdIfLaunchIsUnanswered(Change change, Job job, NodeName failed) {
     Job leader = HetGroups.isFollower(job) ? change.job(job.hetJobId()) : job;
-    if (UnsavedWork.mayHaveRun(change, job)) {
+    if (UnsavedWork.mayHaveRun(change, job) || UnsavedWork.isLookedFor(change, leader)) {
       return UnsavedWork.holdIfUnsent(
           change, leader.toBuilder().unseen(true).failedNode(failed).build());
     }

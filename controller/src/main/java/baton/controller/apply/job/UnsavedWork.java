@@ -207,6 +207,17 @@ public final class UnsavedWork {
         && change.follows(ClusterRule.SHOWN_SCRIPTS_ARE_LAUNCHED);
   }
 
+  /** True while Baton asks a node for such a script. A null job has none. */
+  static boolean isLookedFor(Change change, Job leader) {
+    return leader != null
+        && leader.mayBeUnsent()
+        && leader.unseen()
+        && leader.launchState() == LaunchState.SENDING
+        && JobLifecycle.isActive(leader)
+        && change.facts().unsavedAt() != null
+        && change.follows(ClusterRule.SHOWN_SCRIPTS_ARE_LAUNCHED);
+  }
+
   /** Where slurmctld may have sent such a script. Features decide, and may have changed since. */
   public static List<NodeName> possibleHosts(Job job) {
     return job.request().batchFeatures() == null

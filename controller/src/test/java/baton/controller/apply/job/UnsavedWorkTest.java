@@ -218,6 +218,16 @@ final class UnsavedWorkTest {
     assertTrue(DoubtfulHolds.isOn(cluster.job(ID)));
   }
 
+  @Test
+  void suchAScriptIsHeldIfItsNodeFailsDuringTheSearch() {
+    takeBooting(JobState.RUNNING);
+    markAsRun(ID);
+    register();
+    cluster.setNode(N1, NodeState.DOWN.value());
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+    assertTrue(DoubtfulHolds.isOn(cluster.job(ID)));
+  }
+
   /** A prolog that fails the second time would requeue the job. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
