@@ -7,6 +7,7 @@ import baton.controller.model.topology.Topology;
 import baton.controller.model.topology.TopologyDefinition;
 import baton.controller.model.topology.TopologyDraft;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
@@ -67,7 +68,10 @@ public final class TopologyIndex {
 
   /** The same node locations under another configuration. */
   public TopologyIndex with(ClusterConfig config) {
-    boolean spares = Behaviour.NODES_STAY_IN_UNNAMED_TOPOLOGIES.in(ConfiguredRelease.of(config));
+    boolean spares =
+        Release.ofLabel(config.release())
+            .filter(Behaviour.NODES_STAY_IN_UNNAMED_TOPOLOGIES::in)
+            .isPresent();
     return new TopologyIndex(config.topologies(), config.nodes(), locations, spares);
   }
 

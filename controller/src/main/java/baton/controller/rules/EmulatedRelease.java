@@ -1,7 +1,6 @@
 package baton.controller.rules;
 
 import baton.controller.model.ClusterConfig;
-import baton.controller.model.ConfiguredRelease;
 import baton.protocol.type.Release;
 
 /** The release whose slurmctld Baton stands in for: where releases differ, it behaves as that. */
@@ -10,6 +9,6 @@ public final class EmulatedRelease {
 
   /** 22.05 while no configuration has been agreed on. */
   public static Release of(ClusterConfig config) {
-    return ConfiguredRelease.of(config);
+    return Release.ofLabel(config.release()).orElse(Release.OLDEST);
   }
 }
