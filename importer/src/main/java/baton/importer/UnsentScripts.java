@@ -1,7 +1,7 @@
 package baton.importer;
 
+import baton.controller.apply.crash.UnsavedLaunches;
 import baton.controller.apply.job.JobLaunch;
-import baton.controller.apply.job.UnsavedWork;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Holding;
@@ -96,7 +96,7 @@ final class UnsentScripts {
       if (!mayBeReadySince(state, job)) {
         continue;
       }
-      if (waits && UnsavedWork.possibleHosts(job).size() > 1) {
+      if (waits && UnsavedLaunches.possibleHosts(job).size() > 1) {
         next = next.with(job.toBuilder().mayBeUnsent(true).build());
       } else {
         next =

@@ -9,6 +9,7 @@ import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
+import baton.controller.apply.crash.UnsavedLaunches;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobEnd;
@@ -279,7 +280,7 @@ final class Importing {
             job.id(),
             job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList());
       }
-      if (ControllerScripts.hasProlog(change) && !UnsavedWork.mayHaveRun(change, job)) {
+      if (ControllerScripts.hasProlog(change) && !UnsavedLaunches.mayHaveRun(change, job)) {
         ControllerScripts.oweProlog(change, job);
       } else if (JobLifecycle.isRunning(job)) {
         JobLaunch.configured(change, job);

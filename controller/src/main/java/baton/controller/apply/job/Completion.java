@@ -7,6 +7,7 @@ import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
+import baton.controller.apply.crash.UnsavedLaunches;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.NodeFault;
 import baton.controller.command.BatchScriptCompleted;
@@ -52,7 +53,7 @@ public final class Completion {
     if (job == null) {
       return new Reply.Accepted(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    job = UnsavedWork.withHost(change, job, command.node());
+    job = UnsavedLaunches.withHost(change, job, command.node());
     if (job.batchHost() != null && !job.batchHost().equals(command.node())) {
       // A node that was given up on answers late; the job runs elsewhere now.
       return Reply.ACCEPTED;

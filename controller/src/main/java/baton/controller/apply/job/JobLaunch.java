@@ -4,6 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.HetJobRule;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.crash.UnsavedLaunches;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.apply.notice.ControllerScripts;
@@ -39,7 +40,7 @@ public final class JobLaunch {
     boolean prologRuns =
         change.effectsOf(job.id()).stream()
             .anyMatch(effect -> effect.kind() == EffectKind.RUN_PROLOG);
-    if (prologRuns || !NodePowerUp.areUp(change, job) || UnsavedWork.awaitsHost(change, job)) {
+    if (prologRuns || !NodePowerUp.areUp(change, job) || UnsavedLaunches.awaitsHost(change, job)) {
       return;
     }
     if (JobFlag.POWER_UP_NODE.isIn(job.stateFlags())
@@ -192,7 +193,7 @@ public final class JobLaunch {
         !HetGroups.isComponent(job) || (HetGroups.isLeader(job) && othersAreReady(change, job));
     boolean batch = job.request().batch() && alone;
     boolean prolog = hasPrologAtAllocation(change);
-    boolean mayHaveRun = batch && UnsavedWork.mayHaveRun(change, job);
+    boolean mayHaveRun = batch && UnsavedLaunches.mayHaveRun(change, job);
     change.put(
         job.toBuilder()
             .stateFlags(job.stateFlags() & ~JobFlag.CONFIGURING.bit())
@@ -244,7 +245,7 @@ public final class JobLaunch {
         && JobLifecycle.isActive(leader)
         && !JobLifecycle.isConfiguring(leader)
         && othersAreReady(change, leader)
-        && !UnsavedWork.awaitsHost(change, leader)) {
+        && !UnsavedLaunches.awaitsHost(change, leader)) {
       for (Job job : HetGroups.of(change.state(), leader)) {
         if (JobLifecycle.isActive(job)) {
           change.put(
@@ -276,7 +277,7 @@ public final class JobLaunch {
 
   private static void launchHeldBack(Change change, JobId id) {
     Job leader = change.job(id);
-    if (UnsavedWork.mayHaveRun(change, leader)) {
+    if (UnsavedLaunches.mayHaveRun(change, leader)) {
       lookForScript(change, leader.toBuilder().unseen(true).launchTime(launchTime(change)).build());
     } else if (isHeldBack(leader)) {
       change.put(

@@ -6,6 +6,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
+import baton.controller.apply.crash.UnsavedLaunches;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.command.RequeueJob;
 import baton.controller.model.EffectKind;
@@ -214,7 +215,7 @@ public final class Requeueing {
    */
   public static boolean holdIfLaunchIsUnanswered(Change change, Job job, NodeName failed) {
     Job leader = HetGroups.isFollower(job) ? change.job(job.hetJobId()) : job;
-    if (UnsavedWork.mayHaveRun(change, job) || UnsavedWork.isLookedFor(change, leader)) {
+    if (UnsavedLaunches.mayHaveRun(change, job) || UnsavedLaunches.isLookedFor(change, leader)) {
       return UnsavedWork.holdIfUnsent(
           change, leader.toBuilder().unseen(true).failedNode(failed).build());
     }

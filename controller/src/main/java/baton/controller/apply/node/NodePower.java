@@ -2,13 +2,13 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
+import baton.controller.apply.crash.UnsavedLaunches;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.FeatureReboots;
 import baton.controller.apply.health.LostReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.PowerDownOnIdle;
 import baton.controller.apply.job.JobLaunch;
-import baton.controller.apply.job.UnsavedWork;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -335,7 +335,7 @@ public final class NodePower {
         holding -> {
           Job job = change.job(holding.jobId());
           // the other components may have waited for the batch host's registration
-          boolean all = UnsavedWork.mayBeLaunched(change, job);
+          boolean all = UnsavedLaunches.mayBeLaunched(change, job);
           for (Job one : all ? HetGroups.withOthers(change.state(), job) : List.of(job)) {
             if (JobLifecycle.isRunning(one) && JobLifecycle.isConfiguring(one)) {
               JobLaunch.configured(change, change.job(one.id()));

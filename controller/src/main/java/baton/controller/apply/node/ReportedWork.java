@@ -4,6 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
+import baton.controller.apply.crash.UnsavedLaunches;
 import baton.controller.apply.job.FailedLaunch;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.RestoredJobs;
@@ -73,7 +74,7 @@ final class ReportedWork {
             boolean isScript = step.stepId() == BATCH_STEP;
             runs(
                 change,
-                isScript ? UnsavedWork.withHost(change, job, node.name()) : job,
+                isScript ? UnsavedLaunches.withHost(change, job, node.name()) : job,
                 step,
                 seen);
           } else if (told.add(step.jobId())) {
@@ -180,7 +181,7 @@ final class ReportedWork {
         && (!job.launchTime().isAfter(seen) || isFirstRunOfImport(change, job))) {
       change.put(job.toBuilder().launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now()));
       settleLaunch(change, job.id());
-    } else if (step.stepId() == BATCH_STEP && UnsavedWork.mayBeLaunched(change, job)) {
+    } else if (step.stepId() == BATCH_STEP && UnsavedLaunches.mayBeLaunched(change, job)) {
       UnsavedWork.launched(change, job);
     } else if (change.facts().restoredAt() != null
         && step.stepId() >= job.nextStepId()
