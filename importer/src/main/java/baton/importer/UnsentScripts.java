@@ -1,7 +1,6 @@
 package baton.importer;
 
 import baton.controller.apply.crash.UnsavedLaunches;
-import baton.controller.apply.job.JobLaunch;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Holding;
@@ -14,6 +13,7 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.setting.Settings;
 import java.time.Duration;
@@ -116,7 +116,7 @@ final class UnsentScripts {
   private static boolean mayBeReadySince(ClusterState state, Job job) {
     if (!JobLifecycle.isRunningOrGangSuspended(job)
         || HetGroups.isFollower(job)
-        || !JobLaunch.isHeldBack(job)) {
+        || !LaunchLifecycle.isHeldBack(job)) {
       return false;
     }
     List<Job> awaited =

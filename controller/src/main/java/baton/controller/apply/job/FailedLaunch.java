@@ -107,7 +107,7 @@ public final class FailedLaunch {
     return LaunchLifecycle.isAnEarlierRuns(job, true)
         || (job.restartCount() > 0
             && JobLifecycle.isActive(job)
-            && JobLaunch.isHeldBack(job)
+            && LaunchLifecycle.isHeldBack(job)
             && isKnown);
   }
 

@@ -260,7 +260,7 @@ public final class JobLaunch {
 
   /** The same after a takeover or a resume: time passes for a job whose script runs. */
   public static void catchUp(Change change, Job leader) {
-    if (isHeldBack(leader) && JobLifecycle.isRunning(leader)) {
+    if (LaunchLifecycle.isHeldBack(leader) && JobLifecycle.isRunning(leader)) {
       componentReady(change, leader);
     }
   }
@@ -270,16 +270,11 @@ public final class JobLaunch {
     return change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT) ? null : job.launchAnswerTime();
   }
 
-  /** True for a script that is not owed yet. */
-  public static boolean isHeldBack(Job leader) {
-    return LaunchLifecycle.isHeldBack(leader);
-  }
-
   private static void launchHeldBack(Change change, JobId id) {
     Job leader = change.job(id);
     if (UnsavedLaunches.mayHaveRun(change, leader)) {
       lookForScript(change, leader.toBuilder().unseen(true).launchTime(launchTime(change)).build());
-    } else if (isHeldBack(leader)) {
+    } else if (LaunchLifecycle.isHeldBack(leader)) {
       change.put(
           leader.toBuilder()
               .launchState(LaunchState.OWED)

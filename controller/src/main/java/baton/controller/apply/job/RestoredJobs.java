@@ -93,7 +93,7 @@ public final class RestoredJobs {
     List<Job> unlaunched =
         change.jobs().values().stream()
             .filter(job -> JobLifecycle.isActive(job) && !HetGroups.isFollower(job))
-            .filter(job -> JobLaunch.isHeldBack(job) || LaunchLifecycle.isUnanswered(job))
+            .filter(job -> LaunchLifecycle.isHeldBack(job) || LaunchLifecycle.isUnanswered(job))
             .flatMap(job -> HetGroups.withOthers(change.state(), job).stream())
             .filter(JobLifecycle::isActive)
             .toList();

@@ -72,7 +72,7 @@ public final class Signalling {
 
   /** A kill of the script or the steps would find none, and the job would run all the same. */
   private static boolean awaitsLaunch(Change change, Job job) {
-    boolean awaitsComponents = HetGroups.isLeader(job) && JobLaunch.isHeldBack(job);
+    boolean awaitsComponents = HetGroups.isLeader(job) && LaunchLifecycle.isHeldBack(job);
     return change.follows(LaunchRule.ANY_KILL_CANCELS_A_CONFIGURING_JOB)
         && (awaitsComponents
             ? LaunchLifecycle.awaitsNodes(change.state(), job)

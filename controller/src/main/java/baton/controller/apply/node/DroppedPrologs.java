@@ -120,7 +120,9 @@ final class DroppedPrologs {
 
   /** A leader's prologs may begin before its script is owed. An import's script may be sent. */
   private static boolean awaitsComponents(Job job) {
-    return HetGroups.isLeader(job) && JobLaunch.isHeldBack(job) && job.launchAnswerTime() == null;
+    return HetGroups.isLeader(job)
+        && LaunchLifecycle.isHeldBack(job)
+        && job.launchAnswerTime() == null;
   }
 
   /**
