@@ -5,18 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.dist.console.ExitCode;
+import baton.importer.read.StateDirectory;
+import baton.importer.read.StateSource;
+import baton.importer.state.StateFormats;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** What {@code baton import} says of states that real slurmctlds left behind, whole and damaged. */
@@ -137,6 +148,54 @@ final class ImportCommandTest {
   void aRunThatOnlyTheLogHasIsHeld() throws IOException {
     String said = imported(endsOfAllJobs());
     assertTrue(said.contains("is held: slurmctld's log has a run that it did not save"), said);
+  }
+
+  /** The lines as slurmctld writes them, so many seconds after the fixture's save. */
+  private static String at(int seconds, String lines) throws IOException {
+    long saved =
+        StateDirectory.open(StateSource.of(FIXTURES.resolve("24.11")))
+            .flatMap(state -> state.header(StateFormats.JOBS))
+            .orElseThrow()
+            .savedAt();
+    String time =
+        DateTimeFormatter.ofPattern("'['uuuu-MM-dd'T'HH:mm:ss.SSS'] '")
+            .format(Instant.ofEpochSecond(saved + seconds).atZone(ZoneId.systemDefault()));
+    return lines.lines().map(line -> time + line + "\n").collect(Collectors.joining());
+  }
+
+  private static void assertOnlyLoggedRunsAreHeld(String said) {
+    assertTrue(said.contains("is held: slurmctld's log has a run that it did not save"), said);
+    assertFalse(said.contains("pending jobs or arrays are held"), said);
+  }
+
+  @Test
+  void aRunIsFoundHoweverMuchWasLoggedAfterIt() throws IOException {
+    String noise = at(2, "debug:  " + "x".repeat(1000)).repeat(17_000);
+    assertOnlyLoggedRunsAreHeld(imported(at(-1, "saved") + at(1, endsOfAllJobs()) + noise));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".1.gz", "-20270101", "-20270101.gz", ".2"})
+  void aRunIsFoundInARotatedLog(String suffix) throws IOException {
+    try (OutputStream file = Files.newOutputStream(directory.resolve("slurmctld.log" + suffix));
+        OutputStream log = suffix.endsWith(".gz") ? new GZIPOutputStream(file) : file) {
+      log.write((at(-1, "saved") + at(1, endsOfAllJobs())).getBytes(StandardCharsets.UTF_8));
+    }
+    assertOnlyLoggedRunsAreHeld(imported(at(2, "Logrotate signal (SIGUSR2) received")));
+  }
+
+  @Test
+  void allPendingJobsAreHeldIfTheLogBeginsAfterTheLastSave() throws IOException {
+    String said = imported(at(5, "_job_complete: JobId=1000 done"));
+    assertTrue(said.contains("SlurmctldLogFile does not reach back to the last save"), said);
+    assertTrue(said.contains("pending jobs or arrays are held"), said);
+  }
+
+  @Test
+  void aLogThatCannotShowHowSlurmctldEndedIsNamed() throws IOException {
+    String said = imported(at(5, "Logrotate signal (SIGUSR2) received"));
+    assertTrue(said.contains("A crash of slurmctld may go unnoticed"), said);
+    assertFalse(said.contains(" held"), said);
   }
 
   @Test

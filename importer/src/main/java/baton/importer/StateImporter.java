@@ -16,6 +16,7 @@ import baton.controller.rules.setting.JobCompType;
 import baton.importer.map.JobImport.Blobs;
 import baton.importer.map.PartitionFacts;
 import baton.importer.map.StateImport;
+import baton.importer.map.log.LogSource;
 import baton.importer.map.log.LoggedRuns;
 import baton.importer.map.log.UnloggedRuns;
 import baton.importer.read.DamagedState;
@@ -94,8 +95,10 @@ public final class StateImporter {
   private JobReview review = JobReview.NONE;
   private SlurmctldEnd end = SlurmctldEnd.UNKNOWN;
   private Optional<NodeInfoResponse> shown = Optional.empty();
-  private LoggedRuns logged = LoggedRuns.NONE;
+  private LogSource log = LogSource.NONE;
   private boolean holdsPending;
+  private Instant savedAt = Instant.EPOCH;
+  private boolean unfinished;
   private AuxiliaryState beside;
   private JobId lastOwner;
   private BlobId lastScript;
@@ -136,9 +139,9 @@ public final class StateImporter {
     return this;
   }
 
-  /** Gives the runs that slurmctld has logged, in case it died before it saved them. */
-  public StateImporter knowing(LoggedRuns runs) {
-    logged = runs;
+  /** Gives slurmctld's log, in case it died before it saved all runs. */
+  public StateImporter knowing(LogSource written) {
+    log = written;
     return this;
   }
 
@@ -195,7 +198,7 @@ public final class StateImporter {
         beside.counters().toBuilder()
             .nextJobId(state.facts().nextJobId())
             .keepsPartitions(beforeStart)
-            .unsaved(isUnfinished()),
+            .unsaved(unfinished),
         groups.ofReservations(state),
         configured.facts().format());
     return state.jobs().size();
@@ -251,6 +254,7 @@ public final class StateImporter {
     beside = AuxiliaryState.of(directory, files, configured);
     StateImport taken = withoutJobs(configured, files);
     JobStateHeader header = directory.header(StateFormats.JOBS).orElse(JobStateHeader.DEFAULT);
+    savedAt = Instant.ofEpochSecond(header.savedAt());
     StateImport.Jobs mapper = taken.jobs(header, qosNames(files), owner -> Blobs.NONE);
     directory.scan(StateFormats.JOBS, review.and(mapper::accept));
     DamagedState.refuse(directory);
@@ -263,8 +267,7 @@ public final class StateImporter {
     changes.addAll(removed.changes());
     losses.addAll(taken.losses());
     losses.addAll(removed.changes());
-    LostScripts scripts =
-        LostScripts.of(removed.state(), before, directory, Instant.ofEpochSecond(header.savedAt()));
+    LostScripts scripts = LostScripts.of(removed.state(), before, directory, savedAt);
     changes.addAll(scripts.changes());
     losses.addAll(scripts.losses());
     List<Fault> odd = UnsupportedNodes.lost(scripts.state());
@@ -280,14 +283,31 @@ public final class StateImporter {
       throw new LeftBehind(losses);
     }
     ClusterState state = withShownNodes(PartitionFacts.withUnsaved(scripts.state(), told));
-    boolean died = !stillRuns() && isUnfinished();
-    return died ? SavedReboots.withoutRequests(withHolds(state), changes::add) : state;
+    LoggedRuns logged = LoggedRuns.of(log, state, savedAt);
+    unfinished =
+        end == SlurmctldEnd.UNKNOWN
+            ? logged.showsDeath() || filesShowDeath()
+            : end == SlurmctldEnd.DIED;
+    if (!hasDied()) {
+      UnloggedRuns.doubt(logged).ifPresent(changes::add);
+      return state;
+    }
+    return SavedReboots.withoutRequests(withHolds(logged), changes::add);
   }
 
-  private ClusterState withHolds(ClusterState saved) {
-    ClusterState state = logged.hold(saved, savedAt(), changes::add);
+  /** Whether the state that was read is that of a slurmctld which has crashed. */
+  public boolean hasDied() {
+    return unfinished && !stillRuns();
+  }
+
+  private ClusterState withHolds(LoggedRuns logged) {
+    ClusterState state = logged.hold(changes::add);
     if (holdsPending) {
       return UnloggedRuns.hold(state, changes::add);
+    }
+    Optional<String> gap = logged.gap();
+    if (gap.isPresent()) {
+      return UnloggedRuns.holdFor(gap.get(), state, changes::add);
     }
     UnloggedRuns.warning(state, logged).ifPresent(changes::add);
     return state;
@@ -307,16 +327,11 @@ public final class StateImporter {
     return taken;
   }
 
-  private Instant savedAt() {
-    JobStateHeader header = directory.header(StateFormats.JOBS).orElse(JobStateHeader.DEFAULT);
-    return Instant.ofEpochSecond(header.savedAt());
-  }
-
   private ClusterState withUnsent(ClusterState taken) {
     if (end == SlurmctldEnd.ORDERLY) {
-      return UnsentScripts.afterGoodOrder(taken, savedAt());
+      return UnsentScripts.afterGoodOrder(taken, savedAt);
     }
-    return UnsentScripts.toBeSeen(UnsentScripts.afterDeath(taken, isUnfinished()), savedAt());
+    return UnsentScripts.toBeSeen(UnsentScripts.afterDeath(taken, unfinished), savedAt);
   }
 
   /**
@@ -324,11 +339,8 @@ public final class StateImporter {
    * one after the other, and jobs first; else it saves each when that changes, or after minutes. It
    * saves them all every five minutes, too: a heartbeat or the period tells that from an end.
    */
-  private boolean isUnfinished() {
-    if (end != SlurmctldEnd.UNKNOWN) {
-      return end == SlurmctldEnd.DIED;
-    }
-    long jobs = savedAt().getEpochSecond();
+  private boolean filesShowDeath() {
+    long jobs = savedAt.getEpochSecond();
     long partitions = files.partitions().header().map(PartitionStateHeader::savedAt).orElse(0L);
     long reservations =
         files.reservations().header().map(ReservationStateHeader::savedAt).orElse(jobs);

@@ -7,7 +7,7 @@ import baton.importer.ImportAhead;
 import baton.importer.JobReview;
 import baton.importer.SlurmctldEnd;
 import baton.importer.StateImporter;
-import baton.importer.map.log.LoggedRuns;
+import baton.importer.map.log.LogSource;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
 import baton.importer.read.StateSource;
@@ -28,8 +28,10 @@ import java.util.UUID;
  * @param left what could not be taken
  * @param changes what was taken, and is otherwise from now on
  * @param notes what could not be read, and no job needs
+ * @param died whether slurmctld counts as crashed
  */
-public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, List<Fault> notes) {
+public record ClusterImport(
+    int jobs, List<Fault> left, List<Fault> changes, List<Fault> notes, boolean died) {
 
   /** Something that an import has to wait for, or that is to be done before it is complete. */
   @FunctionalInterface
@@ -46,7 +48,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
    * @param told partitions as slurmctld showed them last; empty if it was not asked
    * @param nodes likewise
    * @param end how slurmctld ended
-   * @param logged what its log says that it ran, if it died
+   * @param log tells what it ran, if it may have died
    */
   public record Manner(
       boolean beforeStart,
@@ -55,7 +57,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
       List<PartitionInfo> told,
       Optional<NodeInfoResponse> nodes,
       SlurmctldEnd end,
-      LoggedRuns logged) {
+      LogSource log) {
     /** For files that are all there is to go by. */
     public Manner(boolean beforeStart, boolean withoutLost) {
       this(
@@ -65,41 +67,35 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
           List.of(),
           Optional.empty(),
           SlurmctldEnd.UNKNOWN,
-          LoggedRuns.NONE);
+          LogSource.NONE);
     }
 
     /** With {@code --hold-pending}, or without. */
     public Manner holdingPending(boolean all) {
-      return new Manner(beforeStart, withoutLost, all, told, nodes, end, logged);
+      return new Manner(beforeStart, withoutLost, all, told, nodes, end, log);
     }
 
     /** For a slurmctld that nobody saw end. Its log counts even if only its files show a death. */
     public Manner afterUnseenEnd(SlurmConf conf, Release release) {
-      boolean died = holdPending || SlurmctldLog.showsDeath(conf, release);
-      return new Manner(
-          beforeStart,
-          withoutLost,
-          holdPending,
-          told,
-          nodes,
-          died ? SlurmctldEnd.DIED : SlurmctldEnd.UNKNOWN,
-          SlurmctldLog.runs(conf, release));
+      SlurmctldEnd assumed = holdPending ? SlurmctldEnd.DIED : SlurmctldEnd.UNKNOWN;
+      LogSource whole = SlurmctldLog.whole(conf, release);
+      return new Manner(beforeStart, withoutLost, holdPending, told, nodes, assumed, whole);
     }
 
     Manner after(SlurmctldEnd known, Site site) {
-      LoggedRuns runs =
+      LogSource needed =
           known == SlurmctldEnd.DIED
-              ? SlurmctldLog.runs(site.conf(), site.release())
-              : LoggedRuns.NONE;
-      return new Manner(beforeStart, withoutLost, holdPending, told, nodes, known, runs);
+              ? SlurmctldLog.whole(site.conf(), site.release())
+              : LogSource.NONE;
+      return new Manner(beforeStart, withoutLost, holdPending, told, nodes, known, needed);
     }
 
     Manner telling(List<PartitionInfo> partitions) {
-      return new Manner(beforeStart, withoutLost, holdPending, partitions, nodes, end, logged);
+      return new Manner(beforeStart, withoutLost, holdPending, partitions, nodes, end, log);
     }
 
     Manner showing(Optional<NodeInfoResponse> shown) {
-      return new Manner(beforeStart, withoutLost, holdPending, told, shown, end, logged);
+      return new Manner(beforeStart, withoutLost, holdPending, told, shown, end, log);
     }
   }
 
@@ -144,7 +140,8 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
             manner);
     try {
       int jobs = sender.untilDone(() -> importer.run(configured, manner.beforeStart()));
-      return new ClusterImport(jobs, importer.faults(), importer.changes(), importer.notes());
+      return new ClusterImport(
+          jobs, importer.faults(), importer.changes(), importer.notes(), importer.hasDied());
     } catch (PartSender.PartRefused refusal) {
       if (before.parts() == 0) {
         throw refusal;
@@ -174,7 +171,8 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
     StateImporter importer =
         importer(source, nothingAhead(), part -> {}, manner).reviewedBy(review);
     int jobs = importer.read(configured).jobs().size();
-    return new ClusterImport(jobs, importer.faults(), importer.changes(), importer.notes());
+    return new ClusterImport(
+        jobs, importer.faults(), importer.changes(), importer.notes(), importer.hasDied());
   }
 
   /** For an import that begins now. */
@@ -189,7 +187,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
     return new StateImporter(
             state, StateFiles.read(state), before, target, manner.withoutLost(), manner.told())
         .showing(manner.nodes())
-        .knowing(manner.logged())
+        .knowing(manner.log())
         .holdingPending(manner.holdPending())
         .after(manner.end());
   }

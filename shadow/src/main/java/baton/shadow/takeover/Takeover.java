@@ -41,7 +41,6 @@ public final class Takeover {
   private final Function<RunningController.Response, List<PartitionInfo>> partitions;
   private final Runnable owned;
   private ClusterImport.Manner manner;
-  private boolean holdPending;
   private ImportAhead ahead = ClusterImport.nothingAhead();
 
   /** Of jobs none may be left behind, and slurmctld is not asked for its partitions. */
@@ -79,7 +78,7 @@ public final class Takeover {
 
   /** Says whether to hold all waiting scripts, unless slurmctld is seen to end cleanly. */
   public Takeover holdingPending(boolean all) {
-    holdPending = all;
+    manner = manner.holdingPending(all);
     return this;
   }
 
@@ -117,7 +116,7 @@ public final class Takeover {
     List<PartitionInfo> told = seen.live().map(partitions).orElse(List.of());
     manner =
         new ClusterImport.Manner(false, manner.withoutLost())
-            .holdingPending(holdPending)
+            .holdingPending(manner.holdPending())
             .telling(told);
     if (dryRun) {
       if (running.isEmpty()) {
@@ -144,14 +143,10 @@ public final class Takeover {
     }
     long began = System.nanoTime();
     stop(running.isPresent());
-    if (running.isEmpty() && holdPending) {
+    if (running.isEmpty() && manner.holdPending()) {
       move.say("slurmctld was not seen to shut down, and counts as crashed (--hold-pending)");
     } else if (manner.end() == SlurmctldEnd.DIED) {
-      // started again, it would know no more than its files, and kill what they lack
-      move.say(
-          "slurmctld exited without saving its state: see its log. Baton asks the nodes"
-              + " which jobs they run. Jobs that may have run are held: look for them with"
-              + " squeue");
+      sayThatItDied();
     } else if (running.isPresent()) {
       move.say("slurmctld saved its state and exited: %d ms", Migration.millisSince(began));
     }
@@ -159,9 +154,17 @@ public final class Takeover {
         && manner.end() == SlurmctldEnd.UNKNOWN
         && SlurmctldLog.isMissing(move.site().conf(), move.site().release())) {
       move.say(
-          "SlurmctldLogFile is not set, empty or unreadable: a crash of slurmctld may go unnoticed, and a job that it started after its last save may run again");
+          "SlurmctldLogFile is not set, missing or empty: a crash of slurmctld may go unnoticed, and a job that it started after its last save may run again");
     }
     take(configured, began);
+  }
+
+  /** Started again, it would know no more than its files, and kill what they lack. */
+  private void sayThatItDied() {
+    move.say(
+        "slurmctld exited without saving its state: see its log. Baton asks the nodes"
+            + " which jobs they run. Jobs that may have run are held: look for them with"
+            + " squeue");
   }
 
   private void awaitLaunches(RunningController.Response live) throws InterruptedException {
@@ -465,6 +468,9 @@ public final class Takeover {
       move.say(
           "the controllers took over the cluster, with %d jobs: %d ms",
           made.jobs(), Migration.millisSince(began));
+      if (made.died() && manner.end() == SlurmctldEnd.UNKNOWN) {
+        sayThatItDied(); // only its files or its log have shown that
+      }
       tell(made);
     } catch (IOException failure) {
       abort(failure);

@@ -12,10 +12,9 @@ import baton.controller.rules.job.LaunchLifecycle;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.type.BitString;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,30 +30,26 @@ import java.util.regex.Pattern;
  * The runs of jobs that slurmctld has logged. A job that both started and ended after its last save
  * still waits in the saved state, and no node shows it: only the log keeps it from running twice.
  *
- * <p>Source: 22.05-26.05 src/slurmctld/job_scheduler.c, job_mgr.c, and backfill.c, which logs no
- * starts from 26.05.0 to 26.05.5.
+ * <p>Source: 22.05-26.05 src/slurmctld/controller.c, job_scheduler.c, job_mgr.c, and backfill.c,
+ * which logs no starts from 26.05.0 to 26.05.5.
  */
 public final class LoggedRuns {
-  public static final LoggedRuns NONE = new LoggedRuns();
-
   /** Ids may have begun anew before this. */
   private static final String NEW_START = "Running as primary controller";
 
+  private static final String ORDERLY_END = "Saving all slurm state";
+
+  private static final String ID = "JobId=";
+
   /** As 12, 12_3(15) or 12+1(13): what it is part of, which part, and its own id. */
-  private static final String JOB = "JobId=(\\d{1,10})(?:([_+])(\\d{1,9})\\((\\d{1,10})\\))?";
+  private static final Pattern JOB =
+      Pattern.compile(ID + "(\\d{1,10})(?:([_+])(\\d{1,9})\\((\\d{1,10})\\))? ");
 
-  private static final Pattern START =
-      Pattern.compile("(?:sched: Allocate|: Started) " + JOB + " ");
-  private static final Pattern END = Pattern.compile("_job_complete: " + JOB + " done$");
-  private static final Pattern READY =
-      Pattern.compile("Configuration for " + JOB + " (?:is )?complete$");
+  private final ClusterState saved;
+  private final Instant savedAt;
+  private final LogCoverage coverage;
 
-  private static final Pattern UNDONE = Pattern.compile("Deallocate " + JOB + " due to hetjob");
-
-  /** The default LogTimeFormat and its relatives begin so, in the zone of slurmctld's host. */
-  private static final Pattern TIME =
-      Pattern.compile("^\\[(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d)");
-
+  // only for jobs of the saved state, so that no log can fill the memory
   private final Map<Long, Seen> starts = new HashMap<>();
   private final Map<Long, Seen> ends = new HashMap<>();
   private final Map<Long, Seen> launches = new HashMap<>();
@@ -62,68 +58,121 @@ public final class LoggedRuns {
   /** When slurmctld started, which includes a reconfiguration from 23.11. */
   private final List<Instant> restarts = new ArrayList<>();
 
+  private boolean hasRuns;
+  private Last last = Last.NOTHING;
+
+  /** The last sign of how slurmctld ended. */
+  private enum Last {
+    NOTHING,
+    WORK,
+    SHUTDOWN
+  }
+
   /**
    * Lines of one kind about one job.
    *
    * @param last the second of the last one; the epoch if that cannot be read
-   * @param restartsBefore how many starts of slurmctld precede them
+   * @param previous likewise, of the one before
+   * @param restartsBefore how many starts of slurmctld precede the last one
    */
-  private record Seen(int count, Instant last, int restartsBefore) {
-    static final Seen NEVER = new Seen(0, Instant.EPOCH, 0);
-
-    Seen and(Seen later) {
-      return restartsBefore == later.restartsBefore
-          ? new Seen(count + later.count, later.last, restartsBefore)
-          : later;
-    }
+  private record Seen(int count, Instant last, Instant previous, int restartsBefore) {
+    static final Seen NEVER = new Seen(0, Instant.EPOCH, Instant.EPOCH, 0);
   }
 
-  private LoggedRuns() {}
+  private LoggedRuns(ClusterState saved, Instant savedAt) {
+    this.saved = saved;
+    this.savedAt = savedAt;
+    this.coverage = new LogCoverage(savedAt);
+  }
 
-  /**
-   * From the end of a log, the oldest line first.
-   *
-   * @param zone of the host that wrote it
-   */
-  public static LoggedRuns of(List<String> lines, ZoneId zone) {
-    LoggedRuns runs = new LoggedRuns();
-    for (String line : lines) {
-      if (line.endsWith(NEW_START)) {
-        runs.restarts.add(timeOf(line, zone));
-      } else if (line.contains("JobId=")) {
-        Seen once = new Seen(1, timeOf(line, zone), runs.restarts.size());
-        runs.note(START.matcher(line), once, runs.starts);
-        runs.note(
-            UNDONE.matcher(line), new Seen(-1, Instant.EPOCH, once.restartsBefore()), runs.starts);
-        runs.note(END.matcher(line), once, runs.ends);
-        runs.note(READY.matcher(line), once, runs.launches);
-      }
-    }
+  /** Reads what a log says of the jobs that slurmctld saved at that time. */
+  public static LoggedRuns of(LogSource log, ClusterState saved, Instant savedAt) {
+    LoggedRuns runs = new LoggedRuns(saved, savedAt);
+    log.read(
+        savedAt,
+        new LogSource.Lines() {
+          @Override
+          public void line(String text, Instant time) {
+            runs.take(text, time);
+          }
+
+          @Override
+          public void skipped(Instant until, String why) {
+            runs.coverage.skipped(until, why);
+            // an orderly end before this part may not have been the last one
+            if (runs.last == Last.SHUTDOWN) {
+              runs.last = Last.NOTHING;
+            }
+          }
+        });
     return runs;
   }
 
-  private static Instant timeOf(String line, ZoneId zone) {
-    Matcher time = TIME.matcher(line);
-    try {
-      return time.find()
-          ? LocalDateTime.parse(time.group(1)).atZone(zone).toInstant()
-          : Instant.EPOCH;
-    } catch (DateTimeParseException damaged) {
-      return Instant.EPOCH;
+  /** A log may have millions of other lines, so patterns are tried last. */
+  private void take(String line, Instant time) {
+    boolean isStart = line.endsWith(NEW_START);
+    coverage.line(line, time, isStart);
+    int at = line.indexOf(ID);
+    if (isStart) {
+      restarts.add(time);
+      last = Last.WORK;
+    } else if (line.endsWith(ORDERLY_END)) {
+      last = Last.SHUTDOWN;
+    } else if (follows(line, at, "sched: Allocate ") || follows(line, at, ": Started ")) {
+      noteRun(line, at, time, starts);
+    } else if (follows(line, at, "_job_complete: ") && line.endsWith(" done")) {
+      noteRun(line, at, time, ends);
+    } else if (follows(line, at, "Configuration for ") && line.endsWith(" complete")) {
+      note(line, at, launches, seen -> withLine(seen, time));
+    } else if (follows(line, at, "Deallocate ") && line.contains(" due to hetjob")) {
+      note(line, at, starts, this::withoutLast);
     }
   }
 
-  private void note(Matcher line, Seen seen, Map<Long, Seen> byJob) {
-    if (!line.find()) {
+  private static boolean follows(String line, int at, String words) {
+    return line.startsWith(words, at - words.length());
+  }
+
+  private void noteRun(String line, int at, Instant time, Map<Long, Seen> byJob) {
+    hasRuns = true;
+    last = Last.WORK;
+    note(line, at, byJob, seen -> withLine(seen, time));
+  }
+
+  private Seen withLine(Seen seen, Instant time) {
+    return new Seen(seen.count() + 1, time, seen.last(), restarts.size());
+  }
+
+  private Seen withoutLast(Seen seen) {
+    return new Seen(Math.max(0, seen.count() - 1), seen.previous(), Instant.EPOCH, restarts.size());
+  }
+
+  private void note(String line, int at, Map<Long, Seen> byJob, UnaryOperator<Seen> change) {
+    Matcher name = JOB.matcher(line).region(at, line.length());
+    if (!name.lookingAt()) {
       return;
     }
-    long named = Long.parseLong(line.group(1));
-    byJob.merge(line.group(4) == null ? named : Long.parseLong(line.group(4)), seen, Seen::and);
-    if ("_".equals(line.group(2))) {
-      tasksByArray
-          .computeIfAbsent(named, id -> new HashMap<>())
-          .put(Integer.valueOf(line.group(3)), seen);
+    savedJob(name.group(name.group(4) == null ? 1 : 4))
+        .ifPresent(job -> byJob.put(job.id().value(), change.apply(about(job, byJob))));
+    if ("_".equals(name.group(2))) {
+      int task = Integer.parseInt(name.group(3));
+      savedJob(name.group(1))
+          .filter(array -> JobArrays.isUnsplit(array) && isPending(array, task))
+          .ifPresent(array ->
+              tasksByArray
+                  .computeIfAbsent(array.id().value(), id -> new HashMap<>())
+                  .put(task, change.apply(Seen.NEVER)));
     }
+  }
+
+  private Optional<Job> savedJob(String digits) {
+    long id = Long.parseLong(digits);
+    return id > 0 && id < NoVal.NO_VAL ? saved.jobs().get(JobId.of(id)) : Optional.empty();
+  }
+
+  private static boolean isPending(Job array, int task) {
+    BitString pending = array.arrayPendingTasks();
+    return task < pending.size() && pending.get(task);
   }
 
   /** Lines before a start of slurmctld are about this job only if it is older than that start. */
@@ -140,7 +189,28 @@ public final class LoggedRuns {
 
   /** True if there is no log, or it names no run. */
   boolean isEmpty() {
-    return starts.isEmpty() && ends.isEmpty();
+    return !hasRuns;
+  }
+
+  /**
+   * True if the log has slurmctld's start, or the start or end of a job, after the last orderly
+   * end. Files cannot always tell a death after a periodic save from such an end, and backfill
+   * starts jobs without saving them.
+   */
+  public boolean showsDeath() {
+    return last == Last.WORK;
+  }
+
+  /** True if the log ends with an orderly shutdown. */
+  public boolean showsShutdown() {
+    return last == Last.SHUTDOWN;
+  }
+
+  /** Says why the log may lack runs since the save; empty if it does not, or there is no log. */
+  public Optional<String> gap() {
+    return coverage
+        .gap(saved)
+        .map(why -> "SlurmctldLogFile does not reach back to the last save (%s)".formatted(why));
   }
 
   /**
@@ -149,13 +219,13 @@ public final class LoggedRuns {
    *
    * @param told hears of each
    */
-  public ClusterState hold(ClusterState saved, Instant savedAt, Consumer<Fault> told) {
+  public ClusterState hold(Consumer<Fault> told) {
     ClusterState next = saved;
     for (Job job : saved.jobs().values()) {
-      Optional<String> ran = JobLifecycle.isPending(job) ? whatRan(job, savedAt) : Optional.empty();
+      Optional<String> ran = JobLifecycle.isPending(job) ? whatRan(job) : Optional.empty();
       if (ran.isPresent()) {
         next = next.with(held(job, DoubtfulHolds.LOGGED));
-      } else if (awaitsLaunch(job) && wasLaunched(saved, job, savedAt)) {
+      } else if (awaitsLaunch(job) && wasLaunched(job)) {
         next = next.with(job.toBuilder().mayBeUnsent(true).build());
       }
       if (ran.isPresent() && !Cron.isOf(job)) {
@@ -194,31 +264,30 @@ public final class LoggedRuns {
   }
 
   /** The script of a heterogeneous job is sent when the last of its components is ready. */
-  private boolean wasLaunched(ClusterState saved, Job leader, Instant savedAt) {
+  private boolean wasLaunched(Job leader) {
     List<Job> awaited =
         HetGroups.of(saved, leader).stream()
             .filter(job -> JobLifecycle.isActive(job) && JobLifecycle.isConfiguring(job))
             .toList();
-    return isUnsaved(leader, ends, savedAt)
+    return isUnsaved(leader, ends)
         || (awaited.isEmpty() ? List.of(leader) : awaited)
-            .stream().allMatch(job -> isUnsaved(job, launches, savedAt));
+            .stream().allMatch(job -> isUnsaved(job, launches));
   }
 
-  private boolean isUnsaved(Job job, Map<Long, Seen> byJob, Instant savedAt) {
+  private boolean isUnsaved(Job job, Map<Long, Seen> byJob) {
     Seen seen = about(job, byJob);
     return !seen.last().isBefore(savedAt) || seen.count() > job.restartCount();
   }
 
   /** As scancel takes it. */
-  private Optional<String> whatRan(Job job, Instant savedAt) {
+  private Optional<String> whatRan(Job job) {
     long id = job.id().value();
     if (JobArrays.isUnsplit(job)) {
-      BitString pending = job.arrayPendingTasks();
       BitSet tasks = new BitSet();
       tasksByArray
           .getOrDefault(id, Map.of())
           .forEach((task, seen) -> {
-            if (task < pending.size() && pending.get(task) && isAbout(job, seen)) {
+            if (isAbout(job, seen)) {
               tasks.set(task);
             }
           });
@@ -227,12 +296,12 @@ public final class LoggedRuns {
           : Optional.of(id + "_[" + JobArrays.text(tasks, Integer.MAX_VALUE) + "]");
     }
     Seen start = about(job, starts);
-    Seen end = about(job, ends);
+    Seen done = about(job, ends);
     // the log may lack earlier runs, and its times may be unreadable: either sign is enough
     boolean ran =
         !start.last().isBefore(savedAt)
-            || end.last().isAfter(savedAt)
-            || Math.max(start.count(), end.count()) > job.restartCount();
+            || done.last().isAfter(savedAt)
+            || Math.max(start.count(), done.count()) > job.restartCount();
     String name =
         JobArrays.isTask(job) ? job.arrayJobId() + "_" + job.arrayTaskId() : job.id().toString();
     return ran ? Optional.of(name) : Optional.empty();

@@ -42,12 +42,36 @@ public final class UnloggedRuns {
     return next;
   }
 
+  /**
+   * Holds them all because the log has a gap. Nobody could know of that in time to ask for it.
+   *
+   * @param told hears why, if any job is affected
+   */
+  public static ClusterState holdFor(String gap, ClusterState saved, Consumer<Fault> told) {
+    if (saved.jobs().values().stream().anyMatch(UnloggedRuns::isOpen)) {
+      told.accept(
+          fault(
+              "slurmctld did not shut down cleanly, and %s. Any waiting job may have run"
+                  .formatted(gap)));
+    }
+    return hold(saved, told);
+  }
+
+  /** For files that look like a clean shutdown, which a log with a gap cannot confirm. */
+  public static Optional<Fault> doubt(LoggedRuns logged) {
+    return logged
+        .gap()
+        .filter(gap -> !logged.showsShutdown())
+        .map(gap ->
+            fault(
+                gap
+                    + ". A crash of slurmctld may go unnoticed, and a job that it started after"
+                    + " that save may run again. --hold-pending assumes a crash"));
+  }
+
   /** Names the risk of not holding them; empty if there are none. */
   public static Optional<Fault> warning(ClusterState saved, LoggedRuns logged) {
-    List<Job> open =
-        saved.jobs().values().stream()
-            .filter(job -> isPending(job) || (LoggedRuns.awaitsLaunch(job) && !job.mayBeUnsent()))
-            .toList();
+    List<Job> open = saved.jobs().values().stream().filter(UnloggedRuns::isOpen).toList();
     String gap =
         logged.isEmpty()
             ? "SlurmctldLogFile shows no job's start or end"
@@ -60,6 +84,10 @@ public final class UnloggedRuns {
                         + " held. If it started one that has ended or whose node is silent, that"
                         + " one runs twice. --hold-pending holds them all")
                     .formatted(gap, open.size())));
+  }
+
+  private static boolean isOpen(Job job) {
+    return isPending(job) || (LoggedRuns.awaitsLaunch(job) && !job.mayBeUnsent());
   }
 
   private static boolean isPending(Job job) {

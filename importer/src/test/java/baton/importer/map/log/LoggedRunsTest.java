@@ -23,11 +23,13 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LoggedRunsTest {
   private static final Instant SAVED_AT = Instant.parse("2026-01-01T10:00:05Z");
@@ -45,14 +47,18 @@ final class LoggedRunsTest {
         .priority(7);
   }
 
+  static LogSource log(List<String> lines) {
+    LogTimes times = new LogTimes(ZoneOffset.UTC, SAVED_AT);
+    return (savedAt, into) -> lines.forEach(line -> into.line(line, times.of(line)));
+  }
+
+  private static LoggedRuns read(ClusterState saved, String... lines) {
+    return LoggedRuns.of(log(List.of(lines)), saved, SAVED_AT);
+  }
+
   private boolean isHeld(Job.Builder job, String... lines) {
     ClusterState saved = ClusterState.builder().build().with(job.build());
-    return LoggedRuns.of(List.of(lines), ZoneOffset.UTC)
-            .hold(saved, SAVED_AT, told::add)
-            .jobs()
-            .require(ID)
-            .priority()
-        == 0;
+    return read(saved, lines).hold(told::add).jobs().require(ID).priority() == 0;
   }
 
   @ParameterizedTest
@@ -63,6 +69,8 @@ final class LoggedRunsTest {
         "sched/backfill: _start_job: Started JobId=11+1(12) in main on n1; true",
         "_job_complete: JobId=9_3(12) done; true",
         "_job_complete: JobId=120 done; false",
+        "_job_complete: JobId=9999999999 done; false",
+        "_job_complete: JobId=0_1(0) done; false",
         "_job_complete: JobId=12_3(15) done; false",
         "_slurm_rpc_submit_batch_job: JobId=12 InitPrio=1 usec=200; false"
       })
@@ -89,6 +97,76 @@ final class LoggedRunsTest {
     String started = "sched/backfill: _start_job: Started JobId=12+0(12) in main on n1";
     assertFalse(
         isHeld(waiting(), started, "Deallocate JobId=12+0(12) due to hetjob start failure"));
+  }
+
+  @Test
+  void aStartThatWasTakenBackDoesNotHideTheRunBeforeARestart() {
+    assertTrue(
+        isHeld(
+            waiting().submitTime(SAVED_AT.minusSeconds(60)).restartCount(1),
+            "[2026-01-01T10:00:06.000] " + STARTED,
+            "[2026-01-01T10:00:30.000] Running as primary controller",
+            "[2026-01-01T10:00:31.000] " + STARTED,
+            "[2026-01-01T10:00:31.000] Deallocate JobId=12 due to hetjob start failure"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Jan 01 10:00:%s", "Jan  1 10:00:%s.52     77 sched_agent 0x7f00"})
+  void aRunBeforeARestartCountsWithTimesThatHaveNoYear(String format) {
+    assertTrue(
+        isHeld(
+            waiting().submitTime(SAVED_AT.minusSeconds(60)),
+            "[" + format.replace("%s", "06") + "] " + STARTED,
+            "[" + format.replace("%s", "30") + "] Running as primary controller"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', false",
+    "start end, false",
+    "end start other, true",
+    "end done, true",
+    "end primary other, true",
+    "primary end other, false"
+  })
+  void workAfterTheLastOrderlyEndShowsADeath(String kinds, boolean died) {
+    Map<String, String> lines =
+        Map.of(
+            "start", "sched/backfill: _start_job: Started JobId=7 in main on n1",
+            "done", "_job_complete: JobId=7 done",
+            "primary", "Running as primary controller",
+            "end", "Saving all slurm state");
+    String[] log =
+        Stream.of(kinds.split(" ", -1))
+            .map(kind -> lines.getOrDefault(kind, "Node n2 now responding"))
+            .toArray(String[]::new);
+    assertEquals(died, read(ClusterState.builder().build(), log).showsDeath());
+  }
+
+  /** The saved job has run since 09:00:00. */
+  @ParameterizedTest
+  @CsvSource({
+    "'', ''",
+    "10:00:04] a;10:00:06] b, ''",
+    "09:00:00] a, ''",
+    "10:00:05] Running as primary controller, ''",
+    "10:00:05] a, older lines were not found",
+    "10:00:06] Running as primary controller, older lines were not found",
+    "08:00:00] a;10:00:06] b, lacks even the saved start of job 12",
+    "10:00:04] a;10:00:06] b~~~, zeros",
+    "09:59:00] a~~~;10:00:04] b, ''",
+    "never] a, have no times"
+  })
+  void aLogMustBeUnbrokenSinceTheSave(String lines, String gap) {
+    Instant start = Instant.parse("2026-01-01T09:00:00Z");
+    Job running = waiting().state(JobState.RUNNING).startTime(start).build();
+    String[] log =
+        Stream.of(lines.replace('~', '\0').split(";", -1))
+            .filter(line -> !line.isEmpty())
+            .map(line -> "[2026-01-01T" + line)
+            .toArray(String[]::new);
+    String found = read(ClusterState.builder().build().with(running), log).gap().orElse("");
+    assertTrue(gap.isEmpty() ? found.isEmpty() : found.contains(gap), found);
   }
 
   @Test
@@ -120,7 +198,7 @@ final class LoggedRunsTest {
             .toList();
     ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
     long before = threads.getCurrentThreadAllocatedBytes();
-    assertFalse(LoggedRuns.of(log, ZoneOffset.UTC).isEmpty());
+    assertFalse(LoggedRuns.of(log(log), ClusterState.builder().build(), SAVED_AT).isEmpty());
     assertTrue(threads.getCurrentThreadAllocatedBytes() - before < 20 << 20);
   }
 
@@ -149,8 +227,7 @@ final class LoggedRunsTest {
             .restartCount(1)
             .build();
     ClusterState held =
-        LoggedRuns.of(List.of("[2026-01-01T" + line), ZoneOffset.UTC)
-            .hold(ClusterState.builder().build().with(booting), SAVED_AT, told::add);
+        read(ClusterState.builder().build().with(booting), "[2026-01-01T" + line).hold(told::add);
     assertEquals(booting.toBuilder().mayBeUnsent(marked).build(), held.jobs().require(ID));
   }
 
@@ -177,7 +254,7 @@ final class LoggedRunsTest {
             .map(at ->
                 "Configuration for JobId=%s+%d(%d) complete".formatted(id, at, id.value() + at))
             .toList();
-    ClusterState held = LoggedRuns.of(log, ZoneOffset.UTC).hold(saved, SAVED_AT, told::add);
+    ClusterState held = LoggedRuns.of(log(log), saved, SAVED_AT).hold(told::add);
     assertEquals(marked, held.jobs().require(id).mayBeUnsent());
   }
 
@@ -189,8 +266,8 @@ final class LoggedRunsTest {
     ClusterState saved =
         ClusterState.builder().build().with(waiting().request(request).restartCount(3).build());
     Job job =
-        LoggedRuns.of(List.of("[2026-01-01T" + startedAt + ".100] " + STARTED), ZoneOffset.UTC)
-            .hold(saved, SAVED_AT, told::add)
+        read(saved, "[2026-01-01T" + startedAt + ".100] " + STARTED)
+            .hold(told::add)
             .jobs()
             .require(ID);
     assertEquals(waits, job.cronDue());

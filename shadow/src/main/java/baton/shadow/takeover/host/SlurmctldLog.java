@@ -1,30 +1,25 @@
 package baton.shadow.takeover.host;
 
 import baton.controller.conf.SlurmConf;
-import baton.importer.map.log.LoggedRuns;
+import baton.importer.map.log.LogSource;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads slurmctld's log from a given point, to explain a failed start. */
+/** Finds slurmctld's log. An instance reads it from a given point, to explain a failed start. */
 public final class SlurmctldLog {
   private static final int MOST_BYTES = 64 << 10;
 
-  /** Minutes of a busy slurmctld, which saves every few seconds then. */
-  private static final int MOST_BYTES_OF_RUNS = 16 << 20;
-
   private static final int MOST_LINES = 8;
-  private static final String ENDS = "Saving all slurm state";
-  private static final Pattern STARTS =
-      Pattern.compile("(Started|Allocate|_job_complete:) JobId=|Running as primary controller");
+
+  /** Names for the streams of whoever opens them. */
+  private static final Pattern OWN_STREAMS = Pattern.compile("/(dev/std|dev/fd/|proc/).*");
 
   private final Optional<Path> file;
   private final long from;
@@ -45,43 +40,20 @@ public final class SlurmctldLog {
     return Optional.ofNullable(path).filter(name -> name.startsWith("/")).map(Path::of);
   }
 
-  /**
-   * Whether its log has its own start, or the start or end of a job, after the last orderly end.
-   * Files cannot always tell a death after a periodic save from such an end, and backfill starts
-   * jobs without saving them.
-   *
-   * <p>Source: 22.05-26.05 src/slurmctld/controller.c, job_scheduler.c, backfill.c.
-   */
-  public static boolean showsDeath(SlurmConf conf, Release release) {
-    for (String line : lastLines(conf, release, MOST_BYTES_OF_RUNS).reversed()) {
-      if (line.contains(ENDS)) {
-        return false;
-      } else if (STARTS.matcher(line).find()) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** The runs of jobs that its end tells of; none if there is no log. */
-  public static LoggedRuns runs(SlurmConf conf, Release release) {
-    return LoggedRuns.of(lastLines(conf, release, MOST_BYTES_OF_RUNS), ZoneId.systemDefault());
+  /** All of it, with its rotated files. Nothing is read yet. */
+  public static LogSource whole(SlurmConf conf, Release release) {
+    return rotated(conf, release).map(LogSource.class::cast).orElse(LogSource.NONE);
   }
 
   /** Whether there is nothing to read, so that runs after the last save cannot be found. */
   public static boolean isMissing(SlurmConf conf, Release release) {
-    return lastLines(conf, release, MOST_BYTES).isEmpty();
+    return rotated(conf, release).map(RotatedLog::isEmpty).orElse(true);
   }
 
-  /** logrotate may have run since slurmctld died, or just before. */
-  private static List<String> lastLines(SlurmConf conf, Release release, int mostBytes) {
-    Optional<Path> file = fileOf(conf, release);
-    List<String> lines = new ArrayList<>();
-    if (file.map(SlurmctldLog::size).orElse(0L) < mostBytes) {
-      lines.addAll(new SlurmctldLog(file.map(path -> Path.of(path + ".1")), 0).lines(mostBytes));
-    }
-    lines.addAll(new SlurmctldLog(file, 0).lines(mostBytes));
-    return lines;
+  private static Optional<RotatedLog> rotated(SlurmConf conf, Release release) {
+    return fileOf(conf, release)
+        .filter(path -> !OWN_STREAMS.matcher(path.toString()).matches())
+        .map(RotatedLog::new);
   }
 
   private static long size(Path path) {
@@ -120,17 +92,13 @@ public final class SlurmctldLog {
   }
 
   private List<String> lines() {
-    return lines(MOST_BYTES);
-  }
-
-  private List<String> lines(int mostBytes) {
     // opening a named pipe would wait for a writer
     if (file.filter(Files::isRegularFile).isEmpty()) {
       return List.of();
     }
     try (RandomAccessFile log = new RandomAccessFile(file.get().toFile(), "r")) {
       long begin = from <= log.length() ? from : 0; // it was begun anew
-      long start = Math.max(begin, log.length() - mostBytes);
+      long start = Math.max(begin, log.length() - MOST_BYTES);
       byte[] bytes = new byte[(int) (log.length() - start)];
       log.seek(start);
       log.readFully(bytes);

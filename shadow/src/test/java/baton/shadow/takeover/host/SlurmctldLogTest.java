@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
+import baton.controller.model.ClusterState;
+import baton.importer.map.log.LogSource;
+import baton.importer.map.log.LoggedRuns;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,42 +95,32 @@ final class SlurmctldLogTest {
     SlurmConf conf = conf("SlurmctldLogFile=" + pipe);
     try {
       assertTimeoutPreemptively(
-          Duration.ofSeconds(20), () -> assertTrue(SlurmctldLog.isMissing(conf, Release.V24_11)));
+          Duration.ofSeconds(20),
+          () -> {
+            assertTrue(SlurmctldLog.isMissing(conf, Release.V24_11));
+            LoggedRuns.of(
+                SlurmctldLog.whole(conf, Release.V24_11),
+                ClusterState.builder().build(),
+                Instant.now());
+          });
     } finally {
       new RandomAccessFile(pipe.toFile(), "rw").close(); // frees a reader that waits
     }
   }
 
   @Test
-  void aLogThatWasRotatedAwayIsReadToo() throws IOException {
+  void aLogThatWasRotatedAwayIsNotMissing() throws IOException {
     SlurmConf conf = conf("SlurmctldLogFile=" + file);
     Files.writeString(file, "");
     assertTrue(SlurmctldLog.isMissing(conf, Release.V24_11));
     Files.writeString(Path.of(file + ".1"), "_job_complete: JobId=7 done\n");
-    assertTrue(SlurmctldLog.showsDeath(conf, Release.V24_11));
+    assertFalse(SlurmctldLog.isMissing(conf, Release.V24_11));
   }
 
+  /** It would be this process's own output. */
   @Test
-  void aJobThatStartedAfterTheLastOrderlyEndShowsADeath() throws IOException {
-    SlurmConf conf = conf("SlurmctldLogFile=" + file);
-    String start = "sched/backfill: _start_job: Started JobId=7 in main on n1\n";
-    String end = "Saving all slurm state\n";
-    assertFalse(SlurmctldLog.showsDeath(conf, Release.V24_11));
-    Files.writeString(file, start + end);
-    assertFalse(SlurmctldLog.showsDeath(conf, Release.V24_11));
-    Files.writeString(file, end + start + "Node n2 now responding\n");
-    assertTrue(SlurmctldLog.showsDeath(conf, Release.V24_11));
-    Files.writeString(file, end + "_job_complete: JobId=7 done\n");
-    assertTrue(SlurmctldLog.showsDeath(conf, Release.V26_05), "its backfill logs no starts");
-  }
-
-  @Test
-  void aStartWithoutAnOrderlyEndShowsADeathHoweverMuchFollows() throws IOException {
-    SlurmConf conf = conf("SlurmctldLogFile=" + file);
-    write("Saving all slurm state\nRunning as primary controller\n");
-    write("debug: nothing about a job\n".repeat(10_000));
-    assertTrue(SlurmctldLog.showsDeath(conf, Release.V26_05));
-    write("Saving all slurm state\nlayouts unloaded\n");
-    assertFalse(SlurmctldLog.showsDeath(conf, Release.V26_05));
+  void standardOutputIsNoLog() throws IOException {
+    SlurmConf conf = conf("SlurmctldLogFile=/dev/stdout");
+    assertEquals(LogSource.NONE, SlurmctldLog.whole(conf, Release.V24_11));
   }
 }
