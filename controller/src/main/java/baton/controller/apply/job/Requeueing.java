@@ -215,9 +215,8 @@ public final class Requeueing {
    */
   public static boolean holdIfLaunchIsUnanswered(Change change, Job job, NodeName failed) {
     Job leader = HetGroups.isFollower(job) ? change.job(job.hetJobId()) : job;
-    if (UnsavedLaunches.mayHaveRun(change, job) || UnsavedLaunches.isLookedFor(change, leader)) {
-      return UnsavedWork.holdIfUnsent(
-          change, leader.toBuilder().unseen(true).failedNode(failed).build());
+    if (holdIfScriptMayHaveRun(change, job, failed)) {
+      return true;
     }
     return change.follows(LaunchRule.UNANSWERED_LAUNCHES_OUTLIVE_THEIR_NODE)
         && leader != null
@@ -227,6 +226,20 @@ public final class Requeueing {
         && isSilent(change.node(leader.batchHost()))
         && UnsavedWork.holdIfUnsent(
             change, leader.toBuilder().mayBeUnsent(true).failedNode(failed).build());
+  }
+
+  /**
+   * Holds a job that loses a node, if a crashed slurmctld may have sent its script since it saved
+   * the job.
+   *
+   * @param job any component
+   * @return false if it is no such job
+   */
+  public static boolean holdIfScriptMayHaveRun(Change change, Job job, NodeName failed) {
+    Job leader = HetGroups.isFollower(job) ? change.job(job.hetJobId()) : job;
+    return (UnsavedLaunches.mayHaveRun(change, job) || UnsavedLaunches.isLookedFor(change, leader))
+        && UnsavedWork.holdIfUnsent(
+            change, leader.toBuilder().unseen(true).failedNode(failed).build());
   }
 
   /** Nodes that have died together go down one by one, and the batch host may be the last. */

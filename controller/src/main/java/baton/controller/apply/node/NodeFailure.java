@@ -136,7 +136,7 @@ public final class NodeFailure {
 
   private static void takeGone(Change change, Holding holding, NodeName name) {
     Job job = change.job(holding.jobId());
-    if (!JobLifecycle.isCompleting(job)) {
+    if (!JobLifecycle.isCompleting(job) && !Requeueing.holdIfScriptMayHaveRun(change, job, name)) {
       failWhole(change, job, name, any -> canEndScriptOf(change, any));
     }
     JobEnd.cleanedUp(change, change.job(job.id()), name);

@@ -273,6 +273,17 @@ final class UnsavedWorkTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void suchAScriptIsHeldIfItsBootingNodeLeavesSlurmConf(boolean together) {
+    JobId id = startBeforeCrash(together);
+    markAsRun(id);
+    cluster.configure(config -> Fixture.withNodes(1).state().config().toBuilder());
+    assertFalse(cluster.state().nodes().contains(N2));
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertTrue(DoubtfulHolds.isOn(cluster.job(id)));
+  }
+
+  @ParameterizedTest
   @CsvSource({"true, ACCEPTED, n1", "false, OWED, n2"})
   void aGuessedHostThatRegistersFirstDecidesNothing(boolean shown, LaunchState then, String host) {
     JobId id = startBeforeCrash(false);
