@@ -3,6 +3,7 @@ package baton.importer.map.log;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
@@ -215,7 +216,8 @@ public final class LoggedRuns {
 
   /**
    * Holds the jobs that wait for a run which the log has already. A job that was saved while it
-   * waited for its nodes may still run. It is marked, so that its script is only looked for.
+   * waited for its nodes may still run. It is marked, so that its script is only looked for. A
+   * running job that has ended since must not be requeued if its node fails or has rebooted.
    *
    * @param told hears of each
    */
@@ -227,6 +229,9 @@ public final class LoggedRuns {
         next = next.with(held(job, DoubtfulHolds.LOGGED));
       } else if (awaitsLaunch(job) && wasLaunched(job)) {
         next = next.with(job.toBuilder().mayBeUnsent(true).build());
+      } else if (hasEnded(job)) {
+        JobRequest once = job.request().toBuilder().requeue(false).build();
+        next = next.with(job.toBuilder().request(once).build());
       }
       if (ran.isPresent() && !Cron.isOf(job)) {
         told.accept(
@@ -272,6 +277,14 @@ public final class LoggedRuns {
     return isUnsaved(leader, ends)
         || (awaited.isEmpty() ? List.of(leader) : awaited)
             .stream().allMatch(job -> isUnsaved(job, launches));
+  }
+
+  /** A count proves nothing here: slurmctld reruns a job without counting after its own crash. */
+  private boolean hasEnded(Job job) {
+    return JobLifecycle.isActive(job)
+        && HetGroups.hasScript(job)
+        && !Cron.isOf(job)
+        && !about(job, ends).last().isBefore(savedAt);
   }
 
   private boolean isUnsaved(Job job, Map<Long, Seen> byJob) {

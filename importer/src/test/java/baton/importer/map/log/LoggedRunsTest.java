@@ -10,6 +10,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.RequestFlag;
@@ -256,6 +257,20 @@ final class LoggedRunsTest {
             .toList();
     ClusterState held = LoggedRuns.of(log(log), saved, SAVED_AT).hold(told::add);
     assertEquals(marked, held.jobs().require(id).mayBeUnsent());
+  }
+
+  /** After a power failure, its node is down or has rebooted. */
+  @ParameterizedTest
+  @CsvSource({"10:00:05, NODE_FAIL", "10:00:04, PENDING"})
+  void aRunningJobWhoseEndIsLoggedIsNotRequeued(String endedAt, JobState then) {
+    Fixture cluster = Fixture.withNodes(1);
+    JobId id = cluster.accepted(Fixture.batch().requeue(true));
+    cluster.schedule();
+    Job job = cluster.job(id).toBuilder().launchState(LaunchState.ACCEPTED).build();
+    String end = "[2026-01-01T%s.500] _job_complete: JobId=%s done".formatted(endedAt, id);
+    cluster.show(saved -> read(saved.with(job), end).hold(told::add));
+    cluster.setNode(job.batchHost(), NodeState.DOWN.value());
+    assertEquals(then, cluster.job(id).state());
   }
 
   /** Nobody could release it. */
