@@ -43,7 +43,7 @@ public final class LostReboots {
     change.put(next.build());
   }
 
-  /** The same for a program on the controller, which dies with its leader. */
+  /** The same for a program on the controller, which its leader kills or leaves behind. */
   public static void doubtProgram(Change change, Effect order) {
     Node node = isReboot(order) ? change.node(NodeName.of(order.arguments().get(0))) : null;
     if (node != null && change.follows(NodeRule.REBOOTS_ARE_SENT_ONCE) && awaitsBoot(node)) {

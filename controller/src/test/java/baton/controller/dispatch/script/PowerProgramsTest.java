@@ -297,6 +297,18 @@ final class PowerProgramsTest {
     assertTrue(((ScriptEnded) log.commands().get(0)).lost());
   }
 
+  /** No other controller can stop it, and it would end the jobs that start after the repeat. */
+  @ParameterizedTest
+  @ValueSource(strings = {"/resume", "/reboot"})
+  void aDeposedLeaderKillsItsReboot(String program) {
+    rebootForAJob(program);
+    nextRound();
+    register("n1", cluster.now());
+    nextRound();
+    effects.clear(cluster.state());
+    assertEquals(List.of(program + " n[1-2]", "kill " + program + " n[1-2]"), events);
+  }
+
   /** The first run has outlived its leader, and reboots n1 before the second reaches it. */
   @ParameterizedTest
   @CsvSource({"/resume, true", "/resume, false", "/reboot, true", "/reboot, false"})
