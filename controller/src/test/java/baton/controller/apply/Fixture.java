@@ -10,6 +10,7 @@ import baton.controller.command.Configure;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.LaunchDoubted;
 import baton.controller.command.LaunchLost;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.NodeRegistered;
@@ -359,6 +360,11 @@ public final class Fixture {
   /** The leader gives the launch of a job up. */
   public void loseLaunch(JobId id) {
     apply(LaunchLost.builder().time(now).effectId(launches(id).get(0)).build());
+  }
+
+  /** The answer to a job's launch is lost. */
+  public void doubtLaunch(JobId id) {
+    apply(LaunchDoubted.builder().time(now).effectId(launches(id).get(0)).build());
   }
 
   private List<EffectId> launches(JobId id) {

@@ -144,7 +144,7 @@ public final class NodeHealth {
         || job.abandonTime() == null
         || change.now().isBefore(job.abandonTime().plusSeconds(timeout))
         || HetGroups.withOthers(change.state(), job).stream()
-            .anyMatch(LaunchLifecycle::hasStartedAfterAll)) {
+            .anyMatch(LaunchLifecycle::mayRunAfterAll)) {
       return;
     }
     List<NodeName> rejecting =

@@ -89,6 +89,15 @@ public final class LaunchLifecycle {
     return job.abandonTime() != null && job.launchState() == LaunchState.ACCEPTED;
   }
 
+  /**
+   * True if the script of such a run has started, or still can. A search does not find one that
+   * waits for a slow prolog or for its user's environment, so only the fence rules that out.
+   */
+  public static boolean mayRunAfterAll(Job job) {
+    return hasStartedAfterAll(job)
+        || (job.launchDoubtTime() != null && job.completingNodes().contains(job.batchHost()));
+  }
+
   /** True if the job's failed node has only lost its script, and has not failed itself. */
   public static boolean hasLostScript(Job job) {
     return job.missedTime() != null

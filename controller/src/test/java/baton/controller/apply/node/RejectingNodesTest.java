@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.RequeueJob;
@@ -101,6 +102,20 @@ final class RejectingNodesTest {
     ask(N1, true, 600);
     assertFalse(NodeLifecycle.isDown(node()));
     assertEquals(JobState.RUNNING, cluster.job(other).state());
+  }
+
+  @Test
+  void aLaunchThatWasInDoubtIsAwaitedUntilItsBatchHostHasTakenTheFence() {
+    JobId id = started();
+    cluster.sendLaunch(id);
+    cluster.doubtLaunch(id);
+    cluster.loseLaunch(id);
+    ask(N1, true, 600);
+    assertEquals(List.of(N1, N2), cluster.job(id).completingNodes());
+    cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(N1).build());
+    ask(N2, true, 30);
+    assertFalse(JobLifecycle.isCompleting(cluster.job(id)));
+    assertTrue(cluster.state().isFenced(N2));
   }
 
   @Test

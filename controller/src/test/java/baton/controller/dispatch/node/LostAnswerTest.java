@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
+import baton.controller.command.NodeSilence;
+import baton.controller.command.NodesSilent;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.dispatch.DispatcherScene;
@@ -121,6 +123,23 @@ final class LostAnswerTest extends DispatcherScene {
     register();
     millis(200);
     assertEquals(JobState.PENDING, job(id).state());
+  }
+
+  /** The search misses a script while slurmd loads its user's environment. */
+  @Test
+  void aScriptThatWasNotFoundIsAwaitedWhileItsNodeRejectsTheFence() {
+    JobId id = launchAndFail();
+    ping().answer(0);
+    findNothing();
+    end().answer(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR.wireNumber());
+    pass(log.state().config().slurmdTimeoutSeconds());
+    NodeSilence rejection =
+        NodeSilence.builder().node(N1).askedTime(time.now()).rejected(true).build();
+    log.apply(NodesSilent.builder().time(time.now()).nodes(List.of(rejection)).build());
+    assertEquals(List.of(N1), job(id).completingNodes());
+    end().answer(ALREADY_COMPLETE);
+    pass(300);
+    assertFalse(JobLifecycle.isCompleting(job(id)), "the repair ends the wait");
   }
 
   @Test
