@@ -1,9 +1,11 @@
 package baton.importer.map.log;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
@@ -15,6 +17,7 @@ import baton.importer.state.StateFormats;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -44,7 +47,10 @@ public final class LoggedRuns {
 
   /** As 12, 12_3(15) or 12+1(13): what it is part of, which part, and its own id. */
   private static final Pattern JOB =
-      Pattern.compile(ID + "(\\d{1,10})(?:([_+])(\\d{1,9})\\((\\d{1,10})\\))? ");
+      Pattern.compile(ID + "(\\d{1,10})(?:([_+])(\\d{1,9})\\((\\d{1,10})\\))?(?: |$)");
+
+  /** A save takes its time before it waits for the jobs, so it may have a run that is later. */
+  private static final Duration SAVING = Duration.ofSeconds(10);
 
   private final ClusterState saved;
   private final Instant savedAt;
@@ -56,10 +62,18 @@ public final class LoggedRuns {
   private final Map<Long, Seen> launches = new HashMap<>();
   private final Map<Long, Map<Integer, Seen>> tasksByArray = new HashMap<>();
 
+  /** Requeues that no end of a later run has followed. */
+  private final Map<Long, Seen> requeues = new HashMap<>();
+
   /** When slurmctld started, which includes a reconfiguration from 23.11. */
   private final List<Instant> restarts = new ArrayList<>();
 
   private boolean hasRuns;
+  private boolean hasRunsAfterSave;
+
+  /** slurmctld logs a requeue and then the run's end, under one lock. */
+  private boolean isNextEndRequeued;
+
   private Last last = Last.NOTHING;
 
   /** The last sign of how slurmctld ended. */
@@ -116,13 +130,23 @@ public final class LoggedRuns {
     int at = line.indexOf(ID);
     if (isStart) {
       restarts.add(time);
+      isNextEndRequeued = false;
       last = Last.WORK;
     } else if (line.endsWith(ORDERLY_END)) {
       last = Last.SHUTDOWN;
     } else if (follows(line, at, "sched: Allocate ") || follows(line, at, ": Started ")) {
       noteRun(line, at, time, starts);
     } else if (follows(line, at, "_job_complete: ") && line.endsWith(" done")) {
+      if (!isNextEndRequeued) {
+        note(line, at, requeues, seen -> Seen.NEVER);
+      }
+      isNextEndRequeued = false;
       noteRun(line, at, time, ends);
+    } else if (follows(line, at, "_job_complete: requeue ")) {
+      isNextEndRequeued = true;
+      note(line, at, requeues, seen -> withLine(seen, time));
+    } else if (follows(line, at, "Requeuing ")) {
+      note(line, at, requeues, seen -> withLine(seen, time));
     } else if (follows(line, at, "Configuration for ") && line.endsWith(" complete")) {
       note(line, at, launches, seen -> withLine(seen, time));
     } else if (follows(line, at, "Deallocate ") && line.contains(" due to hetjob")) {
@@ -136,6 +160,7 @@ public final class LoggedRuns {
 
   private void noteRun(String line, int at, Instant time, Map<Long, Seen> byJob) {
     hasRuns = true;
+    hasRunsAfterSave = hasRunsAfterSave || time.isAfter(savedAt.plus(SAVING));
     last = Last.WORK;
     note(line, at, byJob, seen -> withLine(seen, time));
   }
@@ -196,10 +221,11 @@ public final class LoggedRuns {
   /**
    * True if the log has slurmctld's start, or the start or end of a job, after the last orderly
    * end. Files cannot always tell a death after a periodic save from such an end, and backfill
-   * starts jobs without saving them.
+   * starts jobs without saving them. An orderly end proves nothing if runs follow the save: its own
+   * save has failed, or the files are an older copy.
    */
   public boolean showsDeath() {
-    return last == Last.WORK;
+    return last == Last.WORK || hasRunsAfterSave;
   }
 
   /** True if the log ends with an orderly shutdown. */
@@ -217,7 +243,8 @@ public final class LoggedRuns {
   /**
    * Holds the jobs that wait for a run which the log has already. A job that was saved while it
    * waited for its nodes may still run. It is marked, so that its script is only looked for. A
-   * running job that has ended since must not be requeued if its node fails or has rebooted.
+   * running job that has ended since must not be requeued if its node fails or has rebooted. One
+   * that slurmctld has requeued must not fail for its missing script, so it becomes unseen.
    *
    * @param told hears of each
    */
@@ -228,15 +255,20 @@ public final class LoggedRuns {
       if (ran.isPresent()) {
         next = next.with(held(job, DoubtfulHolds.LOGGED));
       } else if (awaitsLaunch(job) && wasLaunched(job)) {
-        next = next.with(job.toBuilder().mayBeUnsent(true).build());
-      } else if (hasEnded(job)) {
+        next = next.with(markedAsLaunched(saved, job, told));
+      } else if (hasLeftItsRun(job, requeues)) {
+        next = next.with(job.toBuilder().unseen(job.launchState() == LaunchState.ACCEPTED).build());
+      } else if (hasLeftItsRun(job, ends)) {
         JobRequest once = job.request().toBuilder().requeue(false).build();
         next = next.with(job.toBuilder().request(once).build());
+        told.accept(
+            fault(
+                "job %s gets Requeue=0: slurmctld's log has an end that it did not save"
+                    .formatted(name(job))));
       }
       if (ran.isPresent() && !Cron.isOf(job)) {
         told.accept(
-            Fault.of(
-                StateFormats.JOBS.fileName(),
+            fault(
                 "job %s is held: slurmctld's log has a run that it did not save%s"
                     .formatted(
                         ran.get(),
@@ -246,6 +278,22 @@ public final class LoggedRuns {
       }
     }
     return next;
+  }
+
+  static Fault fault(String reason) {
+    return Fault.of(StateFormats.JOBS.fileName(), reason);
+  }
+
+  /** Older formats drop the mark, so the administrator must hear of the job. */
+  static Job markedAsLaunched(ClusterState saved, Job job, Consumer<Fault> told) {
+    if (!saved.facts().format().atLeast(Format.V5)) {
+      told.accept(
+          fault(
+              ("job %s may have been launched, and can run again because not all Baton controllers"
+                      + " are upgraded. Cancel it if it left output")
+                  .formatted(name(job))));
+    }
+    return job.toBuilder().mayBeUnsent(true).build();
   }
 
   /** Nobody could release a crontab's job, so that waits for its next time. */
@@ -280,11 +328,11 @@ public final class LoggedRuns {
   }
 
   /** A count proves nothing here: slurmctld reruns a job without counting after its own crash. */
-  private boolean hasEnded(Job job) {
+  private boolean hasLeftItsRun(Job job, Map<Long, Seen> byJob) {
     return JobLifecycle.isActive(job)
         && HetGroups.hasScript(job)
         && !Cron.isOf(job)
-        && !about(job, ends).last().isBefore(savedAt);
+        && !about(job, byJob).last().isBefore(savedAt);
   }
 
   private boolean isUnsaved(Job job, Map<Long, Seen> byJob) {
@@ -315,8 +363,10 @@ public final class LoggedRuns {
         !start.last().isBefore(savedAt)
             || done.last().isAfter(savedAt)
             || Math.max(start.count(), done.count()) > job.restartCount();
-    String name =
-        JobArrays.isTask(job) ? job.arrayJobId() + "_" + job.arrayTaskId() : job.id().toString();
-    return ran ? Optional.of(name) : Optional.empty();
+    return ran ? Optional.of(name(job)) : Optional.empty();
+  }
+
+  private static String name(Job job) {
+    return JobArrays.isTask(job) ? job.arrayJobId() + "_" + job.arrayTaskId() : job.id().toString();
   }
 }

@@ -1,12 +1,13 @@
 package baton.importer.map.log;
 
+import static baton.importer.map.log.LoggedRuns.fault;
+
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.JobLifecycle;
 import baton.importer.state.Fault;
-import baton.importer.state.StateFormats;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,8 +29,8 @@ public final class UnloggedRuns {
     for (Job job : saved.jobs().values()) {
       if (isPending(job)) {
         next = next.with(LoggedRuns.held(job, DoubtfulHolds.BEGUN));
-      } else if (LoggedRuns.awaitsLaunch(job)) {
-        next = next.with(job.toBuilder().mayBeUnsent(true).build());
+      } else if (LoggedRuns.awaitsLaunch(job) && !job.mayBeUnsent()) {
+        next = next.with(LoggedRuns.markedAsLaunched(saved, job, told));
       }
     }
     long held = saved.jobs().values().stream().filter(j -> isPending(j) && !Cron.isOf(j)).count();
@@ -92,9 +93,5 @@ public final class UnloggedRuns {
 
   private static boolean isPending(Job job) {
     return JobLifecycle.isPending(job) && job.request().batch() && job.priority() != 0;
-  }
-
-  private static Fault fault(String reason) {
-    return Fault.of(StateFormats.JOBS.fileName(), reason);
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -271,6 +272,83 @@ final class LoggedRunsTest {
     cluster.show(saved -> read(saved.with(job), end).hold(told::add));
     cluster.setNode(job.batchHost(), NodeState.DOWN.value());
     assertEquals(then, cluster.job(id).state());
+  }
+
+  /** Takes a running job, of which slurmctld has logged these kinds of lines since the save. */
+  private Job takeRunning(Fixture cluster, String kinds) {
+    JobId id = cluster.accepted(Fixture.batch().requeue(true));
+    cluster.schedule();
+    Job job = cluster.job(id).toBuilder().launchState(LaunchState.ACCEPTED).build();
+    Map<String, String> lines =
+        Map.of(
+            "fault", "_job_complete: requeue JobId=ID due to node failure",
+            "grace", "_job_complete: requeue JobId=ID per user/system request",
+            "other", "_job_complete: requeue JobId=99 due to node failure",
+            "done", "_job_complete: JobId=ID done",
+            "queued", "Requeuing JobId=ID",
+            "primary", "Running as primary controller");
+    String[] log =
+        Stream.of(kinds.split(" ", -1))
+            .map(kind -> "[2026-01-01T10:00:05.500] " + lines.get(kind).replace("=ID", "=" + id))
+            .toArray(String[]::new);
+    cluster.show(saved -> read(saved.with(job), log).hold(told::add));
+    return cluster.job(id);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "fault done, PENDING",
+    "grace done, PENDING",
+    "done queued, PENDING",
+    "fault done queued done, NODE_FAIL",
+    "other primary done, NODE_FAIL"
+  })
+  void aRequeueIsNoEnd(String kinds, JobState then) {
+    Fixture cluster = Fixture.withNodes(1);
+    Job job = takeRunning(cluster, kinds);
+    cluster.setNode(job.batchHost(), NodeState.DOWN.value());
+    assertEquals(then, cluster.job(job.id()).state());
+  }
+
+  /** Only an unseen job is held if its node is up and lacks the script. Another one fails. */
+  @ParameterizedTest
+  @CsvSource({"queued, true", "grace done, true", "queued done, false"})
+  void aJobThatWasRequeuedIsInDoubt(String kinds, boolean unseen) {
+    assertEquals(unseen, takeRunning(Fixture.withNodes(1), kinds).unseen());
+  }
+
+  @Test
+  void aJobThatLosesItsRequeueIsNamed() {
+    Job job = takeRunning(Fixture.withNodes(1), "done");
+    assertTrue(told.toString().contains("job " + job.id() + " gets Requeue=0"), told::toString);
+  }
+
+  /** slurmctld logs its shutdown even if it cannot save the jobs. */
+  @ParameterizedTest
+  @CsvSource({"10:00:06, false", "10:01:00, true"})
+  void aRunLongAfterTheSaveShowsADeathDespiteAShutdown(String startedAt, boolean died) {
+    LoggedRuns runs =
+        read(
+            ClusterState.builder().build(),
+            "[2026-01-01T" + startedAt + ".100] " + STARTED,
+            "[2026-01-01T10:02:00.100] Saving all slurm state");
+    assertEquals(died, runs.showsDeath());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, true", "5, false"})
+  void aLoggedLaunchIsNamedIfTheFormatCannotMarkIt(long format, boolean named) {
+    ClusterState empty = ClusterState.builder().build();
+    Job booting =
+        waiting()
+            .request(JobRequest.builder().batch(true).build())
+            .state(JobState.RUNNING)
+            .batchHost(NodeName.of("n1"))
+            .build();
+    ClusterState saved =
+        empty.with(empty.facts().toBuilder().format(Format.of(format)).build()).with(booting);
+    read(saved, "Configuration for JobId=12 complete").hold(told::add);
+    assertEquals(named, told.toString().contains("job 12 may have been launched"), told::toString);
   }
 
   /** Nobody could release it. */
