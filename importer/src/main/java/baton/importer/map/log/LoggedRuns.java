@@ -133,7 +133,9 @@ public final class LoggedRuns {
       isNextEndRequeued = false;
       last = Last.WORK;
     } else if (line.endsWith(ORDERLY_END)) {
-      last = Last.SHUTDOWN;
+      // an earlier one is not that of the slurmctld that saved, which may log on another host
+      boolean isEarlier = !time.equals(Instant.EPOCH) && time.isBefore(savedAt.minus(SAVING));
+      last = isEarlier ? Last.NOTHING : Last.SHUTDOWN;
     } else if (follows(line, at, "sched: Allocate ") || follows(line, at, ": Started ")) {
       noteRun(line, at, time, starts);
     } else if (follows(line, at, "_job_complete: ") && line.endsWith(" done")) {
@@ -228,7 +230,7 @@ public final class LoggedRuns {
     return last == Last.WORK || hasRunsAfterSave;
   }
 
-  /** True if the log ends with an orderly shutdown. */
+  /** True if the log ends with an orderly shutdown that is not older than the save. */
   public boolean showsShutdown() {
     return last == Last.SHUTDOWN;
   }

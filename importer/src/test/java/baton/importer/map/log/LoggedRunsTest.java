@@ -351,6 +351,18 @@ final class LoggedRunsTest {
     assertEquals(named, told.toString().contains("job 12 may have been launched"), told::toString);
   }
 
+  /** A backup has run the cluster since, and has its log on its own host. */
+  @ParameterizedTest
+  @CsvSource({"08:00:00, true", "10:00:05, false"})
+  void aShutdownLongBeforeTheSaveConfirmsNothing(String endedAt, boolean warns) {
+    Job running = waiting().state(JobState.RUNNING).startTime(SAVED_AT.minusSeconds(600)).build();
+    LoggedRuns runs =
+        read(
+            ClusterState.builder().build().with(running),
+            "[2026-01-01T" + endedAt + ".100] Saving all slurm state");
+    assertEquals(warns, UnloggedRuns.doubt(runs).isPresent());
+  }
+
   /** Nobody could release it. */
   @ParameterizedTest
   @CsvSource({"10:00:01, false", "10:01:00, true"})
