@@ -103,6 +103,7 @@ public final class Handback {
     Slurmctld.requireAddress(move.slurmctld().look());
     ClusterState before = move.controllers().state();
     Ownership owner = before.facts().ownership();
+    move.site().requireConfiguredState();
     if (!owner.runs() && move.mark().reason().equals(Optional.of(ClusterMark.Reason.MOVING))) {
       requireKept(HandMadePartitions.ofSaved(move.site()));
       giveUp(dryRun);
@@ -123,7 +124,12 @@ public final class Handback {
     }
     move.site().requireOwnHost(Optional.empty());
     wasGiven = owner == Ownership.HANDED_BACK && move.mark().reason().isEmpty();
-    requireGivenDirectory();
+    if (owner == Ownership.HANDED_BACK) {
+      requireGivenDirectory();
+    }
+    if (!dryRun) {
+      deleteUnfinishedExports();
+    }
     boolean wasUsed = wasGiven && StateSwap.isUsed(move.site().state());
     try {
       checkAndGive(before, wasUsed, dryRun);
@@ -136,14 +142,24 @@ public final class Handback {
     }
   }
 
-  /** Another directory cannot show that slurmctld has run, so a failure would discard its jobs. */
-  private void requireGivenDirectory() throws IOException, MigrationRefused, InterruptedException {
-    if (wasGiven
-        && !StateSwap.wasHandedBack(move.site().state())
-        && move.slurmctld().answering().isPresent()) {
+  /**
+   * Another directory cannot show that slurmctld has run, so a failure would discard its jobs. The
+   * right one is marked, which keeps slurmctld from running, until it has the handed-back state.
+   */
+  private void requireGivenDirectory() throws MigrationRefused {
+    Path state = move.site().state();
+    if (wasGiven ? !StateSwap.wasHandedBack(state) : move.slurmctld().answering().isPresent()) {
       throw new MigrationRefused(
-          "slurmctld runs, and %s is not the directory that was handed back. Name its StateSaveLocation with --state"
-              .formatted(move.site().state()));
+          "a handback was interrupted, and %s is not the directory that was handed back. Name slurmctld's StateSaveLocation with --state"
+              .formatted(state));
+    }
+  }
+
+  private void deleteUnfinishedExports() {
+    try {
+      StateSwap.deleteUnfinished(move.site().state());
+    } catch (IOException stays) {
+      move.say("cannot delete the export of an earlier handback: %s", FailureText.of(stays));
     }
   }
 
@@ -154,8 +170,11 @@ public final class Handback {
   private void checkAndGive(ClusterState before, boolean wasUsed, boolean dryRun)
       throws IOException, MigrationRefused, InterruptedException {
     HandMadePartitions made = HandMadePartitions.of(before, move.site().conf());
-    requireKept(made);
-    StrandedJobs.requireNone(before, move.site().conf());
+    // a slurmctld that serves has loaded the jobs, and their outdated records here never change
+    if (!wasUsed || move.slurmctld().answering().isEmpty()) {
+      requireKept(made);
+      StrandedJobs.requireNone(before, move.site().conf());
+    }
     if (!wasUsed) {
       requireKnown(before);
     }
@@ -172,9 +191,8 @@ public final class Handback {
       return;
     }
     ClusterState last = before;
-    if (wasUsed) {
-      move.say("slurmctld has already run with the state that was handed back");
-      start(System.nanoTime());
+    if (wasGiven) {
+      startOnGiven(wasUsed);
       tellLeft(before);
     } else {
       last = exportAndGive(before);
@@ -189,6 +207,31 @@ public final class Handback {
     if (hasNodes && move.site().start().isPresent()) {
       move.interruption().settle(); // the wait can take minutes, and the host may go down meanwhile
       new MissingScripts(move, last).find();
+    }
+  }
+
+  /**
+   * Leaves the files of an earlier handback as they are. The controllers' state has not changed
+   * since, and a slurmctld that the earlier command has started may be reading them.
+   */
+  private void startOnGiven(boolean wasUsed) throws IOException, InterruptedException {
+    if (wasUsed) {
+      move.say("slurmctld has already run with the state that was handed back");
+    } else {
+      move.say("an interrupted handback has put the jobs in %s", move.site().state());
+      move.interruption().leaves("the controllers");
+    }
+    try {
+      start(System.nanoTime());
+    } catch (IOException failure) {
+      if (!wasUsed) {
+        throw takeBack(true, failure);
+      }
+      throw new IOException(
+          failure.getMessage()
+              + "\nThe controllers do not serve, because slurmctld has the latest jobs. Run this"
+              + " command again, or run baton takeover.",
+          failure);
     }
   }
 
@@ -255,6 +298,12 @@ public final class Handback {
   }
 
   private void preview(ClusterState before) throws IOException, MigrationRefused {
+    if (wasGiven) {
+      move.say(
+          "an interrupted handback has put the jobs in %s: would start slurmctld unless it runs",
+          move.site().state());
+      return;
+    }
     exportAhead(before);
     new UncertainLaunches(move).tellAhead(before);
     new PendingSuspensions(move).tellAhead(before);
@@ -426,7 +475,6 @@ public final class Handback {
    */
   private ClusterState give(FetchedBlobs blobs, Set<Fault> told, ClusterState before)
       throws IOException, InterruptedException {
-    // if not, an interrupted handback may have started slurmctld already
     boolean wasServing = before.facts().ownership().runs();
     if (wasServing) {
       move.requireAlone();
@@ -459,9 +507,6 @@ public final class Handback {
       List<Fault> behind = export(last, blobs, swap);
       move.requireAlone();
       move.interruption().check();
-      if (wasGiven && StateSwap.isUsed(move.site().state())) {
-        throw new IOException("slurmctld was started meanwhile");
-      }
       swap.commit();
       move.say(
           "%d jobs are in %s: %d ms",
@@ -528,7 +573,7 @@ public final class Handback {
     if (!swap.isCommitted()) {
       abandon(swap);
     }
-    return takeBack(wasGiven || swap.isCommitted(), failure);
+    return takeBack(swap.isCommitted(), failure);
   }
 
   /**

@@ -4,6 +4,7 @@ import baton.controller.conf.ControllerHost;
 import baton.controller.conf.SlurmConf;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
+import baton.importer.state.ClusterName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -77,6 +78,21 @@ public record Site(
   /** A new directory for slurmctld, to be put in the place of its StateSaveLocation. */
   StateSwap swap() throws IOException {
     return new StateSwap(state, conf.slurmUser().uid());
+  }
+
+  /**
+   * Makes certain that slurmctld would not start on another directory. A command of the site's own
+   * may start it where paths differ, so then only a state at slurm.conf's path shows the mistake.
+   */
+  void requireConfiguredState() throws IOException, MigrationRefused {
+    Path named = Path.of(conf.values().text("StateSaveLocation", release));
+    boolean isUsed = ownUnits || Files.exists(named.resolve(ClusterName.FILE));
+    if (isUsed && named.isAbsolute() && !(Files.exists(named) && Files.isSameFile(named, state))) {
+      throw new MigrationRefused(
+          "slurmctld would not start on %s: slurm.conf names %s as StateSaveLocation. Leave out --state%s"
+              .formatted(
+                  state, named, ownUnits ? "" : ", or rename that directory if nothing uses it"));
+    }
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -141,6 +142,28 @@ final class StateSwap {
   /** Takes the new one away, filled or not. */
   void abandon() throws IOException {
     DurableFile.deleteTree(next);
+  }
+
+  /** Deletes the new directories that killed commands have left. No other swap may be under way. */
+  static void deleteUnfinished(Path place) throws IOException {
+    deleteStamped(place, NEXT);
+    Path parent = place.toAbsolutePath().getParent();
+    if (Files.isWritable(parent)) {
+      deleteStamped(parent, place.getFileName() + NEXT);
+    }
+  }
+
+  private static void deleteStamped(Path directory, String prefix) throws IOException {
+    // StateWriter fills a hidden twin first
+    Pattern stamped =
+        Pattern.compile("\\.?" + Pattern.quote(prefix) + "\\d{8}T\\d{6}\\.\\d{3}(\\.\\d+)?");
+    try (Stream<Path> all = Files.list(directory)) {
+      for (Path one : all.toList()) {
+        if (stamped.matcher(one.getFileName().toString()).matches()) {
+          DurableFile.deleteTree(one);
+        }
+      }
+    }
   }
 
   /**

@@ -712,22 +712,73 @@ final class HandbackTest {
   }
 
   /** With a wrong --state, nothing shows that slurmctld has run. */
-  @Test
-  void aDirectoryThatWasNotHandedBackIsNoReasonToStopSlurmctld() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDirectoryThatWasNotHandedBackIsRefused(boolean slurmctldRuns) throws Exception {
     killBeforeSlurmctldStarts();
-    shell(site.state, site.start + "; rm .handed-back");
+    shell(site.state, (slurmctldRuns ? site.start : "true") + "; rm .handed-back");
     site.view = PlayedSite::withJobOnRemovedNode;
     String said = assertThrows(MigrationRefused.class, this::handBack).getMessage();
     assertTrue(said.contains("is not the directory that was handed back"), said);
-    assertTrue(site.isRunning());
+    assertEquals(slurmctldRuns, site.isRunning());
     assertEquals(Ownership.HANDED_BACK, site.ownership());
+  }
+
+  /** The previous state is marked, so the controllers would resume without stopping slurmctld. */
+  @Test
+  void soIsAMarkedOneWhileSlurmctldRuns() throws Exception {
+    killBeforeSlurmctldStarts();
+    shell(site.state, site.start);
+    site.move().mark(ClusterMark.Reason.ELSEWHERE);
+    site.view = PlayedSite::withJobOnRemovedNode;
+    String said = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    assertTrue(said.contains("is not the directory that was handed back"), said);
+    assertEquals(Ownership.HANDED_BACK, site.ownership());
+  }
+
+  /** slurmctld would start on the state that slurm.conf names. */
+  @Test
+  void soIsAnyDirectoryBesideTheStateThatSlurmConfNames() throws Exception {
+    Path other = Files.createDirectory(directory.resolve("other"));
+    Path named = other.resolve("named");
+    site.close();
+    site =
+        new PlayedSite(
+            other, conf -> conf.replace("StateSaveLocation=/state", "StateSaveLocation=" + named));
+    new Takeover(site.move()).run(false);
+    shell(other, "cp -a state named");
+    String said = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    assertTrue(said.contains("slurm.conf names " + named), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    shell(other, "rm -r named && ln -s state named");
+    handBack();
+    assertTrue(site.isRunning());
+  }
+
+  /** They hold users' scripts and environments. */
+  @Test
+  void theUnfinishedExportsOfKilledHandbacksAreDeleted() throws Exception {
+    new Takeover(site.move()).run(false);
+    Path beside = site.move().site().swap().next();
+    Files.createTempDirectory(directory, "." + beside.getFileName() + ".");
+    Path inside = new StateSwap(site.state, Uid.ROOT, true).next();
+    Path foreign = Files.createDirectory(directory.resolve("state.next-year"));
+    new Handback(site.move()).run(true);
+    assertTrue(Files.exists(beside) && Files.exists(inside), "a dry run changes nothing");
+    site.start = "exit 7";
+    site.stop = "true";
+    assertThrows(IOException.class, this::handBack);
+    assertEquals(List.of(foreign), newDirectories());
+    try (Stream<Path> all = Files.walk(directory)) {
+      assertTrue(all.noneMatch(path -> path.endsWith(inside.getFileName())));
+    }
   }
 
   /** The controllers' state is outdated then. */
   @Test
   void noRefusalTakesTheClusterFromASlurmctldThatHasRun() throws Exception {
     killBeforeSlurmctldStarts();
-    shell(site.state, site.start + "; touch -d '1 minute' job_state");
+    shell(site.state, "touch -d '1 minute' job_state");
     site.view = PlayedSite::withJobOnRemovedNode;
     assertThrows(MigrationRefused.class, this::handBack);
     assertEquals(Ownership.HANDED_BACK, site.ownership());
@@ -735,6 +786,26 @@ final class HandbackTest {
     handBack();
     assertTrue(site.isRunning());
     assertEquals(Ownership.STANDBY, site.ownership());
+  }
+
+  /** The controllers' jobs never end, so such a refusal would last for ever. */
+  @Test
+  void nothingIsRefusedOnceSlurmctldServes() throws Exception {
+    killBeforeSlurmctldStarts();
+    shell(site.state, site.start + "; touch -d '1 minute' job_state");
+    site.view = PlayedSite::withJobOnRemovedNode;
+    handBack();
+    assertEquals(Ownership.STANDBY, site.ownership());
+  }
+
+  @Test
+  void aRerunSaysThatNobodyServesIfSlurmctldDoesNotStartAgain() throws Exception {
+    killBeforeSlurmctldStarts();
+    shell(site.state, "touch -d '1 minute' job_state");
+    site.start = "exit 7";
+    String said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("exit code 7") && said.contains("or run baton takeover"), said);
+    assertEquals(Ownership.HANDED_BACK, site.ownership());
   }
 
   /** As after baton import --data, which leaves StateSaveLocation as it is. */
@@ -785,13 +856,7 @@ final class HandbackTest {
   @Test
   void aSecondHandbackThatFailsStopsTheSlurmctldOfTheFirst() throws Exception {
     killBeforeSlurmctldStarts();
-    site.heard =
-        step -> {
-          if (step.startsWith("the controllers stopped serving")) {
-            shell(directory, site.start);
-            site.view = state -> withRebootFor(state, assertDoesNotThrow(this::runningScript));
-          }
-        };
+    site.start += "; exit 7";
     String said = assertThrows(IOException.class, this::handBack).getMessage();
     assertTrue(said.contains("serve again"), said);
     assertEquals(Ownership.ACTIVE, site.ownership());
@@ -799,20 +864,25 @@ final class HandbackTest {
     assertEquals(Optional.of(ClusterMark.Reason.ELSEWHERE), site.mark());
   }
 
-  /** The scripts of the jobs that it has accepted would be moved away. */
+  /** A slurmctld that is starting may be reading them, and no mark guards a half-replaced state. */
   @Test
-  void aSecondHandbackLeavesTheFilesOfASlurmctldThatStartedMeanwhile() throws Exception {
+  void aSecondHandbackLeavesTheFilesOfTheFirst() throws Exception {
+    killBeforeSlurmctldStarts();
+    Object given = Files.getAttribute(site.state.resolve("job_state"), "unix:ino");
+    handBack();
+    assertEquals(given, Files.getAttribute(site.state.resolve("job_state"), "unix:ino"));
+    assertTrue(site.isRunning());
+    assertEquals(Ownership.STANDBY, site.ownership());
+  }
+
+  @Test
+  void aSecondHandbackThatFailsKeepsWhatSlurmctldHasSavedMeanwhile() throws Exception {
     killBeforeSlurmctldStarts();
     site.steps.clear();
-    site.heard =
-        step -> {
-          if (step.startsWith("the controllers stopped serving")) {
-            shell(site.state, site.start + "; touch -d '1 minute' job_state");
-          }
-        };
+    site.start += "; touch -d '1 minute' '" + site.state + "/job_state'; exit 7";
     site.stop += " -d '2 minutes'";
     String said = assertThrows(IOException.class, this::handBack).getMessage();
-    assertTrue(said.contains("serve again: slurmctld was started meanwhile"), said);
+    assertTrue(said.contains("serve again"), said);
     assertTrue(site.said().contains("the controllers took over the cluster"), site::said);
     assertFalse(site.isRunning());
   }
