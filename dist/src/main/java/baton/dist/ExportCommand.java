@@ -22,6 +22,7 @@ import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DisplacedScripts;
 import baton.shadow.takeover.danger.RebootingAllocations;
 import baton.shadow.takeover.danger.RequeuedHetJobs;
+import baton.shadow.takeover.danger.UnreportedWork;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -155,6 +156,7 @@ final class ExportCommand implements Callable<Integer> {
       }
     }
     try {
+      all.addAll(UnreportedWork.of(state));
       DisplacedScripts.of(state, kept, release).ifPresent(all::add);
       RebootingAllocations.of(state).ifPresent(all::add);
       RequeuedHetJobs.of(state, release).ifPresent(all::add);

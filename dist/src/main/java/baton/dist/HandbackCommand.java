@@ -36,7 +36,8 @@ final class HandbackCommand implements Callable<Integer> {
       names = "--force",
       description =
           "Proceed even if preempted jobs lose the rest of their grace time, suspended jobs on"
-              + " unresponsive nodes may stay stopped, or job completion records are lost.")
+              + " unresponsive nodes may stay stopped, jobs that no node has reported since a crash"
+              + " or restore may be killed, or job completion records are lost.")
   private boolean force;
 
   @Option(names = "--in-rehearsal", hidden = true, description = "Do not wait for nodes.")

@@ -19,6 +19,7 @@ import baton.shadow.takeover.danger.NewerAccounts;
 import baton.shadow.takeover.danger.PendingJobComp;
 import baton.shadow.takeover.danger.RebootingAllocations;
 import baton.shadow.takeover.danger.RequeuedHetJobs;
+import baton.shadow.takeover.danger.UnreportedWork;
 import baton.shadow.takeover.danger.VictimsInGraceTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +37,7 @@ import java.util.Set;
 public final class Handback {
   private static final Duration CLOSED_WITHIN = Duration.ofSeconds(5);
   private static final long LOOK_MILLIS = 20;
+  private static final long REPORT_LOOK_MILLIS = 500;
   private static final long LITTLE_ROOM = 1 << 20;
 
   /** For requests that were under way when the ports were closed. */
@@ -45,6 +47,7 @@ public final class Handback {
   private final boolean withoutSlurmdbd;
   private final WrittenScripts written = new WrittenScripts();
   private PendingJobComp jobComp;
+  private Duration reportsWithin = Duration.ofSeconds(30);
   private boolean hasNodes = true;
   private boolean isForced;
 
@@ -70,6 +73,12 @@ public final class Handback {
     return this;
   }
 
+  /** Sets how long to wait for nodes that may run unreported work. */
+  Handback awaitingReportsFor(Duration patience) {
+    reportsWithin = patience;
+    return this;
+  }
+
   /** For a rehearsal: no node can be reached there, so no launch is waited for or doubted. */
   public Handback withoutNodes() {
     hasNodes = false;
@@ -77,8 +86,8 @@ public final class Handback {
   }
 
   /**
-   * Whether to go on if that ends grace times early, may leave suspended jobs stopped, or loses job
-   * completion records.
+   * Whether to go on if that ends grace times early, may leave suspended jobs stopped, may kill
+   * work that no node has reported, or loses job completion records.
    */
   public Handback forced(boolean force) {
     isForced = force;
@@ -132,7 +141,7 @@ public final class Handback {
     }
     boolean wasUsed = wasGiven && StateSwap.isUsed(move.site().state());
     try {
-      checkAndGive(before, wasUsed, dryRun);
+      checkAndGive(hasNodes ? reported(before) : before, wasUsed, dryRun);
     } catch (MigrationRefused refused) {
       if (dryRun || owner == Ownership.ACTIVE || wasUsed) {
         throw refused;
@@ -153,6 +162,21 @@ public final class Handback {
           "a handback was interrupted, and %s is not the directory that was handed back. Name slurmctld's StateSaveLocation with --state"
               .formatted(state));
     }
+  }
+
+  /** Waits for nodes to report what they run. The first check after that sees unknown work. */
+  private ClusterState reported(ClusterState state) throws IOException, InterruptedException {
+    if (state.facts().ownership() != Ownership.ACTIVE || UnreportedWork.of(state).isEmpty()) {
+      return state;
+    }
+    move.say("waiting up to %d s for nodes to report their jobs", reportsWithin.toSeconds());
+    long end = System.nanoTime() + reportsWithin.toNanos();
+    ClusterState last = state;
+    while (!UnreportedWork.of(last).isEmpty() && System.nanoTime() - end < 0) {
+      Thread.sleep(REPORT_LOOK_MILLIS);
+      last = move.controllers().state();
+    }
+    return last;
   }
 
   private void deleteUnfinishedExports() {
@@ -180,6 +204,9 @@ public final class Handback {
     }
     if (before.facts().ownership() == Ownership.ACTIVE) {
       requireFreeablePort();
+      for (Danger unreported : UnreportedWork.of(before)) {
+        refuseUnlessForced(Optional.of(unreported), "accepts the risk");
+      }
       requireNoneInPassing(before);
       refuseUnlessForced(VictimsInGraceTime.of(before), "requeues it now");
       requireResumable(PendingSuspensions.onSilentNodes(before));
@@ -285,7 +312,10 @@ public final class Handback {
       return;
     }
     Danger danger = found.get();
-    String text = HandMadePartitions.list("job", danger.jobs()) + ": " + danger.reason();
+    String text =
+        danger.jobs().isEmpty()
+            ? danger.reason()
+            : HandMadePartitions.list("job", danger.jobs()) + ": " + danger.reason();
     if (!isForced) {
       throw new MigrationRefused("%s; %s (--force %s)".formatted(text, danger.remedy(), ifForced));
     }

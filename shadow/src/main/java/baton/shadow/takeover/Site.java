@@ -2,9 +2,9 @@ package baton.shadow.takeover;
 
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.SlurmConf;
+import baton.importer.state.ClusterName;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
-import baton.importer.state.ClusterName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

@@ -32,7 +32,9 @@ import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.JobCompId;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.snapshot.BlobStore;
@@ -210,6 +212,33 @@ final class HandbackTest {
     Node node = state.nodes().values().iterator().next();
     return state.with(
         node.toBuilder().flags(NodeFlag.DRAIN.bit()).reason("runs job 9, which is gone").build());
+  }
+
+  /** A handback straight after a takeover from a crashed slurmctld. */
+  @Test
+  void nodesThatHaveNotReportedSinceACrashAreWaitedFor() throws Exception {
+    new Takeover(site.move()).run(false);
+    String wait = "for nodes to report their jobs";
+    site.view = state -> site.said().contains(wait) ? withUnknownJob(state) : afterCrash(state);
+    String refusal = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    assertTrue(refusal.contains("runs job 9"), refusal);
+  }
+
+  @Test
+  void aConfiguringJobWhoseScriptMayRunNeedsForce() throws Exception {
+    new Takeover(site.move()).run(false);
+    Job.Builder saved = runningScript().toBuilder().stateFlags(JobFlag.CONFIGURING.bit());
+    Job job = saved.launchState(LaunchState.NONE).build();
+    site.view = state -> afterCrash(state).with(job);
+    assertNeedsForce("job " + job.id() + ": slurmctld may have launched the script");
+  }
+
+  private static ClusterState afterCrash(ClusterState state) {
+    ClusterState next = state.with(state.facts().toBuilder().unsavedAt(Instant.now()).build());
+    for (Job job : state.jobs().values()) {
+      next = next.with(job.toBuilder().unseen(false).build());
+    }
+    return next;
   }
 
   /** Ctrl-C while slurmctld starts: nobody would run the cluster. */
@@ -478,10 +507,11 @@ final class HandbackTest {
   }
 
   private void assertNeedsForce(String danger) throws Exception {
-    String refusal = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    Handback unforced = new Handback(site.move()).awaitingReportsFor(Duration.ZERO);
+    String refusal = assertThrows(MigrationRefused.class, () -> unforced.run(false)).getMessage();
     assertTrue(refusal.startsWith(danger), refusal);
     assertEquals(Ownership.ACTIVE, site.ownership());
-    new Handback(site.move()).forced(true).run(false);
+    new Handback(site.move()).awaitingReportsFor(Duration.ZERO).forced(true).run(false);
     assertTrue(site.said().contains(danger), site::said);
     assertTrue(site.isRunning());
   }

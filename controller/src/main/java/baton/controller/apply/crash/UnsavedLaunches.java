@@ -2,6 +2,8 @@ package baton.controller.apply.crash;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
+import baton.controller.model.ClusterFacts;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
@@ -24,12 +26,17 @@ public final class UnsavedLaunches {
    * suspension that it waits for may have ended after the last save.
    */
   public static boolean mayBeLaunched(Change change, Job job) {
-    Instant taken = change.facts().unsavedAt();
+    return mayBeLaunched(change.facts(), job)
+        && change.follows(ClusterRule.SHOWN_SCRIPTS_ARE_LAUNCHED);
+  }
+
+  /** The same outside a command, whatever the log's format is. */
+  public static boolean mayBeLaunched(ClusterFacts facts, Job job) {
+    Instant taken = facts.unsavedAt();
     return taken != null
         && JobLifecycle.isActive(job)
         && LaunchLifecycle.isHeldBack(job)
-        && !job.startTime().isAfter(taken)
-        && change.follows(ClusterRule.SHOWN_SCRIPTS_ARE_LAUNCHED);
+        && !job.startTime().isAfter(taken);
   }
 
   /**
@@ -69,8 +76,13 @@ public final class UnsavedLaunches {
   public static boolean awaitsHost(Change change, Job job) {
     return HetGroups.withOthers(change.state(), job).stream()
         .filter(one -> !HetGroups.isFollower(one) && mayBeLaunched(change, one))
-        .flatMap(leader -> possibleHosts(leader).stream())
-        .flatMap(name -> change.nodes().get(name).stream())
+        .anyMatch(leader -> hasUnregisteredHost(change.state(), leader));
+  }
+
+  /** True while one of a script's {@link #possibleHosts} has not registered. */
+  public static boolean hasUnregisteredHost(ClusterState state, Job leader) {
+    return possibleHosts(leader).stream()
+        .flatMap(name -> state.nodes().get(name).stream())
         .anyMatch(host -> host.registration().isEmpty());
   }
 

@@ -1,0 +1,100 @@
+package baton.shadow.takeover.danger;
+
+import baton.controller.apply.crash.UnsavedLaunches;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.Node;
+import baton.controller.model.NodeState;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.LaunchState;
+import baton.controller.report.Samples;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.UnseenScript;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Work that may have started after a crashed slurmctld's last save, or after a backup, and that no
+ * node has reported yet (ADR 0061). Baton spares it when a node shows it. slurmctld kills it.
+ */
+public final class UnreportedWork {
+  private static final int MOST_NAMED = 10;
+
+  private UnreportedWork() {}
+
+  /** The jobs first, because their nodes are often the silent ones. */
+  public static List<Danger> of(ClusterState state) {
+    return Stream.of(ofScripts(state), ofNodes(state)).flatMap(Optional::stream).toList();
+  }
+
+  private static Optional<Danger> ofScripts(ClusterState state) {
+    List<String> jobs =
+        state.jobs().values().stream()
+            .filter(job -> !HetGroups.isFollower(job))
+            .filter(job -> mayRunUnseen(state, job) || wouldBeLaunchedAgain(state, job))
+            .map(job -> job.id().toString())
+            .toList();
+    return Danger.ifAny(
+        jobs,
+        "slurmctld may have launched the script just before it died, and could now kill it or run it again",
+        "wait until the job's nodes have registered and it is no longer CONFIGURING, or cancel it");
+  }
+
+  /** Such a job is exported as pending. A registration proves nothing if a prolog may hide it. */
+  private static boolean mayRunUnseen(ClusterState state, Job leader) {
+    return UnsavedLaunches.mayBeLaunched(state.facts(), leader)
+        && (UnsavedLaunches.hasUnregisteredHost(state, leader)
+            || (leader.mayBeUnsent() && UnseenScript.mayHideBehindProlog(state.config())));
+  }
+
+  /**
+   * slurmctld launches a heterogeneous job's script when its last component is ready. A slurmd that
+   * already has the script then fails the job. Source: 24.11 src/slurmd/slurmd/req.c.
+   */
+  private static boolean wouldBeLaunchedAgain(ClusterState state, Job leader) {
+    return state.facts().unsavedAt() != null
+        && HetGroups.isLeader(leader)
+        && JobLifecycle.isActive(leader)
+        && (leader.launchState() == LaunchState.SENDING
+            || leader.launchState() == LaunchState.ACCEPTED)
+        && HetGroups.of(state, leader).stream()
+            .anyMatch(one -> JobLifecycle.isActive(one) && JobLifecycle.isConfiguring(one));
+  }
+
+  private static Optional<Danger> ofNodes(ClusterState state) {
+    List<String> nodes =
+        state.nodes().values().stream()
+            .filter(node -> isUnheard(state, node) && isExpectedToAnswer(node))
+            .map(node -> node.name().toString())
+            .toList();
+    if (nodes.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Danger(
+            List.of(),
+            "%s not registered since %s: slurmctld would kill any job there that the state lacks"
+                .formatted(
+                    (nodes.size() == 1 ? "node %s has" : "nodes %s have")
+                        .formatted(Samples.withCommas(nodes, MOST_NAMED)),
+                    state.facts().unsavedAt() == null ? "the restore" : "slurmctld died"),
+            "start slurmd there, or set the node DOWN if it runs nothing"));
+  }
+
+  private static boolean isUnheard(ClusterState state, Node node) {
+    return (state.facts().unsavedAt() != null && node.registration().isEmpty())
+        || UnknownWork.isUnheardSinceRestore(state.facts(), node);
+  }
+
+  /** The others may never register, and must not prevent a handback for ever. */
+  private static boolean isExpectedToAnswer(Node node) {
+    return node.baseState() != NodeState.FUTURE
+        && !NodeLifecycle.isDown(node)
+        && !NodeLifecycle.isOff(node)
+        && !NodeLifecycle.hasAny(node, NodeFlag.POWERING_DOWN, NodeFlag.EXTERNAL);
+  }
+}

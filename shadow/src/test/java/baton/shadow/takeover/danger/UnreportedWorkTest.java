@@ -1,0 +1,121 @@
+package baton.shadow.takeover.danger;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.Job;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
+import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.LaunchState;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+final class UnreportedWorkTest {
+  private static final NodeName NODE = NodeName.of("n1");
+
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  @Test
+  void aConfiguringJobIsInDangerUntilItsHostHasRegistered() {
+    Job job = configuring(started(cluster.accepted(Fixture.batch())));
+    Node host = cluster.state().nodes().require(job.batchHost());
+    change(host.name(), node -> node.registration(List.of()).flags(NodeFlag.POWERING_UP.bit()));
+    assertEquals(List.of(), dangers(), "slurmctld has not crashed");
+    crash();
+    assertEquals(List.of(List.of("1")), endangered());
+    cluster.show(state -> state.with(host));
+    assertEquals(List.of(), dangers());
+  }
+
+  @Test
+  void aJobThatBatonStartedIsSafe() {
+    crash();
+    cluster.pass(1);
+    Job job = configuring(started(cluster.accepted(Fixture.batch())));
+    change(job.batchHost(), node -> node.registration(List.of()).flags(NodeFlag.POWERING_UP.bit()));
+    assertEquals(List.of(), dangers());
+  }
+
+  @Test
+  void aPrologMayHideALoggedLaunchFromARegistration() {
+    Job job = configuring(started(cluster.accepted(Fixture.batch())));
+    cluster.show(state -> state.with(job.toBuilder().mayBeUnsent(true).build()));
+    crash();
+    assertEquals(List.of(), dangers());
+    cluster.show(state ->
+        state.toBuilder().config(state.config().toBuilder().hasProlog(true).build()).build());
+    assertEquals(List.of(List.of("1")), endangered());
+  }
+
+  @Test
+  void aLaunchedScriptIsInDangerWhileAnotherComponentIsConfiguring() {
+    JobId leader = cluster.acceptedTogether(Fixture.batch(), Fixture.batch());
+    cluster.schedule();
+    cluster.sendLaunch(leader);
+    crash();
+    assertEquals(List.of(), dangers());
+    configuring(cluster.job(JobId.of(2)));
+    assertEquals(List.of(List.of("1")), endangered());
+  }
+
+  @Test
+  void aSilentNodeIsADangerUntilItIsDown() {
+    change(NODE, node -> node.registration(List.of()));
+    assertEquals(List.of(), dangers());
+    crash();
+    assertSays("node n1 has not registered since slurmctld died");
+    change(NODE, node -> node.flags(NodeFlag.POWERED_DOWN.bit()));
+    assertEquals(List.of(), dangers());
+    change(NODE, node -> node.flags(0).baseState(NodeState.DOWN));
+    assertEquals(List.of(), dangers());
+  }
+
+  @Test
+  void soIsOneAfterARestore() {
+    cluster.pass(60);
+    cluster.show(state -> state.with(state.facts().toBuilder().restoredAt(cluster.now()).build()));
+    change(NODE, node -> node.registrationOwed(true));
+    assertSays("node n1 has not registered since the restore");
+    cluster.register(NODE);
+    assertEquals(List.of(), dangers());
+  }
+
+  private Job started(JobId id) {
+    cluster.schedule();
+    return cluster.job(id);
+  }
+
+  private Job configuring(Job job) {
+    Job waiting =
+        job.toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).launchState(LaunchState.NONE).build();
+    cluster.show(state -> state.with(waiting));
+    return waiting;
+  }
+
+  private void crash() {
+    cluster.show(state -> state.with(state.facts().toBuilder().unsavedAt(cluster.now()).build()));
+  }
+
+  private void change(NodeName name, UnaryOperator<Node.Builder> change) {
+    cluster.show(
+        state -> state.with(change.apply(state.nodes().require(name).toBuilder()).build()));
+  }
+
+  private void assertSays(String start) {
+    assertTrue(dangers().getFirst().reason().startsWith(start), dangers()::toString);
+  }
+
+  private List<List<String>> endangered() {
+    return dangers().stream().map(Danger::jobs).toList();
+  }
+
+  private List<Danger> dangers() {
+    return UnreportedWork.of(cluster.state());
+  }
+}
