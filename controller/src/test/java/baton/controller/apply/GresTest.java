@@ -91,6 +91,20 @@ class GresTest {
     started(asked.shareMode(0));
   }
 
+  @ParameterizedTest
+  @CsvSource({"'',", "gpu:v100:1, gpu:v100:1(IDX:2)", "gpu:a100:2, gpu:a100:2(IDX:0-1)"})
+  void aWholeNodeComesWithOnlyTheExplicitResourcesThatWereAskedFor(String asked, String given) {
+    List<GresLine> lines =
+        Stream.of(gpus("a100", "0-3"), gpus("v100", "4-7"))
+            .map(line -> line.toBuilder().flags(line.flags() | GresFlag.EXPLICIT.bit()).build())
+            .toList();
+    cluster.register(
+        N1, told -> told.cpus(8).sockets(2).coresPerSocket(4).realMemoryMiB(4000).gres(lines));
+    Job job = started((asked.isEmpty() ? Fixture.batch() : gpus(asked)).shareMode(0));
+    assertEquals("0-7", cores(job));
+    assertEquals(given, devices(job).getFirst());
+  }
+
   private Job started(JobRequest.Builder request) {
     Job job = cluster.job(cluster.accepted(request));
     cluster.schedule();

@@ -47,8 +47,8 @@ public final class GresCounts {
   }
 
   /**
-   * What a job counts for that takes a whole node. Parts of GPUs and explicit resources count only
-   * if it holds some, and parts stand for their GPUs.
+   * What a job counts for that takes a whole node. Parts of GPUs count only if it holds some, and
+   * stand for their GPUs. Of an explicit resource, only what it holds counts.
    *
    * @param node null if it is gone
    */
@@ -61,12 +61,11 @@ public final class GresCounts {
     Map<GresKind, Long> offered = of(NodeResources.offeredBy(node).gres());
     for (NodeGres one : node.gres()) {
       String name = one.name();
-      boolean onlyAsked = GresKind.isShare(name) || GresFlag.EXPLICIT.isIn(one.flags());
       boolean comes =
-          onlyAsked
+          GresKind.isShare(name)
               ? held.stream().anyMatch(own -> own.name().equals(name))
               : !(GresKind.isGpu(name) && holdsParts);
-      if (comes) {
+      if (comes && !GresFlag.EXPLICIT.isIn(one.flags())) {
         counts.keySet().removeIf(kind -> kind.name().equals(name));
         offered.entrySet().stream()
             .filter(entry -> entry.getKey().name().equals(name))

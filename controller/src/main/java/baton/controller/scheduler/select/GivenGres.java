@@ -42,9 +42,24 @@ final class GivenGres {
   List<Gres> on(
       List<NodeOffer> nodes, List<BitString> cores, int[] tasks, Collection<Integer> selected) {
     GresRequest asked = GresRequest.of(request);
-    if (exclusive) {
-      return nodes.stream().map(offer -> whole(offer, asked)).toList();
+    if (!exclusive) {
+      return asAsked(asked, nodes, cores, tasks, selected);
     }
+    boolean asksExplicit =
+        asked.needs().stream()
+            .anyMatch(need -> nodes.stream().anyMatch(one -> isExplicit(one, need.kind().name())));
+    List<Gres> least = asksExplicit ? asAsked(asked, nodes, cores, tasks, selected) : null;
+    return IntStream.range(0, nodes.size())
+        .mapToObj(n -> whole(nodes.get(n), asked, least == null ? null : least.get(n)))
+        .toList();
+  }
+
+  private List<Gres> asAsked(
+      GresRequest asked,
+      List<NodeOffer> nodes,
+      List<BitString> cores,
+      int[] tasks,
+      Collection<Integer> selected) {
     if (asked.isNone()) {
       return Collections.nCopies(nodes.size(), Gres.NONE);
     }
@@ -84,8 +99,13 @@ final class GivenGres {
             need -> earlier.stream().mapToLong(share -> share.of(need)).sum() < need.perJob());
   }
 
-  /** A whole node comes with all that it has, but for parts of GPUs and what must be asked for. */
-  private static Gres whole(NodeOffer offer, GresRequest asked) {
+  /**
+   * A whole node comes with all that it has, but for parts of GPUs and what must be asked for.
+   *
+   * @param least what the request alone gives, and so the job's part of an explicit resource; null
+   *     gives it all of one that it asks for
+   */
+  private static Gres whole(NodeOffer offer, GresRequest asked, Gres least) {
     Gres all = offer.capacity().free().gres();
     Map<GresKind, GresAmount> given = new LinkedHashMap<>();
     boolean shares = isAsked(asked, "shard") || isAsked(asked, "mps");
@@ -93,8 +113,10 @@ final class GivenGres {
       String name = one.getKey().name();
       boolean onlyAsked = GresKind.isShare(name) || isExplicit(offer, name);
       boolean comes = onlyAsked ? isAsked(asked, name) : !(GresKind.isGpu(name) && shares);
-      if (comes) {
-        given.put(one.getKey(), one.getValue());
+      boolean isPart = least != null && isExplicit(offer, name);
+      GresAmount amount = isPart ? least.amounts().get(one.getKey()) : one.getValue();
+      if (comes && amount != null) {
+        given.put(one.getKey(), amount);
       }
     }
     return new Gres(given);
