@@ -15,6 +15,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PreemptFlag;
+import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobDefaults;
@@ -189,6 +190,9 @@ final class Partitions {
         || listsUnknownQos(change, wanted.denyQos())) {
       return SlurmError.ESLURM_INVALID_QOS;
     }
+    if (isRelativeElsewhere(change, wanted)) {
+      return SlurmError.ESLURM_INVALID_RELATIVE_QOS;
+    }
     if (wanted.jobDefaults() != null) {
       next.jobDefaults(wanted.jobDefaults().isEmpty() ? null : wanted.jobDefaults());
     }
@@ -224,6 +228,20 @@ final class Partitions {
         && change.follows(ClusterRule.PARTITIONS_NEED_A_KNOWN_QOS)
         && !change.accounting().qos().isEmpty()
         && change.accounting().qos(name).isEmpty();
+  }
+
+  /** slurmctld does not start if two partitions share a QOS whose limits are percentages. */
+  private static boolean isRelativeElsewhere(Change change, PartitionChanges wanted) {
+    return wanted.qos() != null
+        && change.follows(ClusterRule.RELATIVE_QOS_SERVE_ONE_PARTITION)
+        && change
+            .accounting()
+            .qos(wanted.qos())
+            .filter(qos -> QosFlag.RELATIVE.isIn(qos.flags()))
+            .isPresent()
+        && change.partitions().values().stream()
+            .anyMatch(one ->
+                !one.name().equals(wanted.name()) && wanted.qos().equalsIgnoreCase(one.qos()));
   }
 
   /** Without slurmdbd, every name is unknown. */

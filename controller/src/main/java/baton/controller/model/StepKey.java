@@ -25,6 +25,11 @@ public record StepKey(JobId jobId, long stepId, long hetComponent, long waiter)
     return new StepKey(step.jobId(), step.stepId(), step.hetComponent(), step.waiter());
   }
 
+  /** False for the steps that have a name instead, such as the interactive one. */
+  public boolean isNumbered() {
+    return stepId < LOWEST_WITHOUT_NUMBER;
+  }
+
   /** Not above any step of the job. */
   static StepKey firstOf(JobId jobId) {
     return new StepKey(jobId, LOWEST_WITHOUT_NUMBER, 0, 0);

@@ -1,12 +1,12 @@
 package baton.controller.scheduler;
 
-import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Reservation;
 import baton.controller.model.StateIndex;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.license.ClusterLicenses;
+import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.select.ExpectedTimes;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * FreeLicenses} still decides each start. Lives within one planning.
  */
 final class LicenseSchedule {
-  private final ClusterConfig config;
+  private final ClusterState snapshot;
   private final Instant now;
   private final boolean enabled;
   private final Map<String, Long> totals = new HashMap<>();
@@ -35,7 +35,7 @@ final class LicenseSchedule {
   private final Map<String, NavigableMap<Instant, Long>> use = new HashMap<>();
 
   LicenseSchedule(ClusterState snapshot, Instant now) {
-    this.config = snapshot.config();
+    this.snapshot = snapshot;
     this.now = now;
     this.enabled = SlotPolicy.plansLicenses(snapshot.config());
     if (!enabled) {
@@ -56,7 +56,7 @@ final class LicenseSchedule {
   private void book(Job job, int sign) {
     Licenses held = StateIndex.heldLicenses(job);
     if (!held.isNone()) {
-      Instant end = ExpectedTimes.end(config, job, now);
+      Instant end = ExpectedTimes.end(snapshot.config(), job, now);
       held.counts().forEach((name, count) -> add(useOf(name), sign * count, now, end));
     }
   }
@@ -157,8 +157,8 @@ final class LicenseSchedule {
     steps.merge(end, -count, Long::sum);
   }
 
-  private static List<Licenses> choices(Job job) {
-    Licenses asked = parse(job.request().licenses());
+  private List<Licenses> choices(Job job) {
+    Licenses asked = FreeLicenses.askedBy(snapshot, job).orElse(Licenses.NONE);
     return asked.anyOne()
         ? asked.counts().keySet().stream().map(asked::only).toList()
         : List.of(asked);

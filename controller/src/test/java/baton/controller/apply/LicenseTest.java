@@ -85,6 +85,20 @@ class LicenseTest {
     assertEquals(0, held("a"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"25.05, false", "25.11, true"})
+  void aJobThatAsksForNoneOfALicenseIgnoresItsShortage(String release, boolean starts) {
+    cluster.configure(config -> config.release(release));
+    accepted("a:2");
+    cluster.schedule();
+    Parameter fewer = Parameter.builder().name("Licenses").value("a:1,b").build();
+    cluster.configure(config -> config.parameters(List.of(fewer)));
+    Job job = accepted("a:0,b");
+    cluster.schedule();
+    assertEquals(starts, cluster.job(job.id()).startTime() != null);
+    assertEquals(starts ? 1 : 0, held("b"));
+  }
+
   @Test
   void whatThereIsNotIsRefused() {
     for (String licenses : List.of("a:3", "c", "a:x", "a b")) {

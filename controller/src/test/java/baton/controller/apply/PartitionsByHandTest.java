@@ -7,6 +7,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.UpdatePartition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.protocol.error.SlurmError;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,8 @@ final class PartitionsByHandTest {
   private static final PartitionName SPARE = PartitionName.of("spare");
   private static final int INACTIVE = 0;
 
-  private final Fixture cluster = new LimitedCluster().cluster;
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
 
   private Reply change(PartitionName name, PartitionChanges.Builder changes) {
     return cluster
@@ -31,6 +33,16 @@ final class PartitionsByHandTest {
                 .changes(changes.name(name).build())
                 .build())
         .reply();
+  }
+
+  @Test
+  void aRelativeQosServesOnePartition() {
+    limited.partitionQos(qos -> qos.flags(QosFlag.RELATIVE.bit()));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_RELATIVE_QOS),
+        change(SPARE, PartitionChanges.builder().qos("OfMain")));
+    assertEquals(Reply.ACCEPTED, change(MAIN, PartitionChanges.builder().qos("")));
+    assertEquals(Reply.ACCEPTED, change(SPARE, PartitionChanges.builder().qos("ofmain")));
   }
 
   @Test

@@ -108,6 +108,15 @@ class ReleaseBehaviourTest {
     assertEquals(SlurmError.ESLURM_DEPENDENCY, refusal(standingInFor("23.02").submit(request)));
   }
 
+  @ParameterizedTest
+  @CsvSource({"after:99+5min", "afterany:99(unfulfilled)x"})
+  void textAfterADependencyIsRefusedFrom2511(String dependency) {
+    JobRequest request = Fixture.batch().dependency(dependency).build();
+    assertInstanceOf(Reply.JobAccepted.class, standingInFor("25.05").submit(request));
+    assertEquals(SlurmError.ESLURM_DEPENDENCY, refusal(standingInFor("25.11").submit(request)));
+    standingInFor("25.11").accepted(Fixture.batch().dependency("after:99+5(unfulfilled)"));
+  }
+
   @Test
   void fewerNodesThanAreNamedComeFromAmongThemFrom2302() {
     JobRequest request = Fixture.batch().minNodes(1).maxNodes(1).requiredNodes("n[2-3]").build();

@@ -53,7 +53,7 @@ final class ReservationRecords {
               ? ClusterRecords.reservationOver(change.state(), before, endOf(before))
               : ClusterRecords.reservation(change.state(), before, null));
     } else if (before == null && now != null) {
-      add(now);
+      addNew(now);
     } else if (before != null && (before.id() != now.id() || comesAgain(before, now))) {
       if (before.skipped() && comesAgain(before, now)) {
         tell(
@@ -153,6 +153,15 @@ final class ReservationRecords {
 
   private static boolean isAtOtherTimes(Reservation before, Reservation now) {
     return !before.start().equals(now.start()) || !before.end().equals(now.end());
+  }
+
+  /** slurmdbd must not count the time before a forced start as reserved: other jobs ran then. */
+  private void addNew(Reservation made) {
+    DbdReservation record = ClusterRecords.reservation(change.state(), made, null);
+    if (ReservationFlag.FORCE_START.isIn(made.flags()) && made.start().isBefore(change.now())) {
+      record = record.toBuilder().forceStartTime(change.now().getEpochSecond()).build();
+    }
+    tell(MessageType.DBD_ADD_RESV, record);
   }
 
   private void add(Reservation reservation) {

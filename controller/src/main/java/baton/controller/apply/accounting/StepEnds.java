@@ -37,6 +37,9 @@ public final class StepEnds {
     }
     boolean alone = !ExternalStep.isMade(change.config());
     Job counted = counted(change, job, step.usage(), alone);
+    if (!StepStarts.hasRecord(change, step)) {
+      return;
+    }
     boolean wasZero =
         step.exitCode() == NoVal.NO_VAL
             && !change.follows(StepRule.UNREPORTED_STEPS_DID_NOT_SUCCEED);

@@ -1,5 +1,6 @@
 package baton.controller.apply.accounting;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -8,12 +9,15 @@ import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.StepRecords;
 import baton.controller.rules.job.ExternalStep;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.setting.StorageSettings;
 import baton.protocol.message.MessageType;
+import baton.protocol.type.Behaviour;
 
 /** Tells slurmdbd that steps have begun. It drops the end of a step that it has no record of. */
 final class StepStarts {
@@ -65,6 +69,14 @@ final class StepStarts {
         && !areOwed(job);
   }
 
+  /** False for a numbered step beyond max_step_records. */
+  static boolean hasRecord(Change change, Step step) {
+    return !StepKey.of(step).isNumbered()
+        || step.stepId() < StorageSettings.MAX_STEP_RECORDS.in(change.config())
+        || !change.follows(AccountingRule.STEP_RECORDS_MAY_BE_LIMITED)
+        || !Behaviour.KNOWS_MAX_STEP_RECORDS.in(EmulatedRelease.of(change.config()));
+  }
+
   /** A step of srun may have begun, or have another limit. */
   static void changed(Change change, StepKey key) {
     Step step = change.step(key);
@@ -74,7 +86,7 @@ final class StepStarts {
         before != null
             && before.state() == JobState.RUNNING
             && (step == null || before.timeLimitMinutes() == step.timeLimitMinutes());
-    if (runs && !isTold) {
+    if (runs && !isTold && hasRecord(change, step)) {
       Job job = change.job(step.jobId());
       DbdQueue.tell(
           change, MessageType.DBD_STEP_START, StepRecords.start(change.state(), job, step));

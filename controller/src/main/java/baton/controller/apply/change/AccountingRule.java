@@ -172,6 +172,9 @@ public enum AccountingRule implements FormatRule {
   /** A job that ends in the command that counts all usage is charged its last period too. */
   LAST_PERIODS_ARE_CHARGED(Format.V5),
 
+  /** slurmdbd is not told of steps beyond max_step_records; the option was ignored. */
+  STEP_RECORDS_MAY_BE_LIMITED(Format.V5),
+
   /** Allocations and plans that were judged by the same state count for each other. */
   CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS(Format.V5),
 

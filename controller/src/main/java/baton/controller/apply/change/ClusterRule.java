@@ -111,6 +111,9 @@ public enum ClusterRule implements FormatRule {
   /** The nodes that scontrol gives a partition are shown sorted, not in node order. */
   PARTITION_NODES_ARE_SORTED(Format.V5),
 
+  /** scontrol cannot give a second partition a Relative QOS; it could. */
+  RELATIVE_QOS_SERVE_ONE_PARTITION(Format.V5),
+
   /** Jobs for a partition that takes none go to its Alternate; they were refused. */
   ALTERNATE_PARTITIONS_TAKE_JOBS(Format.V5),
 

@@ -25,6 +25,9 @@ public enum DependencyRule implements FormatRule {
   /** A job becomes eligible when its dependency ends, even if it showed another reason. */
   FREED_JOBS_ARE_ELIGIBLE(Format.V5),
 
+  /** From 25.11 an expression with trailing text is refused; that text was ignored. */
+  TRAILING_TEXT_IS_REFUSED(Format.V5),
+
   /** The end of a dependency makes no job eligible before its reservation begins. */
   FREED_JOBS_AWAIT_RESERVATIONS(Format.V5),
 

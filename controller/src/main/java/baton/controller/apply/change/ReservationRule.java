@@ -87,6 +87,9 @@ public enum ReservationRule implements FormatRule {
   /** Its nodes stop showing as reserved at its end; they did until its last job had left. */
   MARKS_END_WITH_THE_RESERVATION(Format.V5),
 
+  /** FORCE_START allows a start in the past; the flag was dropped. */
+  STARTS_MAY_BE_FORCED(Format.V5),
+
   /** A run that outlasts its only reservation, as with FLEX, stays recorded under it. */
   RECORDS_KEEP_AN_ENDED_RESERVATION(Format.V5),
 

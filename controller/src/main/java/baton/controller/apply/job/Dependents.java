@@ -80,6 +80,8 @@ public final class Dependents {
             mayExpand,
             Behaviour.ENDS_OF_JOBS_MUST_BE_KNOWN.in(release),
             Behaviour.DEPENDENCIES_MAY_MIX.in(release),
+            Behaviour.DEPENDENCIES_MAY_TRAIL_OFF.in(release)
+                || !change.follows(DependencyRule.TRAILING_TEXT_IS_REFUSED),
             Behaviour.JOBS_EXPAND_ONE.in(release),
             (int) depth(change));
     return Dependencies.parse(known(change), self, partition, text, rules, change.now());

@@ -47,6 +47,14 @@ final class ChangedFlags {
         | (ofCluster ? ReservationFlag.ALL_NODES.bit() : 0);
   }
 
+  /** The flags that a new reservation may have. No update sets or clears FORCE_START. */
+  static long ofNew(Change change) {
+    boolean mayForce =
+        change.follows(ReservationRule.STARTS_MAY_BE_FORCED)
+            && Behaviour.RESERVATIONS_MAY_HAVE_BEGUN.in(EmulatedRelease.of(change.config()));
+    return settable(change) | (mayForce ? ReservationFlag.FORCE_START.bit() : 0);
+  }
+
   static long settable(Change change) {
     long adapting = change.follows(ReservationRule.RESERVATIONS_ADAPT) ? ADAPTING : 0;
     return SETTABLE | adapting | userDelete(change) | ofParts(change);

@@ -131,12 +131,13 @@ final class ReservationCreation {
       start = now;
     }
     boolean endsBefore = wanted.end() != null && wanted.end().isBefore(earliest);
-    if (start.isBefore(earliest) || endsBefore) {
-      return SlurmError.ESLURM_INVALID_TIME_VALUE;
-    }
     long minutes = wanted.durationMinutes();
     long lasts = minutes == NoVal.INFINITE ? ReservationUpdates.YEAR_MINUTES : minutes;
     Instant end = wanted.end() == null ? start.plusSeconds(60 * lasts) : wanted.end();
+    boolean isForced = ReservationFlag.FORCE_START.isIn(made.flags());
+    if ((isForced ? end : start).isBefore(earliest) || endsBefore) {
+      return SlurmError.ESLURM_INVALID_TIME_VALUE;
+    }
     made.start(start).end(end).durationMinutes(minutes);
     if (floats) {
       made.floatsBySeconds(Counts.kept(start.getEpochSecond() - now.getEpochSecond()));

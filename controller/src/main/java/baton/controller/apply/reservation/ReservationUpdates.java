@@ -53,7 +53,7 @@ public final class ReservationUpdates {
           "flags REPLACE, REPLACE_DOWN and MAGNETIC of reservations are not honoured yet");
     }
     return command.create()
-        ? ReservationCreation.create(change, wanted, asked & ChangedFlags.settable(change))
+        ? ReservationCreation.create(change, wanted, asked & ChangedFlags.ofNew(change))
         : change(change, wanted, asked);
   }
 

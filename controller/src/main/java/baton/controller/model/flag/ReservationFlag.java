@@ -40,7 +40,10 @@ public enum ReservationFlag implements LongWireFlag {
   PER_NODE(1L << 38),
 
   /** Its users may delete it; from 24.05. */
-  USER_DELETE(1L << 39);
+  USER_DELETE(1L << 39),
+
+  /** It may be created after its start; from 25.05. */
+  FORCE_START(1L << 42);
 
   /** Any of those that have nodes replaced which others use, or which are down. */
   public static final long REPLACING = REPLACE.bit() | REPLACE_DOWN.bit();

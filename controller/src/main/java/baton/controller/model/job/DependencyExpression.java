@@ -50,6 +50,12 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
     return new Reader(text, Long.MAX_VALUE).read();
   }
 
+  /** True if {@link #parse} ignores the end of a valid text, as in {@code after:12+5min}. */
+  public static boolean trailsOff(String text) {
+    Reader reader = new Reader(text, MOST_TERMS);
+    return reader.read() != null && reader.at < text.length();
+  }
+
   /** The conditions that a text names, repetitions included; counting ends beyond MOST_TERMS. */
   public static long count(String text) {
     if (text == null) {

@@ -56,6 +56,13 @@ public record Licenses(Map<String, Long> counts, boolean anyOne) {
     return counts.getOrDefault(name, 0L);
   }
 
+  /** Those with a count above 0. */
+  public Licenses withoutZeros() {
+    Map<String, Long> some = new LinkedHashMap<>(counts);
+    some.values().removeIf(count -> count == 0);
+    return some.isEmpty() ? NONE : new Licenses(some, anyOne);
+  }
+
   /** One of them alone. */
   public Licenses only(String name) {
     return new Licenses(Map.of(name, of(name)), false);

@@ -120,11 +120,17 @@ public final class Dependencies {
    * @param endMustBeKnown true if nothing is taken that depends on how an unknown job ended, which
    *     up to 22.05 counts as fulfilled
    * @param mayMix true if one expression may have commas and question marks, as up to 25.05
+   * @param mayTrailOff true if text after a complete condition is ignored, as up to 25.05
    * @param expandsOne true if one expression may name only one job to be expanded, as from 25.11
    * @param depth how far a circle is looked for (SchedulerParameters=max_depend_depth)
    */
   public record Rules(
-      boolean mayExpand, boolean endMustBeKnown, boolean mayMix, boolean expandsOne, int depth) {}
+      boolean mayExpand,
+      boolean endMustBeKnown,
+      boolean mayMix,
+      boolean mayTrailOff,
+      boolean expandsOne,
+      int depth) {}
 
   /** What others are like: one job, or all tasks of an array. */
   private record Others(boolean pending, boolean completed, boolean good, boolean special) {}
@@ -139,7 +145,8 @@ public final class Dependencies {
       Known known, Job self, PartitionName partition, String text, Rules rules, Instant now) {
     DependencyExpression read = DependencyExpression.parse(text);
     boolean mixed = text != null && text.indexOf(',') >= 0 && text.indexOf('?') >= 0;
-    if (read == null || (mixed && !rules.mayMix())) {
+    boolean trails = text != null && !rules.mayTrailOff() && DependencyExpression.trailsOff(text);
+    if (read == null || (mixed && !rules.mayMix()) || trails) {
       return Parsed.refused(SlurmError.ESLURM_DEPENDENCY);
     }
     List<DependencyTerm> terms = new ArrayList<>();

@@ -1,17 +1,21 @@
 package baton.controller.rules.license;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Licenses;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.reservation.Reservations;
+import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -54,7 +58,7 @@ public final class FreeLicenses {
     if (text == null || text.isEmpty()) {
       return Licenses.NONE;
     }
-    Licenses asked = Licenses.parse(text).orElse(null);
+    Licenses asked = askedBy(state, job).orElse(null);
     if (asked == null) {
       return null;
     }
@@ -85,10 +89,20 @@ public final class FreeLicenses {
 
   /** The licenses of a job that are too scarce for it. */
   public Set<String> lacking(Job job, Instant until) {
-    Licenses asked = Licenses.parse(job.request().licenses()).orElse(Licenses.NONE);
+    Licenses asked = askedBy(state, job).orElse(Licenses.NONE);
     return asked.counts().keySet().stream()
         .filter(name -> !isLeft(job, name, asked.of(name), until))
         .collect(Collectors.toSet());
+  }
+
+  /** What a job needs to start; empty if its text is invalid. */
+  public static Optional<Licenses> askedBy(ClusterState state, Job job) {
+    // apply asks too, and older logs must replay unchanged
+    boolean dropsZeros =
+        state.facts().format().atLeast(Format.V5)
+            && Behaviour.ZERO_LICENSES_ARE_NONE.in(EmulatedRelease.of(state.config()));
+    return Licenses.parse(job.request().licenses())
+        .map(asked -> dropsZeros ? asked.withoutZeros() : asked);
   }
 
   public static Licenses heldBy(Job job) {

@@ -30,6 +30,11 @@ public final class StorageSettings {
   /** The default, -1, stands for a number that grows with the cluster. */
   public static final Setting<Long> MAX_DBD_MSGS = Setting.number("MaxDBDMsgs", -1, 9_999_999_999L);
 
+  /** How many numbered steps of a job get a record. */
+  public static final Setting<Long> MAX_STEP_RECORDS =
+      Setting.optionNumber(
+          "AccountingStorageParameters", "max_step_records", Long.MAX_VALUE, 0, Long.MAX_VALUE);
+
   public static final Setting<Boolean> JOB_COMMENT = Setting.optionFlag(FLAGS, "job_comment");
   public static final Setting<Boolean> JOB_ENV = Setting.optionFlag(FLAGS, "job_env");
   public static final Setting<Boolean> JOB_EXTRA = Setting.optionFlag(FLAGS, "job_extra");

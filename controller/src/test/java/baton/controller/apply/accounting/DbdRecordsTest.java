@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.Ledger;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.CreateStep;
@@ -22,6 +23,7 @@ import baton.controller.command.RepeatReservations;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
+import baton.controller.command.StepCompleted;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
@@ -49,6 +51,7 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.rules.accounting.ClusterRecords;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.scheduler.reservation.PartSearch;
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdJobSuspend;
@@ -68,6 +71,7 @@ import baton.protocol.type.Release;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,6 +149,32 @@ class DbdRecordsTest {
         NoVal.NO_VAL, assertInstanceOf(DbdStepComplete.class, all.get(0).body()).exitCode());
     assertEquals(
         nodesOfNextRecord, assertInstanceOf(DbdJobStart.class, all.get(1).body()).allocatedNodes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.11, 4", "24.05, 3"})
+  void stepsBeyondMaxStepRecordsHaveNone(String release, long records) {
+    Parameter most =
+        Parameter.builder().name("AccountingStorageParameters").value("max_step_records=2").build();
+    cluster.configure(
+        config -> config.release(release).parameters(List.of(Fixture.SLURMDBD, most)));
+    JobId id = running();
+    StepRequest.Builder request =
+        StepRequest.builder().userId(Fixture.ALICE.uid()).minNodes(1).maxNodes(1).taskCount(1);
+    for (int step = 0; step < 3; step++) {
+      cluster.apply(
+          CreateStep.builder()
+              .time(cluster.now())
+              .caller(Fixture.ALICE)
+              .jobId(id)
+              .request(request.taskDistribution(2).build())
+              .build());
+      cluster.apply(StepCompleted.builder().time(cluster.now()).jobId(id).stepId(step).build());
+    }
+    cluster.end(id, 0);
+    List<MessageType> types = types();
+    assertEquals(records, Collections.frequency(types, MessageType.DBD_STEP_START));
+    assertEquals(records, Collections.frequency(types, MessageType.DBD_STEP_COMPLETE));
   }
 
   @Test
@@ -608,6 +638,25 @@ class DbdRecordsTest {
 
   private long now() {
     return cluster.now().getEpochSecond();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, 120, false", "25.05, 120, true", "25.05, 45, false"})
+  void aForcedStartMayBeLongAgoButCountsFromNow(String release, long minutes, boolean made) {
+    cluster.configure(config -> config.release(release));
+    told();
+    Instant start = cluster.now().minus(Duration.ofHours(1));
+    ReservationChanges.Builder wish =
+        ReservationChanges.builder().name("rv").users("root").nodes("n1").durationMinutes(minutes);
+    wish.start(start).flags(ReservationFlag.DAILY.bit() | ReservationFlag.FORCE_START.bit());
+    Reply reply = cluster.apply(Fixture.creation(cluster.now(), wish.build())).reply();
+    if (made) {
+      DbdReservation record = reservationTold();
+      assertEquals(start.getEpochSecond(), record.startTime());
+      assertEquals(now(), record.forceStartTime());
+    } else {
+      assertEquals(Reply.rejected(SlurmError.ESLURM_INVALID_TIME_VALUE), reply);
+    }
   }
 
   /** As slurmctld tells it: other nodes begin a record, another end does not. */

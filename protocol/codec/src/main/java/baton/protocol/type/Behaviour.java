@@ -480,6 +480,8 @@ public enum Behaviour {
   CONFIGURING_JOBS_HAVE_NOT_BEGUN(V25_05),
   /** One expression may have commas and question marks. */
   DEPENDENCIES_MAY_MIX(V22_05, V25_05),
+  /** Text after a delay or a state is ignored, with all that follows it. */
+  DEPENDENCIES_MAY_TRAIL_OFF(V22_05, V25_05),
   /** A job expands one other. */
   JOBS_EXPAND_ONE(V25_11),
 
@@ -489,6 +491,8 @@ public enum Behaviour {
   ATTRACTED_JOBS_MUST_FIT(V25_11),
   /** A flag lets its users delete a reservation. */
   USERS_MAY_DELETE_RESERVATIONS(V24_05),
+  /** With FORCE_START, a new reservation may have begun long ago (reservation.c). */
+  RESERVATIONS_MAY_HAVE_BEGUN(V25_05),
   /** A change that would lock a job out of its reservation is refused. */
   RESERVATIONS_KEEP_THEIR_JOBS(V23_11),
   /** A job that does not fit its reservation is not held (job_scheduler.c). */
@@ -758,6 +762,8 @@ public enum Behaviour {
   CONTROLLERS_NUMBER_RECORDS(V24_11),
   /** A new job's record is sent during its submission, not later by a thread (job_mgr.c). */
   NEW_JOBS_ARE_RECORDED_AT_ONCE(V24_11),
+  /** AccountingStorageParameters=max_step_records (interfaces/accounting_storage.c). */
+  KNOWS_MAX_STEP_RECORDS(V24_05),
   /** All steps of a resized job belong to the record from before its first resize. */
   STEPS_STAY_IN_THE_FIRST_RECORD(V26_05),
 
@@ -823,6 +829,8 @@ public enum Behaviour {
   ALLOCATIONS_OVERTAKE_AT_ANY_LIMIT(V24_05),
   /** A licence's count may follow {@code =} as well as a colon (licenses.c). */
   LICENSES_MAY_HAVE_EQUALS(V23_11),
+  /** A count of 0 asks for nothing, even of a license that is short (licenses.c of 25.11.6). */
+  ZERO_LICENSES_ARE_NONE(V25_11),
   /** A requeue turns a job's licenses {@code a,b,a} into {@code a:2;b:1} (job_mgr.c of 25.11.7). */
   REQUEUES_REWRITE_LICENSES(V25_11),
   /** The same for those of a reservation (reservation.c). */
