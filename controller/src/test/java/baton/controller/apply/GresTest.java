@@ -258,6 +258,13 @@ class GresTest {
     assertEquals(800, job.allocation().get(0).nodes().get(0).memoryMiB());
   }
 
+  @ParameterizedTest
+  @CsvSource({"23.11, 0-1", "24.05, 0-1", "24.11, 0-3"})
+  void aBoundJobGetsAllCoresOfItsSocketFrom2411(String release, String cores) {
+    cluster.configure(config -> config.release(release));
+    assertEquals(cores, cores(started(bound().taskCount(2).minCpus(2).maxNodes(0))));
+  }
+
   @Test
   void whoIsBoundToDevicesWaitsForTheirCores() {
     Job busy = started(bound().taskCount(4).minCpus(4));

@@ -114,6 +114,14 @@ class GresQuotaTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"24.05, 2", "24.11, 8"})
+  void theLastNodeGetsTheCpusOfAllItsGpusFrom2411(String release, int last) {
+    JobRequest.Builder request =
+        Fixture.batch().tresPerJob("gres:gpu:5").cpusPerTres("gres:gpu:2").minCpus(10);
+    assertEquals(List.of(8, last), cpus(release, request));
+  }
+
+  @ParameterizedTest
   @CsvSource({"22.05, 1", "23.11, 1", "24.05, 1", "24.11, 4"})
   void overcommittedTasksGetTheCpusOfTheirGpusFrom2411(String release, int cpus) {
     JobRequest.Builder request =

@@ -134,7 +134,7 @@ public final class GresOffer {
 
   /**
    * True if a job gets the cores that binding has left to it, though its tasks need fewer. Up to
-   * 23.11 that takes a known number of tasks on the node. Under a limit of tasks per core, binding
+   * 24.05 that takes a known number of tasks on the node. Under a limit of tasks per core, binding
    * leaves all cores, which a job with fewer tasks has no use for.
    */
   public boolean bringsCores(JobRequest request) {
@@ -144,7 +144,9 @@ public final class GresOffer {
     boolean perCore = request.tasksPerCore() != NoVal.INFINITE16 && request.tasksPerCore() != 0;
     boolean leavesAll =
         perCore && request.tasksPerNode() == 0 && request.taskCount() != NoVal.NO_VAL;
-    return rules.bound() && !leavesAll && (rules.followCores() || known);
+    return rules.bound()
+        && !leavesAll
+        && (Behaviour.GRES_KEEP_THEIR_CPUS.in(rules.release()) || known);
   }
 
   /** From 24.05, a node's CPUs per device are settled before the job's other nodes are known. */
@@ -152,7 +154,10 @@ public final class GresOffer {
     return rules.followCores() && parts.stream().anyMatch(part -> part.need.cpusEach() > 0);
   }
 
-  /** True if even overcommitted tasks get the CPUs that come with their devices. */
+  /**
+   * True if the job gets the CPUs of all devices that it could have here, even if it needs fewer or
+   * overcommits.
+   */
   public boolean keepsCpus() {
     return Behaviour.GRES_KEEP_THEIR_CPUS.in(rules.release())
         && parts.stream().anyMatch(part -> part.need.cpusEach() > 0);

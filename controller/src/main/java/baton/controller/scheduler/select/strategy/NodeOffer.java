@@ -76,6 +76,11 @@ public record NodeOffer(
   /**
    * True if the job gets the CPUs of all devices that it could have here, even if it needs fewer.
    */
+  boolean keepsCpus() {
+    return gres != null && gres.keepsCpus();
+  }
+
+  /** True if the CPUs of the devices here are settled before the job's other nodes are known. */
   public boolean bringsCpus() {
     return gres != null && gres.bringsCpus();
   }

@@ -204,7 +204,7 @@ public final class Tally implements Demand<NodeOffer> {
         cpus = (int) Math.max(left, runsOneTask(offer) ? 1 : minimumOn(offer));
         cpus = Math.max(cpus, (int) Math.min(offered, gres.cpusOfNode()));
         cpus = Math.max(cpus, Math.min(offered, hasSecondThread(offer) ? 2 : 1));
-        if (offer.bringsCpus()
+        if (offer.keepsCpus()
             || (offer.bringsCores(request) && gres.needsAllOf(offer, minMissingNodes - 1))) {
           cpus = Math.max(cpus, offer.cpusOfDevices(request));
         }
@@ -212,7 +212,7 @@ public final class Tally implements Demand<NodeOffer> {
     }
     int ofDevices = gres.isNone() ? cpus : gres.take(offer, cpus);
     boolean keepsCores =
-        offer.bringsCpus() && ofDevices <= mostCpus - Math.max(0, minMissingNodes - 1);
+        offer.keepsCpus() && ofDevices <= mostCpus - Math.max(0, minMissingNodes - 1);
     cpus =
         Math.max(
             ofDevices,
