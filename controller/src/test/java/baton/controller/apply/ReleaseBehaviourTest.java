@@ -117,6 +117,17 @@ class ReleaseBehaviourTest {
     standingInFor("25.11").accepted(Fixture.batch().dependency("after:99+5(unfulfilled)"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"22.05, 2", "23.02, 3"})
+  void tasksPerNodeFillARangeOfNodesFrom2302(String release, int nodes) {
+    Fixture cluster = standingInFor(release);
+    JobId id =
+        cluster.accepted(
+            Fixture.batch().minNodes(1).maxNodes(3).tasksPerNode(2).taskCount(2).minCpus(2));
+    cluster.schedule();
+    assertEquals(nodes, cluster.job(id).allocation().getFirst().nodes().size());
+  }
+
   @Test
   void fewerNodesThanAreNamedComeFromAmongThemFrom2302() {
     JobRequest request = Fixture.batch().minNodes(1).maxNodes(1).requiredNodes("n[2-3]").build();

@@ -654,7 +654,7 @@ public enum Behaviour {
   /** PreemptExemptTime also protects a job from suspension (job_test.c). */
   EXEMPT_JOBS_KEEP_THEIR_CORES(V26_05),
   /** With --ntasks-per-node a job may get more nodes than it has tasks (common_topo.c). */
-  TASKS_PER_NODE_LIMIT_NO_NODES(V23_11),
+  TASKS_PER_NODE_LIMIT_NO_NODES(V23_02),
   /** With --ntasks-per-gpu and no fixed number of nodes, each has as many as its GPUs serve. */
   TASKS_PER_GPU_MAY_BE_UNEVEN(V23_02),
   /** Each node has CPUs for --ntasks-per-node tasks, though the job has fewer (dist_tasks.c). */
