@@ -123,7 +123,8 @@ final class JobUpdates {
     JobReason bar = null;
     if (change.follows(JobUpdateRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewAssociation.last(change, caller, job, wanted, next);
-      bar = NewPartitions.bar(change, job, NewSize.asJudged(job, wanted, next.build()));
+      Job judged = NewSize.asJudged(change.state(), job, wanted, next.build());
+      bar = NewPartitions.bar(change, job, judged);
       if (refusal == null && bar == null) {
         refusal = JobOptions.last(change, caller, job, wanted, next);
       }

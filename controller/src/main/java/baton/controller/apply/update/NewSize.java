@@ -4,14 +4,17 @@ import static baton.controller.apply.update.JobFields.or;
 
 import baton.controller.apply.change.Change;
 import baton.controller.command.JobChanges;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Counts;
+import baton.controller.model.resource.Tres;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.tres.JobTres;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -101,17 +104,39 @@ final class NewSize {
     }
   }
 
-  /** The CPUs that {@link #serveAllTasks} adds do not make the update an error. */
-  static Job asJudged(Job before, JobChanges wanted, Job now) {
-    boolean onlyLarger =
-        wanted.cpusPerTask() != NoVal.NO_VAL16
-            && wanted.minCpus() == NoVal.NO_VAL
-            && wanted.minNodes() == NoVal.NO_VAL;
-    return onlyLarger
-        ? now.toBuilder()
-            .request(now.request().toBuilder().minCpus(before.request().minCpus()).build())
-            .build()
-        : now;
+  /**
+   * The CPUs that {@link #serveAllTasks} adds make neither that update nor a later one an error.
+   */
+  static Job asJudged(ClusterState state, Job before, JobChanges wanted, Job now) {
+    boolean isResized =
+        wanted.minCpus() != NoVal.NO_VAL
+            || wanted.minNodes() != NoVal.NO_VAL
+            || (wanted.cpusPerTask() == NoVal.NO_VAL16
+                && now.request().minCpus() != before.request().minCpus());
+    if (isResized) {
+      return now;
+    }
+    long cpus = cpusBeforeGrowth(state, before);
+    return cpus == now.request().minCpus()
+        ? now
+        : now.toBuilder().request(now.request().toBuilder().minCpus(cpus).build()).build();
+  }
+
+  /**
+   * The requested TRES keep the old count when tasks grow. They also miss an update that ended in
+   * an error, so they count only if the job has exactly the CPUs of several larger tasks.
+   */
+  private static long cpusBeforeGrowth(ClusterState state, Job job) {
+    JobRequest request = job.request();
+    long tasks = or(request.taskCount(), 0);
+    int each = NodeCapacity.cpusPerTask(request);
+    if (tasks < 2 || each < 2 || request.minCpus() != tasks * each) {
+      return request.minCpus();
+    }
+    Tres stored = JobTres.requested(state, job).tres();
+    return stored.nodes() == request.minNodes()
+        ? Math.min(stored.cpus(), request.minCpus())
+        : request.minCpus();
   }
 
   /** As asked for, or as many as a fixed number of nodes has of them; NO_VAL if neither is said. */

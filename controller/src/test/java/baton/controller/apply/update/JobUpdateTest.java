@@ -256,6 +256,26 @@ final class JobUpdateTest {
   }
 
   @Test
+  void largerTasksAreNoErrorInLaterUpdatesEither() {
+    JobId job = cluster.accepted(Fixture.batch().taskCount(5).minCpus(5).priorityAsked(0));
+    cluster.update(job, JobChanges.builder().cpusPerTask(4));
+    assertEquals(
+        Reply.ACCEPTED, cluster.update(job, JobChanges.builder().priority(NoVal.INFINITE)));
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().cpusPerTask(5)));
+    assertEquals(25, cluster.job(job).request().minCpus());
+  }
+
+  @Test
+  void tooManyRequestedCpusAreAnErrorInEachUpdate() {
+    Reply error = new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
+    JobId born = cluster.accepted(Fixture.batch().taskCount(5).cpusPerTask(4).minCpus(20));
+    assertEquals(error, cluster.update(born, JobChanges.builder().priority(0)));
+    JobId raised = cluster.accepted(Fixture.batch().taskCount(2).cpusPerTask(2).minCpus(4));
+    assertEquals(error, cluster.update(raised, JobChanges.builder().minCpus(20)));
+    assertEquals(error, cluster.update(raised, JobChanges.builder().priority(0)));
+  }
+
+  @Test
   void startingNowDoesNotMakeADependentJobEligible() {
     JobId first = cluster.accepted(Fixture.batch());
     JobId job = cluster.accepted(Fixture.batch().dependency("afterok:" + first));
