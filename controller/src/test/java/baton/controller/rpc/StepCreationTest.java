@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** srun asks for a step of one task in a job of two nodes. */
@@ -45,13 +46,21 @@ class StepCreationTest {
   private final RpcFixture controller = new RpcFixture();
 
   private void start() {
+    start(Fixture.batch());
+  }
+
+  private void start(JobRequest.Builder request) {
     Instant now = Instant.now(); // handlers read the real clock, by which the job must not be over
-    JobRequest job = Fixture.batch().minNodes(2).minCpus(2).memoryMiB(1).build();
+    JobRequest job = request.minNodes(2).minCpus(2).memoryMiB(1).build();
     controller.apply(SubmitJob.builder().time(now).caller(Fixture.ALICE).request(job).build());
     controller.apply(Scheduler.plan(controller.state(), now, Budget.unlimited()).toCommand(now));
   }
 
   private Answer ask(int flags) {
+    return ask(Release.V26_05, flags, null);
+  }
+
+  private Answer ask(Release srun, int flags, String tresPerTask) {
     JobStepCreateRequest asked =
         JobStepCreateRequest.builder()
             .stepId(StepId.builder().jobId(JobId.of(1)).stepId(NoVal.NO_VAL).build())
@@ -62,8 +71,9 @@ class StepCreationTest {
             .taskCount(1)
             .taskDistribution(BLOCK)
             .flags(flags)
+            .tresPerTask(tresPerTask)
             .build();
-    return controller.ask(Release.V26_05, MessageType.REQUEST_JOB_STEP_CREATE, asked, OWNER);
+    return controller.ask(srun, MessageType.REQUEST_JOB_STEP_CREATE, asked, OWNER);
   }
 
   @Test
@@ -72,6 +82,28 @@ class StepCreationTest {
     ClusterState before = controller.state();
     assertEquals(Answer.returnCode(SlurmError.ESLURM_INVALID_FEATURE), ask(0x1000));
     assertEquals(before, controller.state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "23.02, V23_02, V23_02, cpu=1, true",
+    "23.02, V23_02, V23_02, cpu:1, false",
+    "23.02, V23_02, V23_02, gres/gpu:1, true",
+    "23.02, V23_11, V23_02, cpu=1, false",
+    "23.02, V23_02, V23_11, cpu=1, false",
+    "23.11, V23_02, V23_02, cpu=1, false",
+    "24.11, V24_11, V24_11, gpu:1, true"
+  })
+  void theTresOfATaskNeedTheFormOfTheirRelease(
+      String release, Release srun, Release sbatch, String tres, boolean isRefused) {
+    ClusterConfig config = RpcFixture.config().toBuilder().release(release).build();
+    controller.apply(Configure.builder().time(controller.now()).config(config).build());
+    start(Fixture.batch().submitProtocolVersion(sbatch.protocolVersion()));
+    Answer answer = ask(srun, 0, tres);
+    assertEquals(
+        isRefused,
+        answer.equals(Answer.returnCode(SlurmError.ESLURM_INVALID_TRES)),
+        answer::toString);
   }
 
   /** n1 is at 10.0.0.1; n2, which the step does not use, is of that kind and at that address. */

@@ -58,6 +58,9 @@ public enum StepRule implements FormatRule {
   /** Under 22.05 such steps were held to what their job had asked for. */
   STEPS_MAY_USE_ALL_GRES_OF_WHOLE_NODES(Format.V5),
 
+  /** A step is refused for --tres-per-task in a form that its release does not know. */
+  TRES_OF_TASKS_NEED_THEIR_FORM(Format.V5),
+
   /** MpiParams without ports= reserves none by default; before, such steps were refused. */
   DEFAULT_PORTS_NEED_A_RANGE(Format.V5),
 

@@ -8,13 +8,19 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.TaskDistribution;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.GenericResources;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.OverTimeLimit;
+import baton.controller.rules.tres.TresPerTask;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import java.time.Instant;
+import java.util.stream.Stream;
 
 /** Whether a job may have a step at all, before nodes are looked for. A refusal of null is none. */
 final class StepChecks {
@@ -68,13 +74,18 @@ final class StepChecks {
             step.hetComponent() == request.hetComponent() || step.hetComponent() == NoVal.NO_VAL);
   }
 
-  static SlurmError requestIsWrong(Change change, Job job, StepRequest request) {
+  static SlurmError requestIsWrong(Change change, Job job, CreateStep command) {
+    StepRequest request = command.request();
     int threads = request.threadsPerCore();
     if (threads != NoVal.NO_VAL16 && threads > job.request().threadsPerCore()) {
       return SlurmError.ESLURM_BAD_THREAD_PER_CORE;
     }
     if (!TaskDistribution.isKnown(decided(request).taskDistribution())) {
       return SlurmError.ESLURM_BAD_DIST;
+    }
+    if (change.follows(StepRule.TRES_OF_TASKS_NEED_THEIR_FORM)
+        && hasUnknownForm(change, job, command)) {
+      return SlurmError.ESLURM_INVALID_TRES;
     }
     if (!change.follows(JobRule.GRES_ARE_COUNTED) && asksForDevices(request)) {
       return SlurmError.ESLURM_INVALID_GRES;
@@ -86,6 +97,21 @@ final class StepChecks {
       return SlurmError.ESLURM_STEP_LIMIT;
     }
     return request.taskCount() < 1 ? SlurmError.ESLURM_BAD_TASK_COUNT : null;
+  }
+
+  /** srun inherits the text of its job, so the client that submitted the job counts too. */
+  private static boolean hasUnknownForm(Change change, Job job, CreateStep command) {
+    String tres = command.request().tresPerTask();
+    if (tres == null) {
+      return false;
+    }
+    boolean knowsSlashes =
+        Behaviour.GRES_ARE_ASKED_WITH_SLASHES.in(EmulatedRelease.of(change.config()))
+            || Stream.of(command.protocolVersion(), job.request().submitProtocolVersion())
+                .flatMap(version -> Release.of(version).stream())
+                .anyMatch(Behaviour.GRES_ARE_ASKED_WITH_SLASHES::in);
+    return (!knowsSlashes && TresPerTask.lacksColon(tres))
+        || GresRequest.lacksPrefix(tres, knowsSlashes);
   }
 
   /** Before they were counted, nobody could have any. */

@@ -61,7 +61,7 @@ public final class StepCreation {
       return interactive(change, job, command);
     }
     if (refusal == null) {
-      refusal = StepChecks.requestIsWrong(change, job, command.request());
+      refusal = StepChecks.requestIsWrong(change, job, command);
     }
     if (refusal != null) {
       return Reply.rejected(refusal);
