@@ -52,6 +52,10 @@ public final class StoredCounts {
   public static void waits(Change change, Job.Builder next) {
     if (isPlacedComponent(next) && areKept(change)) {
       next.trialNodes(HostList.extent(next.expectedNodes()).hosts());
+    } else if (isComponentWithoutPlace(next) && areKept(change)) {
+      if (next.trialNodes() == 0) {
+        count(change, next, next.reason() == JobReason.RESOURCES);
+      }
     } else if (next.reason() == JobReason.RESOURCES && areKept(change)) {
       count(change, next, true);
     } else if (beginsToLackNodes(change, next) && areKept(change)) {
@@ -92,6 +96,19 @@ public final class StoredCounts {
     return next.expectedNodes() != null
         && (next.reason() == JobReason.RESOURCES || next.reason() == JobReason.PRIORITY)
         && HetGroups.isComponent(next.build());
+  }
+
+  /**
+   * slurmctld's main scheduler tries no component, so one without a place in backfill keeps its
+   * size. A first component that waits for resources usually has a place of its own there.
+   */
+  private static boolean isComponentWithoutPlace(Job.Builder next) {
+    if (next.reason() != JobReason.RESOURCES && next.reason() != JobReason.NODE_NOT_AVAILABLE) {
+      return false;
+    }
+    Job job = next.build();
+    return HetGroups.isComponent(job)
+        && !(job.reason() == JobReason.RESOURCES && HetGroups.isLeader(job));
   }
 
   /** An update ends this reason, so the next plan brings the updated job here again. */

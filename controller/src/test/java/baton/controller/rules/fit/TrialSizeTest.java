@@ -271,6 +271,32 @@ final class TrialSizeTest {
     assertEquals(0, cluster.job(large).trialNodes());
   }
 
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aComponentWithoutAPlaceKeepsTheSizeOfItsSubmission(boolean drains) {
+    List<NodeDefinition> nodes = List.of(node("n1", 8), node("n2", 4), node("n3", 4));
+    Partition main = cluster.state().config().partitions().get(0);
+    List<NodeName> two = main.members().subList(1, 3);
+    Partition small =
+        main.toBuilder().name(PartitionName.of("small")).flags(0).members(two).build();
+    int byCore = SelectTypeParameter.CR_CORE.bit();
+    cluster.configure(config ->
+        config.nodes(nodes).partitions(List.of(main, small)).selectTypeParameters(byCore));
+    cluster.accepted(tasks(8).requiredNodes("n1").timeLimitMinutes(NoVal.INFINITE));
+    cluster.schedule();
+    if (drains) {
+      main.members().subList(0, 2).forEach(node -> cluster.setNode(node, NodeFlag.DRAIN.bit()));
+    }
+    JobRequest.Builder large = tasks(2).cpusPerTask(4).minCpusPerNode(4).minCpus(8);
+    submitTogether(tasks(1), large.partitions(List.of(main.name(), small.name())));
+    JobId second = JobId.of(3);
+    assertEquals(1, cluster.job(second).trialNodes());
+    cluster.schedule();
+    assertEquals(
+        drains ? JobReason.NODE_NOT_AVAILABLE : JobReason.RESOURCES, cluster.job(second).reason());
+    assertEquals(1, cluster.job(second).trialNodes());
+  }
+
   @Test
   void aComponentShowsTheNodesOfItsPlaceInBackfill() {
     List<NodeDefinition> nodes = List.of(node("n1", 2), node("n2", 2), node("n3", 2));
