@@ -743,6 +743,50 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aLaterReservationAlsoExcusesAStartBehindComponentsOfADay() throws IOException {
+    String others = ";{b}+0|PENDING||Resources;{b}+1|PENDING||Resources;{c}|RUNNING|n1|None";
+    Results start =
+        new Results(
+            "25.11", STATES + "PENDING||None" + others, STATES + "RUNNING|n1|None" + others);
+    String steps =
+        "conf PartitionName=main MaxTime=24:00:00;root scontrol create ReservationName=one"
+            + " StartTime=now+25minutes Duration=UNLIMITED Nodes=n2,n3 Users=bob;"
+            + "c = alice sbatch x;b = alice sbatch -n1 : -n2 x;a = alice sbatch x";
+    assertTrue(start.passAfter(steps));
+    assertFalse(start.passAfter(steps.replace("n2,n3", "n2")));
+    assertFalse(start.passAfter(steps.replace("24:00:00", "24:00:00 DefaultTime=10")));
+    assertFalse(start.passAfter(steps.replace("-n1", "--time=10")));
+  }
+
+  @Test
+  void onlyASuspendedJobOnItsNodeExcusesAComponentThatWaitsUnderGang() throws IOException {
+    String both = "JOBID|STATE|NODELIST|REASON;{b}+0|%s;{b}+1|%s;{a}|%s|n[1-2]|None";
+    String steps =
+        "conf PreemptMode=SUSPEND,GANG;conf PartitionName=short Nodes=n1 PriorityTier=5;"
+            + "a = alice sbatch --exclusive x;b = alice sbatch -n1 : --partition=short x";
+    for (String state : List.of("SUSPENDED", "COMPLETED")) {
+      String theirs = both.formatted("RUNNING|n3|None", "RUNNING|n1|None", state);
+      String ours = both.formatted("PENDING||Resources", "PENDING||Resources", state);
+      Results waits = new Results("23.02", theirs, ours);
+      assertEquals(state.equals("SUSPENDED"), waits.passAfter(steps, theirs));
+      assertFalse(waits.passAfter(steps.replace("--exclusive", "-n1"), theirs));
+      assertFalse(new Results("23.02", ours, theirs).passAfter(steps, ours));
+    }
+  }
+
+  @Test
+  void onlyAHandbackExcusesTheSignalOfAPreemptedJob() throws IOException {
+    String record = "JobID|State|ExitCode;{a}|%s|%s";
+    String steps = "a = alice sbatch x;event migrate;root sacct -P";
+    for (String state : List.of("PREEMPTED", "COMPLETED")) {
+      Results signal =
+          new Results("23.02", record.formatted(state, "0:0"), record.formatted(state, "0:15"));
+      assertEquals(state.equals("PREEMPTED"), signal.passAfter(steps));
+      assertFalse(signal.passAfter(steps.replace("event migrate", "event wait 1")));
+    }
+  }
+
+  @Test
   void aLaterReservationExcusesAStartOnlyBehindComponentsWithoutATimeLimit() throws IOException {
     String others = ";{b}+0|PENDING||Resources;{b}+1|PENDING||Resources;{c}|RUNNING|n2|None";
     Results start =
