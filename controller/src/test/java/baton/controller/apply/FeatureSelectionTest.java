@@ -203,6 +203,15 @@ final class FeatureSelectionTest {
         isRefused, ofPreference.equals(cluster.update(id, JobChanges.builder().prefer(text))));
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.05, false", "24.11, true"})
+  void olderLogsNeedThatOperatorFrom2411(String release, boolean isRefused) {
+    cluster.configure(config -> config.release(release));
+    cluster.show(state -> state.with(state.facts().toBuilder().format(Format.V4).build()));
+    Reply reply = cluster.submit(sized(1, 1).features("(fast)ssd").build());
+    assertEquals(isRefused, Reply.rejected(SlurmError.ESLURM_INVALID_FEATURE).equals(reply));
+  }
+
   @Test
   void alternativesAreTakenWhereThereIsRoom() {
     cluster.accepted(sized(1, 4).requiredNodes("n1"));

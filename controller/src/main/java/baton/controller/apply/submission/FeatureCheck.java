@@ -88,9 +88,14 @@ public final class FeatureCheck {
   }
 
   private static boolean lacksOperator(Change change, String expression) {
-    return Constraints.lacksOperator(expression)
-        && Behaviour.OPERATORS_FOLLOW_BRACKETS.in(EmulatedRelease.of(change.config()))
-        && change.follows(SubmissionRule.CONSTRAINTS_NEED_THEIR_OPERATORS);
+    if (!Constraints.lacksOperator(expression)) {
+      return false;
+    }
+    Behaviour strict =
+        change.follows(SubmissionRule.CONSTRAINTS_NEED_THEIR_OPERATORS)
+            ? Behaviour.OPERATORS_FOLLOW_BRACKETS
+            : Behaviour.OPERATORS_FOLLOW_BRACKETS_IN_OLD_LOGS;
+    return strict.in(EmulatedRelease.of(change.config()));
   }
 
   /** True if only the syntax of {@code --constraint} is checked. */

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Reads an expression of node features. Like slurmctld it forgives an operator at the end, and up
- * to 24.05 whatever stands between a closing bracket and the next operator.
+ * Reads an expression of node features. Like slurmctld it forgives an operator at the end. It also
+ * skips a name after a closing bracket, which only some releases refuse ({@link #lacksOperator}).
  */
 final class ConstraintReader {
   private static final int NO_NUMBER = -1;
@@ -114,7 +114,7 @@ final class ConstraintReader {
         at++;
         boolean allowed = name != null && inBrackets && mayBracket();
         inBrackets = false;
-        return allowed && isFollowed();
+        return allowed;
       }
       case '(' -> {
         at++;
@@ -126,7 +126,7 @@ final class ConstraintReader {
         at++;
         boolean allowed = name != null && inParentheses;
         inParentheses = false;
-        return allowed && isFollowed();
+        return allowed;
       }
       default -> word();
     }
@@ -136,12 +136,6 @@ final class ConstraintReader {
   /** Whether brackets may open here. */
   private boolean mayBracket() {
     return !inParentheses || Behaviour.BRACKETS_IN_PARENTHESES.in(release);
-  }
-
-  /** Whether what comes after what is closed may stand there. */
-  private boolean isFollowed() {
-    boolean strict = Behaviour.OPERATORS_FOLLOW_BRACKETS_IN_ALL_FORMATS.in(release);
-    return !strict || at == text.length() || isSign(text.charAt(at));
   }
 
   private void word() {

@@ -89,11 +89,8 @@ final class ConstraintsTest {
         SlurmError.ESLURM_INVALID_FEATURE,
         Constraints.refusal("rack1*1&rack2*1", KNOWN, Release.V23_02));
     assertNull(Constraints.refusal("[rack1*1&rack2*1]", KNOWN, Release.V23_02));
-    assertNull(Constraints.refusal("(fast)slow", KNOWN, Release.V23_02));
-    assertEquals(
-        SlurmError.ESLURM_INVALID_FEATURE,
-        Constraints.refusal("(fast)slow", KNOWN, Release.V24_11));
-    assertNull(Constraints.refusal("(fast|slow)&rack1", KNOWN, Release.V24_11));
+    assertTrue(Constraints.lacksOperator("(fast)slow"));
+    assertFalse(Constraints.lacksOperator("(fast|slow)&rack1"));
   }
 
   @Test

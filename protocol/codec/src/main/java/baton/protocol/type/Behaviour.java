@@ -472,8 +472,8 @@ public enum Behaviour {
   BRACKETS_IN_PARENTHESES(V22_05, V22_05),
   /** What is closed is followed by an operator. */
   OPERATORS_FOLLOW_BRACKETS(V23_11),
-  /** The releases for which Baton checks that even in formats before 5. */
-  OPERATORS_FOLLOW_BRACKETS_IN_ALL_FORMATS(V24_11),
+  /** The releases for which older logs already follow that rule. */
+  OPERATORS_FOLLOW_BRACKETS_IN_OLD_LOGS(V24_11),
   /** afterok and afternotok need a job that is known; before, they were met without it. */
   ENDS_OF_JOBS_MUST_BE_KNOWN(V23_02),
   /** A dependency on a job's start also waits while that job is CONFIGURING. */
