@@ -105,6 +105,19 @@ class GresTest {
     assertEquals(given, devices(job).getFirst());
   }
 
+  @Test
+  void aWholeNodeBringsTheMemoryOfAllItsExplicitGpus() {
+    List<GresLine> lines =
+        Stream.of(gpus("a100", "0-3"), gpus("v100", "4-7"))
+            .map(line -> line.toBuilder().flags(line.flags() | GresFlag.EXPLICIT.bit()).build())
+            .toList();
+    cluster.register(
+        N1, told -> told.cpus(8).sockets(2).coresPerSocket(4).realMemoryMiB(4000).gres(lines));
+    JobRequest.Builder asked = gpus("gpu:1").memoryMiB(NoVal.NO_VAL64).shareMode(0);
+    Job job = started(asked.memoryPerTres("gres:gpu:200"));
+    assertEquals(800, job.allocation().getFirst().nodes().getFirst().memoryMiB());
+  }
+
   private Job started(JobRequest.Builder request) {
     Job job = cluster.job(cluster.accepted(request));
     cluster.schedule();

@@ -122,6 +122,11 @@ final class GivenGres {
     return new Gres(given);
   }
 
+  /** What brings a whole node's memory: also the explicit devices that the job does not get. */
+  static Gres whole(NodeOffer offer, JobRequest request) {
+    return whole(offer, GresRequest.of(request), null);
+  }
+
   private static boolean isAsked(GresRequest asked, String name) {
     return asked.needs().stream().anyMatch(need -> need.kind().name().equals(name));
   }

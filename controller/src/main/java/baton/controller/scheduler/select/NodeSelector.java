@@ -911,7 +911,7 @@ public final class NodeSelector {
     if (pool.nodes().allocatesMemory(partition)) {
       memory =
           NodeCapacity.takesMemoryOfDevices(request)
-              ? GivenGres.memoryMiB(request, gres)
+              ? GivenGres.memoryMiB(request, exclusive ? GivenGres.whole(offer, request) : gres)
               : NodeCapacity.memoryFor(request, defined, system ? offer.cpus() : given, cores);
     }
     Resources share = new Resources(cores, given, memory, gres);
