@@ -68,6 +68,7 @@ final class JobFields {
     }
     if (refusal == null && change.follows(JobUpdateRule.NEW_TASKS_GET_CPUS)) {
       NewSize.serveAllTasks(job.request(), wanted, request);
+      NewSize.undoGrowth(change.state(), job, wanted, request);
     }
     if (wanted.cpusPerTask() != NoVal.NO_VAL16
         && change.follows(JobUpdateRule.TRES_FOLLOW_CPUS_PER_TASK)) {

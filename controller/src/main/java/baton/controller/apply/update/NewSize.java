@@ -105,6 +105,32 @@ final class NewSize {
   }
 
   /**
+   * Tasks that shrink again give back what {@link #serveAllTasks} added. Otherwise a mistaken size
+   * would keep the job waiting after its correction.
+   */
+  static void undoGrowth(
+      ClusterState state, Job job, JobChanges wanted, JobRequest.Builder request) {
+    JobRequest before = job.request();
+    int each = wanted.cpusPerTask();
+    boolean onlySmaller =
+        each != NoVal.NO_VAL16
+            && each < NodeCapacity.cpusPerTask(before)
+            && wanted.minCpus() == NoVal.NO_VAL
+            && wanted.minNodes() == NoVal.NO_VAL
+            && wanted.minCpusPerNode() == NoVal.NO_VAL16
+            && request.taskCount() == before.taskCount();
+    long old = onlySmaller ? cpusBeforeGrowth(state, job) : before.minCpus();
+    if (old >= before.minCpus()) {
+      return;
+    }
+    request.minCpus(Math.max(old, before.taskCount() * each));
+    if (request.minCpusPerNode() == NodeCapacity.cpusPerTask(before)) {
+      long ofOldTasks = old / before.taskCount() * Math.max(1, request.tasksPerNode());
+      request.minCpusPerNode((int) Math.max(each, Math.min(request.minCpusPerNode(), ofOldTasks)));
+    }
+  }
+
+  /**
    * The CPUs that {@link #serveAllTasks} adds make neither that update nor a later one an error.
    */
   static Job asJudged(ClusterState state, Job before, JobChanges wanted, Job now) {

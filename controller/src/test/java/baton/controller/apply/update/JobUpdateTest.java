@@ -266,6 +266,26 @@ final class JobUpdateTest {
   }
 
   @Test
+  void tasksThatShrinkAgainGiveBackTheAddedCpus() {
+    JobId job = cluster.accepted(Fixture.batch().taskCount(5).minCpus(5));
+    cluster.update(job, JobChanges.builder().cpusPerTask(9));
+    cluster.update(job, JobChanges.builder().cpusPerTask(4));
+    assertEquals(20, cluster.job(job).request().minCpus());
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().cpusPerTask(1)));
+    assertEquals(5, cluster.job(job).request().minCpus());
+    assertEquals(1, cluster.job(job).request().minCpusPerNode());
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+  }
+
+  @Test
+  void smallerTasksKeepTheCpusOfTheSubmission() {
+    JobId job = cluster.accepted(Fixture.batch().taskCount(2).cpusPerTask(2).minCpus(4));
+    cluster.update(job, JobChanges.builder().cpusPerTask(1));
+    assertEquals(4, cluster.job(job).request().minCpus());
+  }
+
+  @Test
   void tooManyRequestedCpusAreAnErrorInEachUpdate() {
     Reply error = new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
     JobId born = cluster.accepted(Fixture.batch().taskCount(5).cpusPerTask(4).minCpus(20));
