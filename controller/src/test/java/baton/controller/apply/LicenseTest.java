@@ -99,6 +99,16 @@ class LicenseTest {
     assertEquals(starts ? 1 : 0, held("b"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"25.05, true", "25.11, false"})
+  void aJobMayAskForNoneOfAnUnknownLicense(String release, boolean isRefused) {
+    cluster.configure(config -> config.release(release));
+    Reply reply = cluster.submit(Fixture.batch().licenses("c:0,b").build());
+    assertEquals(isRefused, Reply.rejected(SlurmError.ESLURM_INVALID_LICENSES).equals(reply));
+    cluster.schedule();
+    assertEquals(isRefused ? 0 : 1, held("b"));
+  }
+
   @Test
   void whatThereIsNotIsRefused() {
     for (String licenses : List.of("a:3", "c", "a:x", "a b")) {

@@ -1,6 +1,7 @@
 package baton.controller.rules.license;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.EmulatedRelease;
@@ -34,6 +35,12 @@ public final class ClusterLicenses {
     return new Licenses(all, false);
   }
 
+  /** True if a count of 0 asks for nothing. apply asks too, and older logs replay unchanged. */
+  static boolean dropsZeros(ClusterState state) {
+    return state.facts().format().atLeast(Format.V5)
+        && Behaviour.ZERO_LICENSES_ARE_NONE.in(EmulatedRelease.of(state.config()));
+  }
+
   /**
    * What a job asks for, if there are so many.
    *
@@ -49,7 +56,8 @@ public final class ClusterLicenses {
     }
     Licenses all = all(state);
     for (Map.Entry<String, Long> one : asked.counts().entrySet()) {
-      boolean known = all.counts().containsKey(one.getKey());
+      boolean known =
+          all.counts().containsKey(one.getKey()) || (one.getValue() == 0 && dropsZeros(state));
       if (!known || (enough && one.getValue() > all.of(one.getKey()))) {
         return Optional.empty();
       }

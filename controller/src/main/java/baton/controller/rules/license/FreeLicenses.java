@@ -1,15 +1,12 @@
 package baton.controller.rules.license;
 
 import baton.controller.model.ClusterState;
-import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Licenses;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.reservation.Reservations;
-import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -97,10 +94,7 @@ public final class FreeLicenses {
 
   /** What a job needs to start; empty if its text is invalid. */
   public static Optional<Licenses> askedBy(ClusterState state, Job job) {
-    // apply asks too, and older logs must replay unchanged
-    boolean dropsZeros =
-        state.facts().format().atLeast(Format.V5)
-            && Behaviour.ZERO_LICENSES_ARE_NONE.in(EmulatedRelease.of(state.config()));
+    boolean dropsZeros = ClusterLicenses.dropsZeros(state);
     return Licenses.parse(job.request().licenses())
         .map(asked -> dropsZeros ? asked.withoutZeros() : asked);
   }
