@@ -18,6 +18,7 @@ import baton.shadow.preflight.JobNeeds;
 import baton.shadow.preflight.SettingsCheck;
 import baton.shadow.preflight.TakenState;
 import baton.shadow.takeover.ClusterImport;
+import baton.shadow.takeover.host.SlurmctldLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -132,6 +133,9 @@ final class ImportCommand implements Callable<Integer> {
                 .holdingPending(holdPending)
                 .afterUnseenEnd(conf.get(), state.get().release());
         made = Optional.of(DataImport.run(source, slurmConf.file(), data, version, manner));
+        if (!made.get().died() && SlurmctldLog.isMissing(conf.get(), state.get().release())) {
+          err.println("warning: " + SlurmctldLog.MISSING);
+        }
       } catch (DataImport.NotEmpty e) {
         return fail(err, ExitCode.UNSAFE, e.getMessage());
       } catch (StartRefused e) {

@@ -199,9 +199,17 @@ final class ImportCommandTest {
   }
 
   @Test
+  void aMissingLogIsNamedThoughTheFilesShowNoCrash() throws IOException {
+    String said = imported("");
+    assertTrue(err.toString().contains("a crash of slurmctld may go unnoticed"), err::toString);
+    assertFalse(said.contains(" held"), said);
+  }
+
+  @Test
   void theLogOfACleanShutdownHoldsNothing() throws IOException {
     String said = imported(endsOfAllJobs() + "Saving all slurm state\n");
     assertFalse(said.contains(" held"), said);
+    assertFalse(err.toString().contains("unnoticed"), err::toString);
   }
 
   @Test

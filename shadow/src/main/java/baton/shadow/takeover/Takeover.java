@@ -153,8 +153,7 @@ public final class Takeover {
     if (running.isEmpty()
         && manner.end() == SlurmctldEnd.UNKNOWN
         && SlurmctldLog.isMissing(move.site().conf(), move.site().release())) {
-      move.say(
-          "SlurmctldLogFile is not set, missing or empty: a crash of slurmctld may go unnoticed, and a job that it started after its last save may run again");
+      move.say("%s", SlurmctldLog.MISSING);
     }
     take(configured, began);
   }

@@ -18,6 +18,11 @@ public final class SlurmctldLog {
 
   private static final int MOST_LINES = 8;
 
+  /** The warning for a log that {@link #isMissing}, if nobody saw how slurmctld ended. */
+  public static final String MISSING =
+      "SlurmctldLogFile is not set, missing or empty: a crash of slurmctld may go unnoticed, and a"
+          + " job that it started after its last save may run again";
+
   /** Names for the streams of whoever opens them. */
   private static final Pattern OWN_STREAMS = Pattern.compile("/(dev/std|dev/fd/|proc/).*");
 
