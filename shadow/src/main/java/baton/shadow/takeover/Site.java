@@ -83,16 +83,21 @@ public record Site(
   /**
    * Makes certain that slurmctld would not start on another directory. A command of the site's own
    * may start it where paths differ, so then only a state at slurm.conf's path shows the mistake.
+   * Where slurmctld has never run, neither directory has a state, and that path must not exist.
    */
   void requireConfiguredState() throws IOException, MigrationRefused {
     Path named = Path.of(conf.values().text("StateSaveLocation", release));
-    boolean isUsed = ownUnits || Files.exists(named.resolve(ClusterName.FILE));
+    boolean isUsed = ownUnits || hasState(named) || (Files.isDirectory(named) && !hasState(state));
     if (isUsed && named.isAbsolute() && !(Files.exists(named) && Files.isSameFile(named, state))) {
       throw new MigrationRefused(
           "slurmctld would not start on %s: slurm.conf names %s as StateSaveLocation. Leave out --state%s"
               .formatted(
                   state, named, ownUnits ? "" : ", or rename that directory if nothing uses it"));
     }
+  }
+
+  private static boolean hasState(Path directory) {
+    return Files.exists(directory.resolve(ClusterName.FILE));
   }
 
   /**

@@ -785,6 +785,26 @@ final class HandbackTest {
     assertTrue(site.isRunning());
   }
 
+  /** Where slurmctld has never run, no directory has a state. It would start without jobs. */
+  @Test
+  void soIsAnUnusedOneBesideTheUnusedOneThatSlurmConfNames() throws Exception {
+    Path other = Files.createDirectory(directory.resolve("other"));
+    Path named = Files.createDirectory(other.resolve("named"));
+    site.close();
+    site =
+        new PlayedSite(
+            other, conf -> conf.replace("StateSaveLocation=/state", "StateSaveLocation=" + named));
+    new Takeover(site.move()).run(false);
+    shell(other, "mv state used && mkdir state");
+    String said = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    assertTrue(said.contains("slurm.conf names " + named), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    // a package has made the empty one, and --start runs slurmctld where paths differ
+    shell(other, "rmdir state && mv used state");
+    handBack();
+    assertTrue(site.isRunning());
+  }
+
   /** They hold users' scripts and environments. */
   @Test
   void theUnfinishedExportsOfKilledHandbacksAreDeleted() throws Exception {
