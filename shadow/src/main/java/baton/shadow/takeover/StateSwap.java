@@ -53,6 +53,9 @@ final class StateSwap {
   private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
   private static final int MOUNT_POINT = 4;
 
+  /** Linux follows no more either. */
+  private static final int MOST_LINKS = 40;
+
   private final Path place;
   private final boolean inside;
   private final FileOwner slurmctld;
@@ -169,7 +172,8 @@ final class StateSwap {
   /**
    * Puts the old directory back if its place is empty: who died between the two renames left it so.
    */
-  static void repair(Path place) throws IOException {
+  static void repair(Path named) throws IOException {
+    Path place = behindLinks(named);
     if (Files.exists(place) || !Files.isDirectory(place.toAbsolutePath().getParent())) {
       return;
     }
@@ -183,6 +187,16 @@ final class StateSwap {
         Files.move(last.get(), place);
       }
     }
+  }
+
+  /** A swap renames a link's target, and toRealPath fails while that is missing. */
+  private static Path behindLinks(Path named) throws IOException {
+    Path place = named;
+    for (int links = 0; links < MOST_LINKS && Files.isSymbolicLink(place); links++) {
+      // only a parsed path loses its last slash
+      place = place.resolveSibling(Files.readSymbolicLink(place).toString());
+    }
+    return place;
   }
 
   void commit() throws IOException {

@@ -170,6 +170,19 @@ final class StateSwapTest {
     assertEquals("c1|17", Files.readString(place.resolve("clustername")));
   }
 
+  /** A swap renames the link's target. Java's own links cannot end in a slash. */
+  @Test
+  void soDoesOneWhoseDirectoryIsBehindLinks() throws Exception {
+    Path etc = Files.createDirectory(directory.resolve("etc"));
+    Path link = Files.createSymbolicLink(etc.resolve("spool"), Path.of("../shared"));
+    var ln = new ProcessBuilder("ln", "-s", place + "/", directory.resolve("shared").toString());
+    assertEquals(0, ln.start().waitFor());
+    Files.move(place, directory.resolve("state.before-20261218T160000.000"));
+    assertTrue(Site.isPlace(link));
+    assertEquals("c1|17", Files.readString(link.resolve("clustername")));
+    assertFalse(Site.isPlace(Files.createSymbolicLink(etc.resolve("loop"), Path.of("loop"))));
+  }
+
   @Test
   void whatSlurmctldWroteSinceTellsThatItRan() throws IOException {
     assertFalse(StateSwap.isUsed(place));
