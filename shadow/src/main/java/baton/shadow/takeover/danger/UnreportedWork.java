@@ -1,6 +1,7 @@
 package baton.shadow.takeover.danger;
 
 import baton.controller.apply.crash.UnsavedLaunches;
+import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
@@ -13,6 +14,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -81,8 +83,17 @@ public final class UnreportedWork {
                 .formatted(
                     (nodes.size() == 1 ? "node %s has" : "nodes %s have")
                         .formatted(Samples.withCommas(nodes, MOST_NAMED)),
-                    state.facts().unsavedAt() == null ? "the restore" : "slurmctld died"),
+                    lastLoss(state.facts())),
             "start slurmd there, or set the node DOWN if it runs nothing"));
+  }
+
+  /** A node may have registered between the two events. */
+  private static String lastLoss(ClusterFacts facts) {
+    Instant died = facts.unsavedAt();
+    Instant restored = facts.restoredAt();
+    return died == null || (restored != null && restored.isAfter(died))
+        ? "the restore"
+        : "slurmctld died";
   }
 
   private static boolean isUnheard(ClusterState state, Node node) {

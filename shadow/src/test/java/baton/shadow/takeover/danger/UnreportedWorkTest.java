@@ -78,12 +78,17 @@ final class UnreportedWorkTest {
 
   @Test
   void soIsOneAfterARestore() {
-    cluster.pass(60);
-    cluster.show(state -> state.with(state.facts().toBuilder().restoredAt(cluster.now()).build()));
-    change(NODE, node -> node.registrationOwed(true));
+    restore();
     assertSays("node n1 has not registered since the restore");
     cluster.register(NODE);
     assertEquals(List.of(), dangers());
+  }
+
+  @Test
+  void aRestoreIsNamedThoughSlurmctldCrashedBeforeIt() {
+    crash();
+    restore();
+    assertSays("node n1 has not registered since the restore");
   }
 
   private Job started(JobId id) {
@@ -96,6 +101,12 @@ final class UnreportedWorkTest {
         job.toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).launchState(LaunchState.NONE).build();
     cluster.show(state -> state.with(waiting));
     return waiting;
+  }
+
+  private void restore() {
+    cluster.pass(60);
+    cluster.show(state -> state.with(state.facts().toBuilder().restoredAt(cluster.now()).build()));
+    change(NODE, node -> node.registrationOwed(true));
   }
 
   private void crash() {
