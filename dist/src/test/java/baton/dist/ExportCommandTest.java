@@ -200,6 +200,24 @@ final class ExportCommandTest {
         partition.contains("without -R: slurm.conf does not have partition main"), partition);
   }
 
+  /** No node registers here. */
+  @Test
+  void nodesThatHaveNotReportedSinceACrashAreNamed() throws IOException {
+    String from = FIXTURES.resolve("24.11").toString();
+    List<String> crashed = new ArrayList<>(List.of("import", "--hold-pending", "--state", from));
+    crashed.addAll(List.of("--slurm-conf", conf("24.11")));
+    crashed.addAll(List.of("--data", directory.resolve("data").toString()));
+    assertEquals(ExitCode.DONE, run(crashed.toArray(String[]::new)), err::toString);
+    String reason = "nodes? n1[^\n\"]* not registered since slurmctld died";
+    String text = exportAfter(conf -> conf);
+    assertTrue(
+        text.matches("(?s).*BEFORE.*\n  " + reason + "[^\n]*\n *-> start slurmd.*only then.*"),
+        text);
+    String json = exportAfter(conf -> conf, "--json").replaceAll("\\s", "");
+    String danger = "\\{\"jobs\":\\[],\"reason\":\"" + reason.replace(" ", "");
+    assertTrue(json.matches(".*\"dangers\":\\[.*" + danger + ".*"), json);
+  }
+
   @ParameterizedTest
   @CsvSource({"25.05, false", "25.11, true"})
   void aRequeuedHetJobIsNamedWhereSlurmctldCouldCancelIt(String release, boolean isNamed)
