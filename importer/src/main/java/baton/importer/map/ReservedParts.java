@@ -19,7 +19,9 @@ import baton.controller.rules.tres.ReservedTres;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.JobResources;
 import baton.protocol.state.SavedReservation;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -87,14 +89,17 @@ final class ReservedParts {
     return !places.containsAll(placesInUse(was));
   }
 
-  /** Writes the parts as slurmctld does. */
+  /** Writes the parts as slurmctld does. It deletes a reservation if a node's count is too high. */
   static void write(ClusterState state, Reservation now, SavedReservation.Builder saved) {
+    Release release = EmulatedRelease.of(state.config());
+    boolean countsThreads = Behaviour.RESERVED_CORES_ARE_SAVED_AS_THREADS.in(release);
     List<NodeAllocation> cores = new ArrayList<>();
     Map<NodeName, Resources> held = new HashMap<>();
     for (ReservedCores part : now.cores()) {
       Resources own = NodeResources.heldBy(part);
       NodeDefinition node = state.nodes().require(part.node()).definition();
-      int ofNode = own.cores().cardinality() * Math.max(1, node.threadsPerCore());
+      int ofNode =
+          own.cores().cardinality() * (countsThreads ? Math.max(1, node.threadsPerCore()) : 1);
       cores.add(NodeResources.share(part.node(), new Resources(own.cores(), ofNode, 0)).build());
       held.put(part.node(), own);
     }
@@ -114,7 +119,7 @@ final class ReservedParts {
     ReservedTres tres = ReservedTres.of(state, now);
     saved
         .coreCount(tres.cores())
-        .cores(JobHoldings.of(state, likeIt, EmulatedRelease.of(state.config())))
+        .cores(JobHoldings.of(state, likeIt, release))
         .gresAllocated(WireGres.ofJob(Allocation.builder().nodes(everywhere).build()))
         .tres(tres.byNumber())
         .tresFormatted(tres.byName())

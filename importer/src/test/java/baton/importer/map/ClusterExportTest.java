@@ -105,6 +105,31 @@ class ClusterExportTest {
     assertEquals(made.cores(), ReservationFacts.take(again, state.order(), gres).cores());
   }
 
+  /** slurmctld deletes a reservation whose saved count its cores do not reach. */
+  @ParameterizedTest
+  @CsvSource({"22.05, 1", "23.02, 1", "23.11, 2", "26.05, 2"})
+  void aReservedCoreWithThreadsIsCountedAsItsReleaseDoes(String release, int count) {
+    ClusterState imported = ImportedFixture.of(release).state();
+    Node node = imported.nodes().require(NodeName.of("n3"));
+    NodeDefinition threaded =
+        node.definition().toBuilder().sockets(1).coresPerSocket(2).threadsPerCore(2).build();
+    ClusterState state = imported.with(node.toBuilder().definition(threaded).build());
+    ReservedCores part =
+        ReservedCores.builder().node(node.name()).cores(BitString.ofIndices(2, 1)).build();
+    Reservation made =
+        Reservation.builder()
+            .name(ReservationName.of("parts"))
+            .start(state.facts().now())
+            .end(state.facts().now().plusSeconds(60))
+            .partition(PartitionName.of("main"))
+            .nodes(List.of(part.node()))
+            .cores(List.of(part))
+            .build();
+    SavedReservation saved = ReservationFacts.update(state, made, SavedReservation.DEFAULT);
+    assertEquals(count, saved.cores().cpus().get(0));
+    assertEquals("1=2", saved.tres());
+  }
+
   /** slurmctld takes exceptions from its flags, and drops what names a partition that is gone. */
   @ParameterizedTest
   @CsvSource(

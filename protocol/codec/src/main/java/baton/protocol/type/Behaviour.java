@@ -520,6 +520,8 @@ public enum Behaviour {
   RESERVATIONS_KEEP_THEIR_PARTITION(V26_05),
   /** CoreCnt is refused in so many words under select/linear. */
   RESERVED_CORES_NEED_CONS_TRES(V23_11),
+  /** A saved reservation counts each node's threads, and before that its cores (reservation.c). */
+  RESERVED_CORES_ARE_SAVED_AS_THREADS(V23_11),
   /** A reservation may be for all but some users. */
   RESERVATIONS_MAY_EXCEPT_USERS(V26_05),
   /** A transition that a node cannot make has an error of its own. */
