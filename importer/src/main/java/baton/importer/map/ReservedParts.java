@@ -119,7 +119,7 @@ final class ReservedParts {
     ReservedTres tres = ReservedTres.of(state, now);
     saved
         .coreCount(tres.cores())
-        .cores(JobHoldings.of(state, likeIt, release))
+        .cores(JobHoldings.of(state, likeIt, release).toBuilder().cpuCount(tres.cpus()).build())
         .gresAllocated(WireGres.ofJob(Allocation.builder().nodes(everywhere).build()))
         .tres(tres.byNumber())
         .tresFormatted(tres.byName())

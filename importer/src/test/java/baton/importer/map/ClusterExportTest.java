@@ -107,12 +107,25 @@ class ClusterExportTest {
 
   /** slurmctld deletes a reservation whose saved count its cores do not reach. */
   @ParameterizedTest
-  @CsvSource({"22.05, 1", "23.02, 1", "23.11, 2", "26.05, 2"})
-  void aReservedCoreWithThreadsIsCountedAsItsReleaseDoes(String release, int count) {
+  @CsvSource({
+    "22.05, 4, 1, 2",
+    "23.02, 4, 1, 2",
+    "23.11, 4, 2, 2",
+    "26.05, 4, 2, 2",
+    "22.05, 2, 1, 2",
+    "26.05, 2, 2, 1"
+  })
+  void aReservedCoreWithThreadsIsCountedAsItsReleaseDoes(
+      String release, int cpusOfNode, int count, int cpus) {
     ClusterState imported = ImportedFixture.of(release).state();
     Node node = imported.nodes().require(NodeName.of("n3"));
     NodeDefinition threaded =
-        node.definition().toBuilder().sockets(1).coresPerSocket(2).threadsPerCore(2).build();
+        node.definition().toBuilder()
+            .cpus(cpusOfNode)
+            .sockets(1)
+            .coresPerSocket(2)
+            .threadsPerCore(2)
+            .build();
     ClusterState state = imported.with(node.toBuilder().definition(threaded).build());
     ReservedCores part =
         ReservedCores.builder().node(node.name()).cores(BitString.ofIndices(2, 1)).build();
@@ -127,7 +140,8 @@ class ClusterExportTest {
             .build();
     SavedReservation saved = ReservationFacts.update(state, made, SavedReservation.DEFAULT);
     assertEquals(count, saved.cores().cpus().get(0));
-    assertEquals("1=2", saved.tres());
+    assertEquals(cpus, saved.cores().cpuCount());
+    assertEquals("1=" + cpus, saved.tres());
   }
 
   /** slurmctld takes exceptions from its flags, and drops what names a partition that is gone. */

@@ -1,6 +1,7 @@
 package baton.controller.rules.tres;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -8,7 +9,10 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.resource.Licenses;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresCounts;
+import baton.controller.rules.node.NodeCapacity;
+import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,10 +37,9 @@ public record ReservedTres(long cores, long cpus, OtherTres gres, OtherTres lice
     }
     for (ReservedCores part : reservation.cores()) {
       int own = NodeResources.heldBy(part).cores().cardinality();
-      int threads =
-          state.nodes().get(part.node()).map(node -> node.definition().threadsPerCore()).orElse(1);
+      int each = state.nodes().get(part.node()).map(node -> cpusOfCore(state, node)).orElse(1);
       cores += own;
-      cpus += (long) own * threads;
+      cpus += (long) own * each;
     }
     return new ReservedTres(
         cores,
@@ -49,6 +52,15 @@ public record ReservedTres(long cores, long cpus, OtherTres gres, OtherTres lice
             reservation.licenses() == null
                 ? Licenses.NONE
                 : Licenses.parse(reservation.licenses()).orElse(Licenses.NONE)));
+  }
+
+  /** A release that chooses cores as for a job counts no threads that are not CPUs. */
+  private static int cpusOfCore(ClusterState state, Node node) {
+    // apply tells slurmdbd this count, and older logs must replay unchanged
+    return state.facts().format().atLeast(Format.V5)
+            && Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(EmulatedRelease.of(state.config()))
+        ? NodeCapacity.cpusOfCore(node.definition())
+        : node.definition().threadsPerCore();
   }
 
   /** As clients show it: {@code cpu=4,gres/gpu=2}; null for nothing. */
