@@ -299,6 +299,9 @@ final class ConfChecks {
   EnumSet<PrologFlag> prologFlags() {
     EnumSet<PrologFlag> flags =
         words("PrologFlags", PrologFlag::parse, EnumSet.noneOf(PrologFlag.class));
+    if (flags.contains(PrologFlag.DEFER_BATCH) && Behaviour.DEFER_BATCH_IMPLIES_ALLOC.in(release)) {
+      flags.add(PrologFlag.ALLOC);
+    }
     if (flags.contains(PrologFlag.NO_HOLD) && flags.contains(PrologFlag.CONTAIN)) {
       problems.error(
           table.setting("PrologFlags").line(),

@@ -16,6 +16,7 @@ import baton.controller.conf.value.HealthCheck;
 import baton.controller.conf.value.MemoryLimit;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.nio.file.Path;
@@ -130,6 +131,23 @@ class SlurmConfTest {
             SMALL + "SelectType=select/linear\nTopologyPlugin=topology/tree\n");
     String problems = SlurmConf.load(file, Release.V24_11, SampleConf.HOST).problems().toString();
     assertTrue(problems.contains("refuse topology/tree"), problems);
+  }
+
+  /** A slurmd that has inferred Alloc starts no script before the order for its prolog. */
+  @ParameterizedTest
+  @CsvSource({"25.11, false", "26.05, true"})
+  void deferBatchImpliesAllocInNewerReleases(String release, boolean implied) {
+    Path file = SampleConf.write(directory, "slurm.conf", SMALL + "PrologFlags=DeferBatch\n");
+    ConfOutcome outcome =
+        SlurmConf.load(file, Release.ofLabel(release).orElseThrow(), SampleConf.HOST);
+    SlurmConf conf = assertInstanceOf(ConfOutcome.Loaded.class, outcome).conf();
+    assertEquals(implied, conf.prologFlags().contains(PrologFlag.ALLOC));
+  }
+
+  @Test
+  void aPartitionsSuspendTimeMayBeNone() {
+    SlurmConf conf = loaded(directory, SMALL + "PartitionName=up SuspendTime=None\n");
+    assertEquals(NoVal.INFINITE, conf.partitions().getLast().suspendTimeSeconds());
   }
 
   @Test

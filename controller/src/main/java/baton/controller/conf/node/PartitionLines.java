@@ -251,7 +251,7 @@ final class PartitionLines {
     if (text == null) {
       return NoVal.NO_VAL;
     }
-    if (text.equalsIgnoreCase("INFINITE") || text.equals("-1")) {
+    if (text.equalsIgnoreCase("INFINITE") || text.equalsIgnoreCase("NONE") || text.equals("-1")) {
       return NoVal.INFINITE;
     }
     if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > NoVal.INFINITE) {

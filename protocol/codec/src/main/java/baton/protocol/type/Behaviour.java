@@ -75,6 +75,9 @@ public enum Behaviour {
   INCLUDES_ARE_BESIDE_SLURM_CONF(V23_02),
   /** Each line of Prolog and its like counts, not the last one alone. */
   SCRIPT_KEYS_ADD_UP(V24_05),
+  /** PrologFlags=DeferBatch implies Alloc; before, it has no effect alone. */
+  DEFER_BATCH_IMPLIES_ALLOC(V26_05),
+
   /** SelectTypeParameters of words that say nothing are as good as none. */
   EMPTY_SELECT_PARAMETERS_ARE_NONE(V22_05, V23_11),
 
