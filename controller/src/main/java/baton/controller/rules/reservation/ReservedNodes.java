@@ -203,19 +203,38 @@ public final class ReservedNodes {
         Reservations.has(mine, ReservationFlag.FLEXIBLE)
             && state.facts().format().atLeast(Format.V5)
             && Behaviour.FLEX_JOBS_AVOID_RESERVED_CORES.in(EmulatedRelease.of(state.config()));
+    Set<NodeName> shared = overlapsOnlyItsNodes(state, mine) ? new HashSet<>(mine.nodes()) : null;
     List<Reservation> met = new ArrayList<>();
     for (Reservation other : state.reservations().values()) {
-      boolean maintained = Reservations.has(other, ReservationFlag.MAINTENANCE);
+      boolean overlapped = overlaps && !Reservations.has(other, ReservationFlag.MAINTENANCE);
       boolean gives =
           other.id() == mine.id()
               || Reservations.has(mine, ReservationFlag.MAINTENANCE)
-              || (overlaps && !maintained)
+              || (overlapped && (shared == null || shared.containsAll(other.nodes())))
               || !(avoidsCores || Reservations.hasWholeNodes(other));
       if (!gives && Reservations.span(other, now).overlaps(from, until)) {
-        met.add(other);
+        met.add(overlapped ? without(other, shared) : other);
       }
     }
     return met;
+  }
+
+  /** A reservation without nodes opens all others, because OVERLAP would mean nothing else. */
+  private static boolean overlapsOnlyItsNodes(ClusterState state, Reservation mine) {
+    return Reservations.has(mine, ReservationFlag.OVERLAP)
+        && Reservations.has(mine, ReservationFlag.FLEXIBLE)
+        && !mine.nodes().isEmpty()
+        && state.facts().format().atLeast(Format.V5)
+        && Behaviour.FLEX_JOBS_OVERLAP_ONLY_THEIR_NODES.in(EmulatedRelease.of(state.config()));
+  }
+
+  /** Reserved cores stay closed, even on those nodes. */
+  private static Reservation without(Reservation one, Set<NodeName> nodes) {
+    return Reservations.hasWholeNodes(one)
+        ? one.toBuilder()
+            .nodes(one.nodes().stream().filter(node -> !nodes.contains(node)).toList())
+            .build()
+        : one;
   }
 
   /** What a reservation gives its jobs at best: in its time, and with no other in the way. */

@@ -385,6 +385,19 @@ final class StandingReservationsTest {
     assertEquals(state, cluster.job(id).state());
   }
 
+  @ParameterizedTest
+  @CsvSource({"25.11, n1", "26.05, n3"})
+  void aFlexibleJobOverlapsOnlyTheNodesOfItsReservation(String release, String added) {
+    cluster.configure(config -> config.release(release));
+    long flags = ReservationFlag.FLEXIBLE.bit() | ReservationFlag.OVERLAP.bit();
+    assertNull(site.make(wish("other").nodes("n[1-2]").users("bob")));
+    assertNull(site.make(wish("r").nodes("n2").flags(flags)));
+    cluster.accepted(Fixture.batch().userName("alice").reservation("r").minNodes(2).minCpus(2));
+    cluster.schedule();
+    assertEquals(1, cluster.state().holdingsOn(N2).size());
+    assertEquals(1, cluster.state().holdingsOn(NodeName.of(added)).size());
+  }
+
   @Test
   void aFlexibleJobAddsOtherNodesToTheReservedOnes() {
     site.make(wish("r").nodes("n3").flags(ReservationFlag.FLEXIBLE.bit()));

@@ -147,6 +147,9 @@ public enum Behaviour {
   RESERVATIONS_SPREAD(V25_11),
   /** A FLEX reservation's job keeps off the cores of other reservations (reservation.c). */
   FLEX_JOBS_AVOID_RESERVED_CORES(V25_11),
+
+  /** With FLEX, OVERLAP opens only the reservation's own nodes (reservation.c, from 26.05.5). */
+  FLEX_JOBS_OVERLAP_ONLY_THEIR_NODES(V26_05),
   /**
    * A reservation's job waits for another reservation that takes all its nodes in the job's
    * partition, whatever is left elsewhere. In 24.11 it does from 24.11.2 (reservation.c).
