@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,6 +111,10 @@ public final class NodeWatch implements Worker {
   private final List<NodeResponse> responded = new ArrayList<>();
   private final List<NodeSilence> silent = new ArrayList<>();
   private final List<NodeName> unresolved = new ArrayList<>();
+
+  /** Under REBOOT_ONLY, the nodes that were seen rebooting and have had no health check since. */
+  private final Set<NodeName> rebooted = new HashSet<>();
+
   private boolean leading;
   private boolean isFirstRound;
 
@@ -168,6 +173,7 @@ public final class NodeWatch implements Worker {
       leading = !leading;
       sights.clear();
       later.clear();
+      rebooted.clear();
       mayHandBack = !leading;
       isFirstRound = leading;
       if (leading) {
@@ -390,10 +396,19 @@ public final class NodeWatch implements Worker {
    */
   private void checkHealth(ClusterState state, long now) {
     HealthCheck check = healthCheck.get();
-    if (check.program() == null || check.interval().isZero() || healthNanos - now > 0) {
+    if (check.program() == null) {
       return;
     }
-    healthNanos = now + check.interval().toNanos();
+    if (check.nodes().contains(HealthCheck.Word.REBOOT_ONLY)) {
+      rebooted.removeIf(name -> !state.nodes().contains(name));
+      checkHealth(state, this::isBackFromReboot);
+    } else if (!check.interval().isZero() && healthNanos - now <= 0) {
+      healthNanos = now + check.interval().toNanos();
+      checkHealth(state, node -> isAlive(node) && isChecked(check.nodes(), state, node));
+    }
+  }
+
+  private void checkHealth(ClusterState state, Predicate<Node> isDue) {
     HealthCheckMessages messages = new HealthCheckMessages(state);
     Map<Message, List<NodeTarget>> receivers = new LinkedHashMap<>();
     quarantine.each(
@@ -401,10 +416,7 @@ public final class NodeWatch implements Worker {
         state.nodes().values(),
         Node::name,
         node -> {
-          boolean alive =
-              !node.registration().isEmpty()
-                  && !NodeLifecycle.hasAny(node, NodeFlag.NO_RESPOND.bit() | NOT_TO_BE_ASKED);
-          if (alive && isChecked(check.nodes(), state, node)) {
+          if (isDue.test(node)) {
             targets
                 .target(state, node.name())
                 .ifPresent(target ->
@@ -419,6 +431,19 @@ public final class NodeWatch implements Worker {
             nodes,
             message,
             (node, outcome) -> LOG.debug("health check of {}: {}", node.name(), outcome)));
+  }
+
+  /** True once for each reboot. */
+  private boolean isBackFromReboot(Node node) {
+    if (NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)) {
+      rebooted.add(node.name());
+    }
+    return isAlive(node) && rebooted.remove(node.name());
+  }
+
+  private static boolean isAlive(Node node) {
+    return !node.registration().isEmpty()
+        && !NodeLifecycle.hasAny(node, NodeFlag.NO_RESPOND.bit() | NOT_TO_BE_ASKED);
   }
 
   private static boolean isChecked(Set<HealthCheck.Word> words, ClusterState state, Node node) {

@@ -69,12 +69,13 @@ final class NodeWatchTest {
   private final RecordedChannel channel = new RecordedChannel();
   private final Set<RecordedChannel.Sent> answered = new HashSet<>();
   private boolean dnsIsDown;
+  private HealthCheck healthCheck = new HealthCheck(null, Duration.ZERO, Set.of());
   private final NodeWatch watch =
       new NodeWatch(
           log,
           channel,
           new NodeTargets(new LookupCache<>(this::resolve, time, Runnable::run)),
-          () -> new HealthCheck(null, Duration.ZERO, Set.of()),
+          () -> healthCheck,
           time,
           new WakeSignal(),
           new Quarantine(new RecordingFaultHandler(), time::monotonicNanos));
@@ -522,6 +523,25 @@ final class NodeWatchTest {
     log.show(state -> state.with(odd));
     pass(2);
     assertEquals(1, asked());
+  }
+
+  /** With this word, slurmd does not run the program at its start. */
+  @Test
+  void rebootOnlyChecksTheHealthOnceAfterAReboot() {
+    healthCheck = new HealthCheck("/check", Duration.ZERO, Set.of(HealthCheck.Word.REBOOT_ONLY));
+    Node up =
+        log.state().nodes().require(N1).toBuilder()
+            .baseState(NodeState.IDLE)
+            .registration(List.of(NodeRegistration.builder().node(N1).build()))
+            .build();
+    for (long flags : List.of(0L, NodeFlag.REBOOT_ISSUED.bit(), NodeFlag.NO_RESPOND.bit())) {
+      log.show(state -> state.with(up.toBuilder().flags(flags).build()));
+      pass(3);
+    }
+    assertEquals(0, channel.all(MessageType.REQUEST_HEALTH_CHECK).size());
+    log.show(state -> state.with(up.toBuilder().flags(0).build()));
+    pass(10);
+    assertEquals(1, channel.all(MessageType.REQUEST_HEALTH_CHECK).size());
   }
 
   @Test
