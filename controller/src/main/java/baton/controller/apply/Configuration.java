@@ -112,6 +112,7 @@ final class Configuration {
     ReservationTimes.reconfigured(change);
     NodePowerUp.reconfigured(change);
     SuspendExclusionUpdates.reconfigured(change, before, keepsManualChanges(command));
+    RemovedLicenses.holdJobs(change);
     AgeAccrual.reconfigured(change);
     Priorities.configured(change, before, command.start());
     if (command.byAgent() && !config.nodes().equals(before.nodes())) {

@@ -11,6 +11,7 @@ import baton.controller.command.Caller;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -23,6 +24,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -217,6 +219,69 @@ class LicenseTest {
     Job second = accepted("c@server");
     cluster.schedule();
     assertEquals(JobReason.LICENSES, cluster.job(second.id()).reason());
+  }
+
+  private void matchShortNames() {
+    List<Parameter> parameters =
+        List.of(
+            Parameter.builder().name("Licenses").value("a:2,b").build(),
+            Parameter.builder().name("LicenseParameters").value("RemoteFuzzyMatch").build());
+    cluster.configure(config -> config.release("26.05").parameters(parameters));
+    tell(
+        Stream.of("b@one", "c@one", "d@one", "d@two")
+            .map(name -> RemoteLicense.builder().name(name).total(4).build())
+            .toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "c, c@one:1",
+    "'c:2,a', c@one:2;a:1",
+    "c|a, c@one:1|a:1",
+    "'c,c@one', c@one:2",
+    "b, b:1",
+    "d@two, d@two"
+  })
+  void aShortNameFindsItsRemoteLicense(String asked, String stored) {
+    matchShortNames();
+    assertEquals(stored, accepted(asked).request().licenses());
+    JobId other = accepted(null).id();
+    update(Fixture.ROOT, other, asked);
+    assertEquals(stored, cluster.job(other).request().licenses());
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("r")
+            .users("root")
+            .nodes("n1")
+            .start(cluster.now())
+            .durationMinutes(60)
+            .licenses("c:2")
+            .build());
+    assertEquals("c@one:2", cluster.state().reservations().values().iterator().next().licenses());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"d", "c:5", "c@", "one"})
+  void aShortNameNeedsOneServerWithEnough(String asked) {
+    matchShortNames();
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_LICENSES),
+        cluster.submit(Fixture.batch().licenses(asked).build()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.11, a:2, false", "26.05, a:2, true", "26.05, b, true", "26.05, a, false"})
+  void aPendingJobIsHeldIfItsLicensesAreRemoved(String release, String asked, boolean isHeld) {
+    cluster.configure(config -> config.release(release));
+    JobId id = accepted(asked).id();
+    Parameter fewer = Parameter.builder().name("Licenses").value("a").build();
+    cluster.configure(config -> config.parameters(List.of(fewer)));
+    cluster.schedule();
+    Job job = cluster.job(id);
+    assertEquals(isHeld, job.priority() == 0);
+    assertEquals(
+        isHeld ? "License request '" + asked + "' is no longer valid, holding job" : null,
+        job.stateDescription());
   }
 
   private void tell(List<RemoteLicense> licenses) {

@@ -38,6 +38,9 @@ public enum JobRule implements FormatRule {
   /** A requeued job names each license once, with its count, where slurmctld does. */
   REQUEUES_REWRITE_LICENSES(Format.V5),
 
+  /** A configuration that lacks a pending job's licenses holds the job, where slurmctld does. */
+  REMOVED_LICENSES_HOLD_JOBS(Format.V5),
+
   /** Jobs may ask for GPUs and other generic resources, which were always refused. */
   GRES_ARE_COUNTED(Format.V2),
 

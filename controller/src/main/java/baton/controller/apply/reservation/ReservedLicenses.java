@@ -56,13 +56,14 @@ final class ReservedLicenses {
     if (wanted.licenses() == null) {
       return null;
     }
-    next.licenses(ReservationUpdates.orNull(wanted.licenses()));
-    if (wanted.licenses().isEmpty()) {
+    String licenses = ClusterLicenses.withServers(change.state(), wanted.licenses());
+    next.licenses(ReservationUpdates.orNull(licenses));
+    if (licenses.isEmpty()) {
       return null;
     }
     Licenses asked =
         change.follows(JobRule.LICENSES_ARE_COUNTED)
-            ? ClusterLicenses.asked(change.state(), wanted.licenses(), true).orElse(null)
+            ? ClusterLicenses.asked(change.state(), licenses, true).orElse(null)
             : null;
     boolean fit =
         asked != null

@@ -26,12 +26,14 @@ import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.Expansion;
 import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.license.ClusterLicenses;
 import baton.controller.rules.limit.MinuteLimits;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.util.Objects;
 import java.util.function.Function;
 
 /** Accepts a job, or refuses it as slurmctld would: same checks, same order, same error numbers. */
@@ -68,7 +70,7 @@ public final class Submission {
         change.follows(JobRule.GRES_ARE_COUNTED)
             ? RequestedGres.check(change, command.request()).request()
             : command.request();
-    JobRequest asked = SubmissionCheck.sized(change, counted);
+    JobRequest asked = withLicenseServers(change, SubmissionCheck.sized(change, counted));
     refusal = SubmissionCheck.requiredNodes(change, asked);
     if (refusal != null) {
       return Reply.rejected(refusal);
@@ -97,6 +99,13 @@ public final class Submission {
       return Reply.rejected(refusal);
     }
     return completeAndAccept(change, command, caller, asked, choice, standing, mayStart);
+  }
+
+  private static JobRequest withLicenseServers(Change change, JobRequest request) {
+    String full = ClusterLicenses.withServers(change.state(), request.licenses());
+    return Objects.equals(full, request.licenses())
+        ? request
+        : request.toBuilder().licenses(full).build();
   }
 
   /** Adds defaults and limits to an admitted request, and checks the result. */

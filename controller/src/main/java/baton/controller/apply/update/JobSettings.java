@@ -47,8 +47,11 @@ final class JobSettings {
     if (refusal == null) {
       refusal = resources(change, job, wanted, request);
     }
-    if (refusal == null && isChanged(wanted.licenses(), job.request().licenses())) {
-      refusal = licenses(change, caller, job, wanted.licenses(), request);
+    String licenses = ClusterLicenses.withServers(change.state(), wanted.licenses());
+    if (refusal == null
+        && isChanged(wanted.licenses(), job.request().licenses())
+        && isChanged(licenses, job.request().licenses())) {
+      refusal = licenses(change, caller, job, licenses, request);
     }
     if (refusal != null) {
       return refusal;

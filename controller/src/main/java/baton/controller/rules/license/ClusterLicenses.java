@@ -9,6 +9,7 @@ import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -33,6 +34,36 @@ public final class ClusterLicenses {
       all.put(one.name(), one.total());
     }
     return new Licenses(all, false);
+  }
+
+  /**
+   * A request with the full names of its remote licenses. Under {@code RemoteFuzzyMatch}, {@code
+   * matlab} means {@code matlab@server}, unless slurm.conf or a second server has that name too.
+   */
+  public static String withServers(ClusterState state, String text) {
+    if (!state.facts().format().atLeast(Format.V5)
+        || !Settings.REMOTE_FUZZY_MATCH.in(state.config())) {
+      return text;
+    }
+    Licenses asked = Licenses.parse(text).orElse(Licenses.NONE);
+    if (asked.counts().keySet().stream().allMatch(name -> name.contains("@"))) {
+      return text;
+    }
+    Map<String, Long> full = new LinkedHashMap<>();
+    asked.counts().forEach((name, count) -> full.merge(withServer(state, name), count, Long::sum));
+    return new Licenses(full, asked.anyOne()).text();
+  }
+
+  private static String withServer(ClusterState state, String name) {
+    if (name.contains("@") || configured(state).counts().containsKey(name)) {
+      return name;
+    }
+    List<String> matches =
+        state.facts().remoteLicenses().stream()
+            .map(RemoteLicense::name)
+            .filter(full -> full.startsWith(name) && full.lastIndexOf('@') == name.length())
+            .toList();
+    return matches.size() == 1 ? matches.getFirst() : name;
   }
 
   /** True if a count of 0 asks for nothing. apply asks too, and older logs replay unchanged. */

@@ -43,6 +43,8 @@ public final class Settings {
       Setting.items("GresTypes").map(Settings::distinct);
   public static final Setting<Licenses> LICENSES =
       Setting.text("Licenses").map(text -> Licenses.parse(text).orElse(Licenses.NONE));
+  public static final Setting<Boolean> REMOTE_FUZZY_MATCH =
+      Setting.optionSubstring("LicenseParameters", "remotefuzzymatch");
   public static final Setting<Duration> RESV_OVER_RUN =
       Setting.text("ResvOverRun", "0").map(Settings::minutesOrYear);
 

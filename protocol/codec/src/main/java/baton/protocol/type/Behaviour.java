@@ -843,6 +843,9 @@ public enum Behaviour {
   REQUEUES_REWRITE_LICENSES(V25_11),
   /** The same for those of a reservation (reservation.c). */
   RESERVATIONS_REWRITE_LICENSES(V25_05),
+  /** A pending job is held if slurm.conf loses its licenses (slurmctld/read_config.c). */
+  REMOVED_LICENSES_HOLD_JOBS(V26_05),
+
   /** One of several licences may do: {@code -L a|b} (licenses.c). */
   LICENSES_MAY_BE_ALTERNATIVES(V25_05),
   /** A partition has more than 16 flags. */
