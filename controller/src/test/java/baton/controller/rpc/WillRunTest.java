@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class WillRunTest {
   private static final long ALICE = 2001;
   private static final int ASSOCIATIONS_AND_LIMITS = 0x3;
+  private static final int PRIVATE_JOBS = 0x1;
 
   private final RpcFixture controller = new RpcFixture();
 
@@ -98,6 +99,38 @@ final class WillRunTest {
     starts(ask(job.build().toBuilder().priority(0)));
     starts(ask(job.build().toBuilder().script("#!/bin/sh").arrayIndexes("1-2")));
     starts(ask(job.dependency("afterany:" + other.value())));
+  }
+
+  @Test
+  void aNamedJobIsEstimatedInsteadOfTheDescription() {
+    JobId id = JobId.of(99);
+    JobDescription.Builder named = job().jobId(id);
+    assertEquals(Message.returnCode(SlurmError.ESLURM_INVALID_JOB_ID), ask(named));
+    Job.Builder queued =
+        Job.builder()
+            .id(id)
+            .request(
+                Fixture.batch()
+                    .userId(Uid.of(ALICE + 1))
+                    .partitions(List.of(PartitionName.of("main")))
+                    .memoryMiB(1)
+                    .requiredNodes("n2")
+                    .build())
+            .partition(PartitionName.of("main"))
+            .state(JobState.PENDING)
+            .submitTime(controller.now());
+    controller.put(queued.build());
+    JobWillRunResponse start = assertInstanceOf(JobWillRunResponse.class, ask(named).body());
+    assertEquals(id, start.jobId());
+    assertEquals("n2", start.nodeList());
+    controller.put(queued.state(JobState.CANCELLED).endTime(controller.now()).build());
+    assertEquals(Message.returnCode(SlurmError.ESLURM_DISABLED), ask(named));
+    controller.apply(
+        Configure.builder()
+            .time(controller.now())
+            .config(RpcFixture.config().toBuilder().privateData(PRIVATE_JOBS).build())
+            .build());
+    assertEquals(Message.returnCode(SlurmError.ESLURM_INVALID_JOB_ID), ask(named));
   }
 
   private Instant reserveTomorrow() {

@@ -10,6 +10,8 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.query.Requester;
+import baton.controller.query.Visibility;
 import baton.controller.query.WillRunAnswers;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
@@ -20,6 +22,7 @@ import baton.controller.rules.Instants;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.partition.UnrestrictedCluster;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.Reservations;
@@ -30,6 +33,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.List;
@@ -50,11 +54,16 @@ public final class WillRunHandlers {
   }
 
   public void register(HandlerTable.Builder table) {
-    table.on(MessageType.REQUEST_JOB_WILL_RUN, this::willRun);
+    table.on(MessageType.REQUEST_JOB_WILL_RUN, context.withGroups(this::willRun));
   }
 
   private CompletionStage<Answer> willRun(Request request) {
     JobDescription owned = DescriptionCheck.owned(request, (JobDescription) request.body());
+    if (owned.jobId().value() != NoVal.NO_VAL) {
+      ClusterState state = context.snapshots().current();
+      Requester requester = context.requester(request, state, 0);
+      return CompletableFuture.supplyAsync(() -> ofQueued(state, owned.jobId(), requester));
+    }
     return screening.handle(request, owned, screened -> willRun(request, screened));
   }
 
@@ -101,12 +110,30 @@ public final class WillRunHandlers {
     return recorded(outcome.reply())
         .flatMap(outcome.next().jobs()::get)
         .map(job -> inFirstOf(asked, job))
-        .map(job ->
-            WillRun.of(open, job, free.time())
-                .map(start -> WillRunAnswers.of(state, start, release))
-                .map(start -> Answer.of(MessageType.RESPONSE_JOB_WILL_RUN, start))
-                .orElseGet(() -> Answer.returnCode(WillRun.refusal(open, job, free.time()))))
+        .map(job -> estimate(state, open, job, free.time(), release))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
+  }
+
+  /** {@code srun --test-only --jobid}. Unlike slurmctld, this respects PrivateData. */
+  private static Answer ofQueued(ClusterState state, JobId id, Requester requester) {
+    Job job = state.jobs().get(id).orElse(null);
+    if (job == null || !new Visibility(state, requester).showsOwner(job)) {
+      return Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    if (!JobLifecycle.isPending(job) || JobLifecycle.isCompleting(job)) {
+      return Answer.returnCode(SlurmError.ESLURM_DISABLED);
+    }
+    Job free = job.toBuilder().request(UnrestrictedCluster.freed(job.request())).build();
+    return estimate(
+        state, UnrestrictedCluster.of(state), free, requester.now(), requester.release());
+  }
+
+  private static Answer estimate(
+      ClusterState state, ClusterState open, Job job, Instant now, Release release) {
+    return WillRun.of(open, job, now)
+        .map(start -> WillRunAnswers.of(state, start, release))
+        .map(start -> Answer.of(MessageType.RESPONSE_JOB_WILL_RUN, start))
+        .orElseGet(() -> Answer.returnCode(WillRun.refusal(open, job, now)));
   }
 
   /**
