@@ -22,6 +22,7 @@ import baton.shadow.preflight.HostCheck;
 import baton.shadow.preflight.KeysCheck;
 import baton.shadow.preflight.LuaCheck;
 import baton.shadow.preflight.NodesCheck;
+import baton.shadow.preflight.ResourcesCheck;
 import baton.shadow.preflight.SettingsCheck;
 import baton.shadow.preflight.StateCheck;
 import baton.shadow.preflight.TokenKeysCheck;
@@ -129,6 +130,7 @@ final class PreflightCommand implements Callable<Integer> {
                 new ControllersCheck(conf, running),
                 new NodesCheck(conf, running.nodes()),
                 new SettingsCheck(conf.placedSettings()),
+                new ResourcesCheck(conf.file()),
                 new LuaCheck(conf),
                 new StateCheck(conf, state, written ? SAVED_WITHIN : Duration.ZERO)));
     if (data != null) {

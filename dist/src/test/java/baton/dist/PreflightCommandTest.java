@@ -1,6 +1,7 @@
 package baton.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.dist.console.ExitCode;
@@ -87,6 +88,15 @@ final class PreflightCommandTest {
         "-- baton: lua 5.4\nfunction slurm_job_submit() end function slurm_job_modify() end");
     run(conf("c", "JobSubmitPlugins=lua\n"));
     says("job_submit.lua loads with Lua 5.4");
+  }
+
+  @Test
+  void hierarchicalResourcesGiveAWarning() throws IOException {
+    run(conf("c", ""));
+    assertFalse(out.toString().contains("resources.yaml"), out::toString);
+    Path resources = Files.writeString(directory.resolve("resources.yaml"), "- resource: power\n");
+    run(conf("c", ""));
+    says("warn   settings   " + resources + " exists");
   }
 
   @Test
