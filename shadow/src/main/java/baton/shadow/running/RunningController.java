@@ -18,6 +18,9 @@ import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.PartitionInfoRequest;
 import baton.protocol.message.PartitionInfoResponse;
+import baton.protocol.message.ReservationInfo;
+import baton.protocol.message.ReservationInfoRequest;
+import baton.protocol.message.ReservationInfoResponse;
 import baton.protocol.message.SchedulingStatistics;
 import baton.protocol.message.StatisticsRequest;
 import baton.protocol.message.StatisticsResponse;
@@ -185,6 +188,12 @@ public record RunningController(
     return asking(conf, List.of(live.spoken()), asking -> asking.partitions(live), () -> List.of());
   }
 
+  /** The names of a running controller's reservations; empty if it does not tell. Blocks. */
+  public static Optional<List<String>> reservations(SlurmConf conf, Response live) {
+    return asking(
+        conf, List.of(live.spoken()), asking -> asking.reservations(live), Optional::empty);
+  }
+
   /** What sdiag would show of a controller that runs; empty if it does not tell. Blocks. */
   public static Optional<SchedulingStatistics> statistics(SlurmConf conf, Response live) {
     return asking(conf, List.of(live.spoken()), asking -> asking.statistics(live), Optional::empty);
@@ -297,6 +306,15 @@ public record RunningController(
       return ask(live, MessageType.REQUEST_PARTITION_INFO, all, PartitionInfoResponse.class)
           .map(PartitionInfoResponse::partitions)
           .orElse(List.of());
+    }
+
+    private Optional<List<String>> reservations(Response live) {
+      return ask(
+              live,
+              MessageType.REQUEST_RESERVATION_INFO,
+              ReservationInfoRequest.DEFAULT,
+              ReservationInfoResponse.class)
+          .map(all -> all.reservations().stream().map(ReservationInfo::name).toList());
     }
 
     private Optional<SchedulingStatistics> statistics(Response live) {

@@ -3,8 +3,10 @@ package baton.shadow.takeover;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.Ownership;
+import baton.controller.model.Reservation;
 import baton.controller.replication.group.FailureText;
 import baton.controller.rules.node.UnknownWork;
+import baton.controller.rules.reservation.Reservations;
 import baton.importer.SavedFiles;
 import baton.importer.StateExporter;
 import baton.importer.WrittenScripts;
@@ -26,6 +28,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -225,6 +228,9 @@ public final class Handback {
       last = exportAndGive(before);
     }
     standBy();
+    if (!wasUsed) {
+      tellLostReservations(last);
+    }
     if (!made.names().isEmpty() && !HandMadePartitions.areKeptBy(move.site().conf())) {
       move.say(
           "slurm.conf does not have %s: update it before slurmctld is restarted or"
@@ -325,6 +331,26 @@ public final class Handback {
   private void tellLeft(ClusterState given) {
     new UncertainLaunches(move).tellLeft(given);
     new PendingSuspensions(move).tellLeft(given);
+  }
+
+  /** A starting slurmctld deletes a reservation that it cannot restore, and only logs that. */
+  private void tellLostReservations(ClusterState given) {
+    if (given.reservations().size() == 0) {
+      return;
+    }
+    List<String> kept = move.slurmctld().reservations().orElse(null);
+    if (kept == null) {
+      move.say("slurmctld did not list its reservations: check scontrol show reservation");
+      return;
+    }
+    Instant now = Instant.now();
+    for (Reservation one : given.reservations().values()) {
+      if (!Reservations.isOver(one, now) && !kept.contains(one.name().value())) {
+        move.say(
+            "slurmctld no longer has reservation %s: see its log, and create the reservation again",
+            one.name().value());
+      }
+    }
   }
 
   private void preview(ClusterState before) throws IOException, MigrationRefused {

@@ -43,6 +43,7 @@ final class Slurmctld {
   private final Supplier<RunningController> answers;
   private final Supplier<RunningController> withNodes;
   private final Function<RunningController.Response, Optional<SchedulingStatistics>> statistics;
+  private final Function<RunningController.Response, Optional<List<String>>> reservations;
   private final Interruption interruption = new Interruption();
   private boolean dead;
 
@@ -51,21 +52,24 @@ final class Slurmctld {
         site,
         () -> RunningController.look(site.conf(), site.release()),
         () -> RunningController.ask(site.conf(), site.release()),
-        live -> RunningController.statistics(site.conf(), live));
+        live -> RunningController.statistics(site.conf(), live),
+        live -> RunningController.reservations(site.conf(), live));
   }
 
   /**
    * @param answers asks the controllers of slurm.conf
    */
   Slurmctld(Site site, Supplier<RunningController> answers) {
-    this(site, answers, answers, live -> Optional.empty());
+    this(site, answers, answers, _ -> Optional.empty(), _ -> Optional.empty());
   }
 
   Slurmctld(
       Site site,
       Supplier<RunningController> answers,
       Supplier<RunningController> withNodes,
-      Function<RunningController.Response, Optional<SchedulingStatistics>> statistics) {
+      Function<RunningController.Response, Optional<SchedulingStatistics>> statistics,
+      Function<RunningController.Response, Optional<List<String>>> reservations) {
+    this.reservations = reservations;
     this.statistics = statistics;
     this.site = site;
     this.answers = answers;
@@ -298,6 +302,11 @@ final class Slurmctld {
   /** What sdiag would show; empty if it does not tell. */
   Optional<SchedulingStatistics> statistics(RunningController.Response live) {
     return statistics.apply(live);
+  }
+
+  /** The names of its reservations; empty if it does not tell. */
+  Optional<List<String>> reservations() {
+    return look().live().flatMap(reservations);
   }
 
   /** Its nodes as it shows them now; empty if it does not tell. */

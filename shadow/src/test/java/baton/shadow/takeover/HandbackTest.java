@@ -27,6 +27,8 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
 import baton.controller.model.Usage;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
@@ -107,6 +109,39 @@ final class HandbackTest {
     }
     handBack();
     assertTrue(site.said().endsWith("slurmctld already runs the cluster"), site::said);
+  }
+
+  @Test
+  void reservationsThatSlurmctldHasDeletedAreNamedUnlessTheyHaveEnded() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view =
+        state ->
+            state
+                .with(reservation("kept", 3600))
+                .with(reservation("lost", 3600))
+                .with(reservation("ended", -1));
+    site.reservations = Optional.of(List.of("kept"));
+    handBack();
+    assertTrue(site.said().contains("no longer has reservation lost:"), site::said);
+    assertFalse(site.said().contains("reservation kept"), site::said);
+    assertFalse(site.said().contains("reservation ended"), site::said);
+  }
+
+  @Test
+  void silenceIsNotTakenForLostReservations() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view = state -> state.with(reservation("kept", 3600));
+    handBack();
+    assertTrue(site.said().contains("did not list its reservations"), site::said);
+    assertFalse(site.said().contains("no longer has"), site::said);
+  }
+
+  private static Reservation reservation(String name, long endsInSeconds) {
+    return Reservation.builder()
+        .name(ReservationName.of(name))
+        .start(Instant.EPOCH)
+        .end(Instant.now().plusSeconds(endsInSeconds))
+        .build();
   }
 
   /** One that is cut off answers with an error code in the place of its configuration. */

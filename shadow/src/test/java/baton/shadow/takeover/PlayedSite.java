@@ -96,6 +96,9 @@ final class PlayedSite implements AutoCloseable {
   /** What sdiag would show. */
   Supplier<Optional<SchedulingStatistics>> statistics = Optional::empty;
 
+  /** The reservations that slurmctld lists; empty if it does not answer. */
+  Optional<List<String>> reservations = Optional.empty();
+
   private final Path running;
   private final SlurmConf conf;
 
@@ -156,7 +159,7 @@ final class PlayedSite implements AutoCloseable {
     return new Migration(
         new Seen(controllers, state -> view.apply(scriptsShown(state)), damaged),
         site,
-        new Slurmctld(site, this::answers, this::answers, live -> statistics.get()),
+        new Slurmctld(site, this::answers, this::answers, _ -> statistics.get(), _ -> reservations),
         step -> {
           steps.add(step);
           heard.accept(step);
