@@ -26,6 +26,7 @@ import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.HostListFunctions;
 import baton.controller.rules.reservation.Reservations;
 import baton.importer.map.accounting.CountedTres;
+import baton.importer.map.device.SharedDevices;
 import baton.importer.map.device.UnsavedDevices;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
@@ -82,6 +83,7 @@ public final class StateExport {
   private final JobExport jobs;
   private final JobImport mapper;
   private final UnsavedDevices unsavedDevices;
+  private final SharedDevices sharedDevices;
   private final Set<JobId> saved = new HashSet<>();
   private final Set<NodeName> maintained = new HashSet<>();
   private final List<Fault> faults = new ArrayList<>();
@@ -96,6 +98,7 @@ public final class StateExport {
     this.state = NodeTable.counted(now, release, background.nodes());
     this.release = release;
     this.unsavedDevices = new UnsavedDevices(state);
+    this.sharedDevices = new SharedDevices(state);
     this.translation = new Translation(state, background.release(), release);
     this.mapper =
         new JobImport(state.order(), new SavedGres(state.config()), state.facts().now(), Map.of());
@@ -192,7 +195,7 @@ public final class StateExport {
     if (unsavedDevices.mustRegisterFirst(now, saved)) {
       saved = saved.toBuilder().nodeState(saved.nodeState() | NodeFlag.NO_RESPOND.bit()).build();
     }
-    return withoutPastMarks(withReboot(saved, now), now.name());
+    return withoutPastMarks(withReboot(sharedDevices.described(now, saved), now), now.name());
   }
 
   /**

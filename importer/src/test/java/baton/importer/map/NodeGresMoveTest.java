@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.GresGroup;
+import baton.controller.model.HeldGres;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
@@ -16,11 +21,17 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.query.WireGres;
 import baton.controller.rules.gres.ChangedGres;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.importer.Fixture;
+import baton.protocol.state.GresNodeState;
 import baton.protocol.state.SavedNode;
+import baton.protocol.type.BitString;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -173,5 +184,71 @@ class NodeGresMoveTest {
     SavedNode saved = fixture.export(state.with(heard)).nodes(fixture.nodes().records()).get(0);
     assertEquals("n1", saved.nodeName());
     assertEquals(marked, NodeFlag.NO_RESPOND.isIn(saved.nodeState()));
+  }
+
+  /** slurmctld 26.05 kills the jobs on shards that it cannot assign to GPUs as it starts. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shardsThatSlurmctldNeverSawGoBackWithTheirGpus(boolean wasSaved) {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    ClusterState state = fixture.configured();
+    Node heard =
+        state.nodes().require(NodeName.of("n1")).toBuilder()
+            .registration(List.of(NodeRegistration.builder().node(NodeName.of("n1")).build()))
+            .gres(List.of(onTwoDevices("gpu", 1, 1), onTwoDevices("shard", 3, 5)))
+            .build();
+    StateExport export = fixture.export(state.with(heard));
+    List<SavedNode> nodes = export.nodes(wasSaved ? fixture.nodes().records() : List.of());
+    List<GresNodeState> saved = nodes.getFirst().gresState();
+    assertEquals(
+        List.of(WireGres.id("gpu"), WireGres.id("shard")),
+        saved.stream().map(GresNodeState::pluginId).toList());
+    GresNodeState shards = saved.getLast();
+    assertEquals(8, shards.available());
+    assertEquals(2, shards.bitCount());
+    assertEquals(2, shards.topologyCount());
+    assertEquals(Longs.of(3, 5), shards.topologyAvailable());
+    assertEquals(device(1), shards.topology().getLast().devices());
+    assertEquals(saved, export.nodes(nodes).getFirst().gresState());
+  }
+
+  /** slurmctld crashes on the record of a job with shards if its node has no saved resource. */
+  @Test
+  void aNodeThatHasLostTheShardsOfAnEndedJobSavesAResource() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    NodeAllocation share =
+        NodeAllocation.builder()
+            .node(NodeName.of("n1"))
+            .gres(List.of(HeldGres.builder().name("shard").count(1).build()))
+            .build();
+    Job ended =
+        Job.builder()
+            .id(JobId.of(9))
+            .state(JobState.COMPLETE)
+            .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()))
+            .build();
+    ClusterState state = fixture.configured();
+    state = state.toBuilder().jobs(state.jobs().with(ended.id(), ended)).build();
+    List<SavedNode> nodes = fixture.export(state).nodes(List.of());
+    assertEquals(
+        List.of(WireGres.id("gpu")),
+        nodes.getFirst().gresState().stream().map(GresNodeState::pluginId).toList());
+    assertEquals(List.of(), nodes.getLast().gresState());
+  }
+
+  private static NodeGres onTwoDevices(String name, long first, long second) {
+    return NodeGres.builder()
+        .name(name)
+        .count(first + second)
+        .deviceCount(2)
+        .groups(
+            List.of(
+                GresGroup.builder().count(first).devices(device(0)).build(),
+                GresGroup.builder().count(second).devices(device(1)).build()))
+        .build();
+  }
+
+  private static BitString device(int number) {
+    return BitString.of(2, BitSet.valueOf(new long[] {1L << number}));
   }
 }

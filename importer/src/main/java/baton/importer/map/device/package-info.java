@@ -1,2 +1,2 @@
-/** Keeps slurmctld from using a node after a handback until the node has reported its devices. */
+/** What slurmctld must know of a node's devices after a handback, before the node registers. */
 package baton.importer.map.device;
