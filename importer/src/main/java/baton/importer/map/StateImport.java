@@ -29,6 +29,7 @@ import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.HostListFunctions;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.step.StepManagers;
+import baton.importer.map.device.UntypedShares;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.state.JobStateHeader;
@@ -425,6 +426,7 @@ public final class StateImport {
   public ClusterState end(JobStateHeader header) {
     order();
     jobs.replaceAll((id, job) -> arrays.complete(job));
+    untypeShares();
     ClusterFacts facts = configured.facts();
     long next = Math.max(facts.nextJobId().value(), header.nextJobId().value());
     return configured.toBuilder()
@@ -436,5 +438,15 @@ public final class StateImport {
         .partitions(SortedTable.copyOf(partitions))
         .steps(SortedTable.copyOf(steps))
         .build();
+  }
+
+  private void untypeShares() {
+    UntypedShares shares = new UntypedShares(jobs.values());
+    dynamic.forEach(one -> nodes.put(one.name(), shares.asHeld(nodes.get(one.name()), config)));
+    List<NodeDefinition> defined =
+        config.nodes().stream()
+            .map(one -> DynamicNodes.isDynamic(one) ? nodes.get(one.name()).definition() : one)
+            .toList();
+    config = config.toBuilder().nodes(defined).build();
   }
 }

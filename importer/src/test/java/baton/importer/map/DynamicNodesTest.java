@@ -8,12 +8,15 @@ import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.FeatureHelpers;
+import baton.controller.model.GresTypeCount;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeResources;
@@ -31,6 +34,7 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.DynamicNodes;
+import baton.importer.map.device.UntypedShares;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedNode;
@@ -79,6 +83,36 @@ class DynamicNodesTest {
     Node node = NodeFacts.take(saved, FIXTURE.state().config());
     assertEquals(
         List.of("gpu:3"), node.gres().stream().map(one -> one.name() + ":" + one.count()).toList());
+  }
+
+  /** slurmctld's text gives the shards the type of their GPUs, whatever the node declared. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {"; gpu:a100:2,shard:4", "a100; gpu:a100:2,shard:a100:4"})
+  void aDynamicNodeHasItsShardsAsItsJobsHoldThem(String type, String gres) {
+    NodeName name = NodeName.of("d1");
+    Node node =
+        Node.builder()
+            .name(name)
+            .definition(NodeDefinition.builder().name(name).gres("gpu:a100:2,shard:a100:4").build())
+            .gres(
+                List.of(
+                    NodeGres.builder()
+                        .name("shard")
+                        .count(4)
+                        .types(List.of(GresTypeCount.builder().type("a100").count(4).build()))
+                        .build()))
+            .build();
+    HeldGres held = HeldGres.builder().name("shard").type(type).count(1).build();
+    NodeAllocation share = NodeAllocation.builder().node(name).gres(List.of(held)).build();
+    Job job =
+        Job.builder()
+            .state(JobState.RUNNING)
+            .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()))
+            .build();
+    Node taken = new UntypedShares(List.of(job)).asHeld(node, FIXTURE.state().config());
+    assertEquals(gres, taken.definition().gres());
   }
 
   /** In a rolling upgrade its slurmd is older than slurmctld, and understands nothing newer. */

@@ -1,2 +1,2 @@
-/** What slurmctld must know of a node's devices after a handback, before the node registers. */
+/** What a controller must know of a node's devices after a migration, before the node registers. */
 package baton.importer.map.device;
