@@ -85,6 +85,17 @@ final class PartitionFitTest {
     assertEquals(JobReason.RESOURCES, scheduled(Fixture.batch(), "few").reason());
   }
 
+  @Test
+  void aSuspendedJobDoesNotCountAgainstMaxCpusPerNode() {
+    cluster.configure(
+        config -> config.partitions(List.of(partition("few", "n1").maxCpusPerNode(1).build())));
+    Job first = scheduled(Fixture.batch().memoryMiB(10), "few");
+    assertEquals(JobState.RUNNING, first.state());
+    cluster.suspend(first.id());
+    assertEquals(JobState.RUNNING, scheduled(Fixture.batch().memoryMiB(10), "few").state());
+    assertEquals(JobState.PENDING, scheduled(Fixture.batch().memoryMiB(10), "few").state());
+  }
+
   private void twoSocketsWithALimit(long cpus) {
     List<NodeDefinition> nodes =
         cluster.state().config().nodes().stream()

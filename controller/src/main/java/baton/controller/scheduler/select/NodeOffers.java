@@ -151,7 +151,8 @@ final class NodeOffers {
       }
       Resources taken = occupation.taken();
       untouched &= taken.memoryMiB() == 0;
-      byPartition += same ? cpusOfCores(other.held(), defined) : 0;
+      // a suspended job that has given up its cores does not count against MaxCPUsPerNode
+      byPartition += same && !taken.cores().isEmpty() ? cpusOfCores(other.held(), defined) : 0;
       if (bothShare && same) {
         shared.add(taken.cores());
       }
