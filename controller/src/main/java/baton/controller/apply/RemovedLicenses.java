@@ -35,14 +35,24 @@ final class RemovedLicenses {
         List.copyOf(now.index().subsets().pending().values()),
         Job::id,
         job -> {
-          if (job.priority() != 0 && exist(before, job) && !exist(now, job)) {
-            hold(change, job);
+          String licenses = job.request().licenses();
+          if (exist(before, licenses) && !exist(now, licenses)) {
+            renameOrHold(change, job);
           }
         });
   }
 
-  private static boolean exist(ClusterState state, Job job) {
-    String licenses = job.request().licenses();
+  /** Under RemoteFuzzyMatch, slurmdbd may have a license of the same name. */
+  private static void renameOrHold(Change change, Job job) {
+    String remote = ClusterLicenses.withServers(change.state(), job.request().licenses());
+    if (exist(change.state(), remote)) {
+      change.put(job.toBuilder().request(job.request().toBuilder().licenses(remote).build()));
+    } else if (job.priority() != 0) {
+      hold(change, job);
+    }
+  }
+
+  private static boolean exist(ClusterState state, String licenses) {
     return licenses == null || ClusterLicenses.asked(state, licenses, true).isPresent();
   }
 

@@ -15,6 +15,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.RemoteLicense;
@@ -282,6 +283,20 @@ class LicenseTest {
     assertEquals(
         isHeld ? "License request '" + asked + "' is no longer valid, holding job" : null,
         job.stateDescription());
+  }
+
+  @Test
+  void aPendingJobFollowsItsLicenseIntoTheDatabase() {
+    matchShortNames();
+    JobId id = accepted("b").id();
+    List<Parameter> moved =
+        List.of(
+            Parameter.builder().name("Licenses").value("a").build(),
+            Parameter.builder().name("LicenseParameters").value("RemoteFuzzyMatch").build());
+    cluster.configure(config -> config.parameters(moved));
+    cluster.schedule();
+    assertEquals("b@one:1", cluster.job(id).request().licenses());
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
 
   private void tell(List<RemoteLicense> licenses) {
