@@ -26,6 +26,7 @@ import baton.controller.rules.gres.ChangedGres;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.importer.Fixture;
+import baton.importer.map.device.SharedDevices;
 import baton.protocol.state.GresNodeState;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.BitString;
@@ -216,6 +217,41 @@ class NodeGresMoveTest {
   @Test
   void aNodeThatHasLostTheShardsOfAnEndedJobSavesAResource() {
     ImportedFixture fixture = ImportedFixture.of("26.05");
+    List<SavedNode> nodes = fixture.export(withJobOnShard(fixture.configured())).nodes(List.of());
+    assertEquals(
+        List.of(WireGres.id("gpu")),
+        nodes.getFirst().gresState().stream().map(GresNodeState::pluginId).toList());
+    assertEquals(List.of(), nodes.getLast().gresState());
+  }
+
+  /** It also crashes on the empty record that it saves for a node without shards. */
+  @Test
+  void anEmptyRecordOfShardsIsLeftOutBesideAJobOnShards() {
+    ClusterState state = withJobOnShard(ImportedFixture.of("26.05").configured());
+    Node node = state.nodes().require(NodeName.of("n1"));
+    GresNodeState gpus = GresNodeState.builder().pluginId(WireGres.id("gpu")).available(2).build();
+    GresNodeState none = GresNodeState.builder().pluginId(WireGres.id("shard")).build();
+    SavedNode was = SavedNode.builder().gresState(List.of(gpus, none)).build();
+    assertEquals(List.of(gpus), new SharedDevices(state).described(node, was).gresState());
+  }
+
+  /** A job can get the shards of a node that is off, and that no controller has heard yet. */
+  @Test
+  void anUnheardNodeSavesTheShardsThatAJobHasGot() {
+    ClusterState idle = ImportedFixture.of("26.05").configured();
+    Node unheard =
+        idle.nodes().require(NodeName.of("n1")).toBuilder()
+            .gres(List.of(onTwoDevices("gpu", 1, 1), onTwoDevices("shard", 3, 5)))
+            .build();
+    GresNodeState counted =
+        GresNodeState.builder().pluginId(WireGres.id("shard")).available(8).build();
+    SavedNode was = SavedNode.builder().gresState(List.of(counted)).build();
+    assertEquals(was, new SharedDevices(idle).described(unheard, was));
+    SavedNode saved = new SharedDevices(withJobOnShard(idle)).described(unheard, was);
+    assertEquals(Longs.of(3, 5), saved.gresState().getLast().topologyAvailable());
+  }
+
+  private static ClusterState withJobOnShard(ClusterState state) {
     NodeAllocation share =
         NodeAllocation.builder()
             .node(NodeName.of("n1"))
@@ -227,13 +263,7 @@ class NodeGresMoveTest {
             .state(JobState.COMPLETE)
             .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()))
             .build();
-    ClusterState state = fixture.configured();
-    state = state.toBuilder().jobs(state.jobs().with(ended.id(), ended)).build();
-    List<SavedNode> nodes = fixture.export(state).nodes(List.of());
-    assertEquals(
-        List.of(WireGres.id("gpu")),
-        nodes.getFirst().gresState().stream().map(GresNodeState::pluginId).toList());
-    assertEquals(List.of(), nodes.getLast().gresState());
+    return state.toBuilder().jobs(state.jobs().with(ended.id(), ended)).build();
   }
 
   private static NodeGres onTwoDevices(String name, long first, long second) {

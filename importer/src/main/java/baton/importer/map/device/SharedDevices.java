@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * How nodes divide their GPUs into shards or MPS shares. slurmctld needs this from node_state as it
@@ -22,6 +23,7 @@ import java.util.Set;
  */
 public final class SharedDevices {
   private static final String GPU = "gpu";
+  private static final String SHARD = "shard";
 
   /** The nodes on which a job has shares, or had them until it ended. */
   private final Set<NodeName> used = new HashSet<>();
@@ -36,27 +38,38 @@ public final class SharedDevices {
 
   /** The record with what slurmctld needs to load the jobs with shares of this node. */
   public SavedNode described(Node now, SavedNode was) {
-    SavedNode saved = withReported(now, was);
-    if (!saved.gresState().isEmpty() || !used.contains(now.name())) {
+    SavedNode saved = lacksShares(now, was) ? withDevices(now, was) : was;
+    if (!used.contains(now.name())) {
       return saved;
     }
-    // From 23.11, slurmctld crashes on such a job if its node has no saved resource at all.
+    // From 23.11, slurmctld crashes on such a job if its node has an empty record of shards, or no
+    // saved resource at all.
+    List<GresNodeState> kept =
+        saved.gresState().stream()
+            .filter(one -> one.pluginId() != WireGres.id(SHARD) || one.available() > 0)
+            .toList();
+    return saved.toBuilder().gresState(kept.isEmpty() ? List.of(gpuCount(now)) : kept).build();
+  }
+
+  private static GresNodeState gpuCount(Node now) {
     long gpus =
         now.gres().stream()
             .filter(one -> GresKind.isGpu(one.name()))
             .mapToLong(NodeGres::count)
             .sum();
-    GresNodeState counted =
-        GresNodeState.builder().pluginId(WireGres.id(GPU)).available(gpus).build();
-    return saved.toBuilder().gresState(List.of(counted)).build();
+    return GresNodeState.builder().pluginId(WireGres.id(GPU)).available(gpus).build();
   }
 
-  /** The record with the devices that the node has reported, if it lacks its shares. */
-  private static SavedNode withReported(Node now, SavedNode saved) {
-    List<NodeGres> shares = now.gres().stream().filter(SharedDevices::isShare).toList();
-    if (now.registration().isEmpty() || shares.stream().allMatch(one -> isIn(saved, one))) {
-      return saved;
-    }
+  /** Baton only assumes an unheard node's devices, so they count only if a job needs some. */
+  private boolean lacksShares(Node now, SavedNode saved) {
+    Stream<NodeGres> shares = now.gres().stream().filter(SharedDevices::isShare);
+    return now.registration().isEmpty()
+        ? used.contains(now.name()) && shares.anyMatch(one -> !hasLayout(saved, one))
+        : shares.anyMatch(one -> !isIn(saved, one));
+  }
+
+  /** The record with the GPUs and shares that Baton knows of the node. */
+  private static SavedNode withDevices(Node now, SavedNode saved) {
     List<GresNodeState> all = new ArrayList<>(saved.gresState());
     for (NodeGres gres : now.gres()) {
       if (isShare(gres) || GresKind.isGpu(gres.name())) {
@@ -69,6 +82,11 @@ public final class SharedDevices {
 
   private static boolean isShare(NodeGres gres) {
     return GresKind.isShare(gres.name()) && !gres.groups().isEmpty();
+  }
+
+  private static boolean hasLayout(SavedNode saved, NodeGres gres) {
+    return saved.gresState().stream()
+        .anyMatch(one -> one.pluginId() == WireGres.id(gres.name()) && one.topologyCount() > 0);
   }
 
   private static boolean isIn(SavedNode saved, NodeGres gres) {
