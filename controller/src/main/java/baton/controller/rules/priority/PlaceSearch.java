@@ -49,7 +49,7 @@ record PlaceSearch(ClusterState state, Job job, Partition partition, Instant now
   /** Backfill checks a partition's QOS before it searches, and the other access lists after. */
   private boolean byBackfill() {
     return switch (job.reason()) {
-      case RESOURCES, PRIORITY -> !isTriedOnlyOnce();
+      case RESOURCES, PRIORITY -> !isTriedOnlyOnce() && !lacksNodesWithinWindow();
       case NODE_NOT_AVAILABLE ->
           !state.reservations().isEmpty()
               && (isTriedOnlyOnce()
@@ -74,15 +74,23 @@ record PlaceSearch(ClusterState state, Job job, Partition partition, Instant now
     return job.expectedNodes() != null || !has(Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS);
   }
 
+  /** The job's reason names only busy nodes, but reservations would leave it too few anyway. */
+  private boolean lacksNodesWithinWindow() {
+    return !state.reservations().isEmpty()
+        && !looksBehindReservations()
+        && ReservedNodes.leaveTooFew(state, job, partition, now, windowEnd());
+  }
+
+  private Instant windowEnd() {
+    return now.plus(SchedulerParameters.BF_WINDOW.in(config()));
+  }
+
   /**
    * A reservation that postpones a job moves even its only trial. That trial waits for no running
    * job, so it succeeds only in releases that try the free nodes first for a later start.
    */
   private boolean findsFreeNodesAfterPostponement() {
-    Instant horizon =
-        has(Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS)
-            ? now.plus(SchedulerParameters.BF_WINDOW.in(config()))
-            : Instant.MAX;
+    Instant horizon = has(Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS) ? windowEnd() : Instant.MAX;
     return has(Behaviour.BACKFILL_PREFERS_FREE_NODES)
         && postponement().filter(end -> !end.isAfter(horizon)).isPresent()
         && new NodeTrial(state, job, partition, now).hasNodesAfterReservations();

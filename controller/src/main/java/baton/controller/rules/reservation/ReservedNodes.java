@@ -125,6 +125,26 @@ public final class ReservedNodes {
         .max(Instant::compareTo);
   }
 
+  /** True if reservations that last the whole span leave too few nodes for a job without one. */
+  public static boolean leaveTooFew(
+      ClusterState state, Job job, Partition partition, Instant now, Instant until) {
+    if (job.request().reservation() != null) {
+      return false;
+    }
+    List<Reservation> lasting =
+        during(during(closedTo(state, job), now, now, now.plusSeconds(1)), now, until, Instant.MAX);
+    long spare = partition.members().size() - Math.max(1, job.request().minNodes());
+    // the sum spares most jobs a pass over the reserved nodes
+    return lasting.stream().mapToLong(one -> one.nodes().size()).sum() > spare
+        && lasting.stream()
+                .filter(Reservations::hasWholeNodes)
+                .flatMap(one -> one.nodes().stream())
+                .distinct()
+                .filter(node -> state.has(partition.name(), node))
+                .count()
+            > spare;
+  }
+
   private static Duration timeLimit(Job job, Partition partition) {
     return Duration.ofMinutes(
         job.timeLimitMinutes() == NoVal.NO_VAL

@@ -190,6 +190,26 @@ class MultifactorTest {
 
   @ParameterizedTest
   @CsvSource({
+    "22.05, 100000, 2, 8",
+    "24.11, 60, 2, 8",
+    "24.11, 100000, 1, 4",
+    "24.11, 100000, 2, 0"
+  })
+  void aJobThatAlsoWaitsForBusyNodesNeedsEnoughUnreservedOnesWithinTheWindow(
+      String release, long minutes, int nodes, long cpus) {
+    Fixture cluster = weighingSize();
+    cluster.configure(config -> config.release(release));
+    reserve(cluster, startingIn(cluster, 0).nodes("n1").durationMinutes(minutes));
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    JobId id = cluster.accepted(Fixture.batch().shareMode(0).minNodes(nodes).minCpus(nodes));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(id).reason());
+    assertEquals(cpus, TrialCpus.of(cluster.state(), cluster.job(id), cluster.now()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "22.05, ALL, , 100000, false, 4",
     "22.05, ALL, , 60, true, 0",
     "22.05, n[1-2], , 60, false, 0",
