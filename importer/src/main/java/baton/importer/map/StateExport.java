@@ -28,6 +28,7 @@ import baton.controller.rules.reservation.Reservations;
 import baton.importer.map.accounting.CountedTres;
 import baton.importer.map.device.SharedDevices;
 import baton.importer.map.device.UnsavedDevices;
+import baton.importer.map.device.WithdrawnDevices;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.message.QosRecord;
@@ -84,6 +85,7 @@ public final class StateExport {
   private final JobImport mapper;
   private final UnsavedDevices unsavedDevices;
   private final SharedDevices sharedDevices;
+  private final WithdrawnDevices withdrawnDevices;
   private final Set<JobId> saved = new HashSet<>();
   private final Set<NodeName> maintained = new HashSet<>();
   private final List<Fault> faults = new ArrayList<>();
@@ -98,7 +100,8 @@ public final class StateExport {
     this.state = NodeTable.counted(now, release, background.nodes());
     this.release = release;
     this.unsavedDevices = new UnsavedDevices(state);
-    this.sharedDevices = new SharedDevices(state);
+    this.sharedDevices = new SharedDevices(state, release);
+    this.withdrawnDevices = new WithdrawnDevices(state, release);
     this.translation = new Translation(state, background.release(), release);
     this.mapper =
         new JobImport(state.order(), new SavedGres(state.config()), state.facts().now(), Map.of());
@@ -195,7 +198,8 @@ public final class StateExport {
     if (unsavedDevices.mustRegisterFirst(now, saved)) {
       saved = saved.toBuilder().nodeState(saved.nodeState() | NodeFlag.NO_RESPOND.bit()).build();
     }
-    return withoutPastMarks(withReboot(sharedDevices.described(now, saved), now), now.name());
+    saved = withdrawnDevices.leftToSlurmConf(now, sharedDevices.described(now, saved));
+    return withoutPastMarks(withReboot(saved, now), now.name());
   }
 
   /**

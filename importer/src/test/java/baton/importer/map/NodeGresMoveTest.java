@@ -32,6 +32,7 @@ import baton.protocol.state.SavedNode;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import baton.protocol.type.Release;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -224,15 +225,39 @@ class NodeGresMoveTest {
     assertEquals(List.of(), nodes.getLast().gresState());
   }
 
-  /** It also crashes on the empty record that it saves for a node without shards. */
-  @Test
-  void anEmptyRecordOfShardsIsLeftOutBesideAJobOnShards() {
-    ClusterState state = withJobOnShard(ImportedFixture.of("26.05").configured());
+  /** It also crashes on the record that it saves for a node without shares, or an unheard one. */
+  @ParameterizedTest
+  @CsvSource({"shard, 0", "mps, 0", "shard, 8"})
+  void aRecordOfSharesWithoutTheirLayoutIsLeftOutBesideAJobOnShares(String name, long count) {
+    ClusterState state = withJobOnShard(ImportedFixture.of("24.11").configured());
     Node node = state.nodes().require(NodeName.of("n1"));
     GresNodeState gpus = GresNodeState.builder().pluginId(WireGres.id("gpu")).available(2).build();
-    GresNodeState none = GresNodeState.builder().pluginId(WireGres.id("shard")).build();
-    SavedNode was = SavedNode.builder().gresState(List.of(gpus, none)).build();
-    assertEquals(List.of(gpus), new SharedDevices(state).described(node, was).gresState());
+    GresNodeState bare =
+        GresNodeState.builder().pluginId(WireGres.id(name)).available(count).build();
+    SavedNode was = SavedNode.builder().gresState(List.of(gpus, bare)).build();
+    assertEquals(
+        List.of(gpus), new SharedDevices(state, Release.V24_11).described(node, was).gresState());
+    assertEquals(was, new SharedDevices(state, Release.V22_05).described(node, was));
+  }
+
+  /**
+   * slurmctld -R would believe the saved text, and end the job although slurm.conf has its GPUs.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "gpu:0, RUNNING, ",
+    "gpu:tesla:1, SUSPENDED, ",
+    "gpu:0, COMPLETE, gpu:0",
+    "gpu:tesla:2, RUNNING, gpu:tesla:2"
+  })
+  void aGresThatLacksTheDevicesOfAJobIsNotSaved(String gres, JobState jobState, String saved) {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Node node = fixture.configured().nodes().require(NodeName.of("n1"));
+    Node changed =
+        node.toBuilder().definition(node.definition().toBuilder().gres(gres).build()).build();
+    HeldGres gpu = HeldGres.builder().name("gpu").type("tesla").count(1).devices(device(0)).build();
+    ClusterState state = withJob(fixture.configured().with(changed), jobState, gpu);
+    assertEquals(saved, fixture.export(state).nodes(List.of()).getFirst().gres());
   }
 
   /** A job can get the shards of a node that is off, and that no controller has heard yet. */
@@ -246,24 +271,26 @@ class NodeGresMoveTest {
     GresNodeState counted =
         GresNodeState.builder().pluginId(WireGres.id("shard")).available(8).build();
     SavedNode was = SavedNode.builder().gresState(List.of(counted)).build();
-    assertEquals(was, new SharedDevices(idle).described(unheard, was));
-    SavedNode saved = new SharedDevices(withJobOnShard(idle)).described(unheard, was);
+    assertEquals(was, new SharedDevices(idle, Release.V26_05).described(unheard, was));
+    SavedNode saved =
+        new SharedDevices(withJobOnShard(idle), Release.V26_05).described(unheard, was);
     assertEquals(Longs.of(3, 5), saved.gresState().getLast().topologyAvailable());
   }
 
   private static ClusterState withJobOnShard(ClusterState state) {
+    return withJob(state, JobState.COMPLETE, HeldGres.builder().name("shard").count(1).build());
+  }
+
+  private static ClusterState withJob(ClusterState state, JobState jobState, HeldGres held) {
     NodeAllocation share =
-        NodeAllocation.builder()
-            .node(NodeName.of("n1"))
-            .gres(List.of(HeldGres.builder().name("shard").count(1).build()))
-            .build();
-    Job ended =
+        NodeAllocation.builder().node(NodeName.of("n1")).gres(List.of(held)).build();
+    Job job =
         Job.builder()
             .id(JobId.of(9))
-            .state(JobState.COMPLETE)
+            .state(jobState)
             .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()))
             .build();
-    return state.toBuilder().jobs(state.jobs().with(ended.id(), ended)).build();
+    return state.toBuilder().jobs(state.jobs().with(job.id(), job)).build();
   }
 
   private static NodeGres onTwoDevices(String name, long first, long second) {

@@ -6,13 +6,15 @@ import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeGres;
 import baton.controller.model.PartitionName;
-import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.gres.HeldDevices;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.HostListFunctions;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
+import baton.protocol.type.Release;
 import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DroppedRecords;
 import java.util.ArrayList;
@@ -40,6 +42,7 @@ public final class StrandedJobs {
 
   private final Set<PartitionName> configured = new HashSet<>();
   private final ClusterState state;
+  private final Release release;
 
   private StrandedJobs(ClusterState state, SlurmConf conf) {
     for (Node node : state.nodes().values()) {
@@ -50,6 +53,7 @@ public final class StrandedJobs {
     conf.nodes().forEach(node -> nodes.put(node.name(), node.line().gres()));
     conf.partitions().forEach(line -> configured.add(PartitionName.of(line.name())));
     this.state = state;
+    this.release = conf.release();
   }
 
   /**
@@ -150,8 +154,9 @@ public final class StrandedJobs {
       if (!nodes.containsKey(node)) {
         return Optional.of("node " + node);
       }
+      List<NodeGres> inUse = state.nodes().get(share.node()).map(Node::gres).orElse(List.of());
       for (HeldGres held : JobLifecycle.isPending(job) ? List.<HeldGres>of() : share.gres()) {
-        if (!GresInventory.hasDevicesOf(nodes.get(node), held)) {
+        if (!HeldDevices.areIn(nodes.get(node), held, inUse, release)) {
           return Optional.of("the same devices of gres/" + held.name() + " on node " + node);
         }
       }

@@ -4,7 +4,6 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.GresGroup;
 import baton.controller.model.GresLine;
 import baton.controller.model.GresTypeCount;
-import baton.controller.model.HeldGres;
 import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -136,22 +135,6 @@ public final class GresInventory {
     NodeRegistration told = NodeRegistration.builder().node(node.name()).gres(lines).build();
     Node registered = node.toBuilder().registration(List.of(told)).build();
     return registered.toBuilder().gres(of(config, registered, List.of()).gres()).build();
-  }
-
-  /**
-   * Whether a node has as many devices as when a job was given some of them, and their type.
-   *
-   * @param configured the node's {@code Gres=}; null for none
-   */
-  public static boolean hasDevicesOf(String configured, HeldGres held) {
-    if (held.devices() == null || held.devices().size() == 0) {
-      return true;
-    }
-    boolean isShare = GresKind.isShare(held.name());
-    ConfiguredGres has = ConfiguredGres.of(configured, isShare ? "gpu" : held.name());
-    boolean anyType = isShare || held.type() == null || has.types().isEmpty();
-    return has.count() == held.devices().size()
-        && (anyType || has.types().containsKey(held.type()));
   }
 
   /** Whether a node has never been there: it is started for jobs that want what it is to have. */

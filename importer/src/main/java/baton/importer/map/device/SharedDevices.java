@@ -10,7 +10,9 @@ import baton.controller.query.WireGres;
 import baton.protocol.state.GresNodeState;
 import baton.protocol.state.GresTopology;
 import baton.protocol.state.SavedNode;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
+import baton.protocol.type.Release;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,12 +25,18 @@ import java.util.stream.Stream;
  */
 public final class SharedDevices {
   private static final String GPU = "gpu";
-  private static final String SHARD = "shard";
+  private static final Set<Long> SHARES = Set.of(WireGres.id("shard"), WireGres.id("mps"));
 
   /** The nodes on which a job has shares, or had them until it ended. */
   private final Set<NodeName> used = new HashSet<>();
 
-  public SharedDevices(ClusterState state) {
+  private final boolean readsLayouts;
+
+  /**
+   * @param release of the slurmctld that is to load
+   */
+  public SharedDevices(ClusterState state, Release release) {
+    readsLayouts = Behaviour.GRES_SHARES_ARE_SHOWN.in(release);
     state.jobs().values().stream()
         .flatMap(job -> job.allocation().stream())
         .flatMap(held -> held.nodes().stream())
@@ -39,14 +47,14 @@ public final class SharedDevices {
   /** The record with what slurmctld needs to load the jobs with shares of this node. */
   public SavedNode described(Node now, SavedNode was) {
     SavedNode saved = lacksShares(now, was) ? withDevices(now, was) : was;
-    if (!used.contains(now.name())) {
+    if (!readsLayouts || !used.contains(now.name())) {
       return saved;
     }
-    // From 23.11, slurmctld crashes on such a job if its node has an empty record of shards, or no
-    // saved resource at all.
+    // slurmctld crashes on such a job if its node has a record of shares without their layout, or
+    // no saved resource at all.
     List<GresNodeState> kept =
         saved.gresState().stream()
-            .filter(one -> one.pluginId() != WireGres.id(SHARD) || one.available() > 0)
+            .filter(one -> !SHARES.contains(one.pluginId()) || one.topologyCount() > 0)
             .toList();
     return saved.toBuilder().gresState(kept.isEmpty() ? List.of(gpuCount(now)) : kept).build();
   }

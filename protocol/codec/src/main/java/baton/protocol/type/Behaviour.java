@@ -863,6 +863,10 @@ public enum Behaviour {
   GRES_CORES_ARE_WHOLE_SOCKETS(V24_11),
   /** A type that a node reports must stand in slurm.conf, if types do. */
   GRES_TYPES_MUST_BE_KNOWN(V23_11),
+  /** A start ends a job that holds devices of a type that its node's Gres lacks (gres.c). */
+  STARTS_CHECK_HELD_GRES_TYPES(V23_11),
+  /** A start ends the jobs on shards or MPS shares of a node that now has fewer (gres.c). */
+  STARTS_CHECK_SHARE_COUNTS(V26_05),
   /** What any number of jobs may use at once is shown as no_consume. */
   UNCOUNTED_GRES_ARE_MARKED(V23_02),
   /** What a node has none of is shown as 0 in use. */
