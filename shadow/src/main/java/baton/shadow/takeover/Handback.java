@@ -21,6 +21,7 @@ import baton.shadow.takeover.danger.NewerAccounts;
 import baton.shadow.takeover.danger.PendingJobComp;
 import baton.shadow.takeover.danger.RebootingAllocations;
 import baton.shadow.takeover.danger.RequeuedHetJobs;
+import baton.shadow.takeover.danger.ResumedNodes;
 import baton.shadow.takeover.danger.UnreportedWork;
 import baton.shadow.takeover.danger.VictimsInGraceTime;
 import java.io.IOException;
@@ -200,6 +201,9 @@ public final class Handback {
     // a slurmctld that serves has loaded the jobs, and their outdated records here never change
     if (!wasUsed || move.slurmctld().answering().isEmpty()) {
       requireKept(made);
+      if (!move.slurmctld().keepsAll()) {
+        refuse(ResumedNodes.of(before, move.site().conf()));
+      }
       StrandedJobs.requireNone(before, move.site().conf());
     }
     if (!wasUsed) {

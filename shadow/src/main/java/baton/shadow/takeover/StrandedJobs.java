@@ -17,6 +17,7 @@ import baton.protocol.type.HostListException;
 import baton.protocol.type.Release;
 import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DroppedRecords;
+import baton.shadow.takeover.danger.ResumedNodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -108,6 +109,7 @@ public final class StrandedJobs {
                   + HandMadePartitions.list("partition", made.names()),
               "add that to slurm.conf"));
     }
+    ResumedNodes.of(state, conf).ifPresent(all::add);
     all.addAll(DroppedRecords.of(state, conf));
     return all;
   }

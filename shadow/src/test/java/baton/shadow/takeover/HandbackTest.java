@@ -662,6 +662,22 @@ final class HandbackTest {
     assertTrue(site.said().contains("slurm.conf does not have partition byhand, with job "));
   }
 
+  /** Only -R keeps such a node in service. */
+  @ParameterizedTest
+  @ValueSource(strings = {"DownNodes=n[1-4] State=DOWN\nNodeName=n1", "NodeName=n1 State=DOWN"})
+  void jobsOnNodesThatSlurmConfDeclaresDownAreKept(String line, @TempDir Path other)
+      throws Exception {
+    site.close();
+    site = new PlayedSite(other, conf -> conf.replace("NodeName=n1", line));
+    new Takeover(site.move()).run(false);
+    String message = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    assertTrue(message.contains("without -R: slurm.conf sets State=DOWN for n"), message);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    site.start += " # $SLURMCTLD_OPTIONS";
+    handBack();
+    assertTrue(site.isRunning());
+  }
+
   /** slurm.conf was changed, and slurmctld would end what runs there. */
   @Test
   void aNodeThatIsMissingInSlurmConfIsNamed() throws Exception {
