@@ -13,6 +13,7 @@ import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.collection.LargeSets;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.net.client.SendOutcome;
@@ -31,12 +32,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notifies waiting sruns and sallocs, and gives up as slurmctld does. An undeliverable notice is
- * dropped. A grant is retried for MessageTimeout; if the client's port stays closed, the job ends
- * and frees its nodes.
+ * dropped. A grant is retried for MessageTimeout; if the client's port stays closed or its host out
+ * of reach, the job ends and frees its nodes.
  *
  * <p>That last is done only where it is certain that the client never had the grant, since it
- * closes its port when it has it: this leader saw the effect arise, and each attempt was refused.
- * For the dispatcher's thread alone.
+ * closes its port when it has it: this leader saw the effect arise, and no attempt got a
+ * connection. For the dispatcher's thread alone.
  */
 public final class ClientEffects {
   private static final Logger LOG = LoggerFactory.getLogger(ClientEffects.class);
@@ -212,7 +213,7 @@ public final class ClientEffects {
     if (!hopeless && debt.giveUpNanos - now > 0) {
       debt.dueNanos = now + AGAIN_NANOS;
       timers.add(debt);
-    } else if (grant && nobody && debt.neverTaken) {
+    } else if (grant && debt.neverTaken && (nobody || isOutOfReach(effect, failure))) {
       LOG.warn("job {}: no client is waiting for its allocation; ending the job", effect.jobId());
       tell(debt, true);
     } else if (nobody && effect.kind() == EffectKind.CLIENT_STEP_MISSING) {
@@ -225,6 +226,18 @@ public final class ClientEffects {
     } else {
       tell(debt, false);
     }
+  }
+
+  /**
+   * The client's host is off or cut off. If the client lives, it would wait for ever too. A step
+   * shows that somebody has found the allocation without the grant.
+   */
+  private boolean isOutOfReach(Effect grant, SendFailure failure) {
+    ClusterState state = log.state();
+    return failure.reason() == SendFailure.Reason.UNREACHABLE
+        && state.jobs().get(grant.jobId()).stream()
+            .flatMap(job -> HetGroups.withOthers(state, job).stream())
+            .allMatch(job -> job.nextStepId() == 0);
   }
 
   private void tell(Debt debt, boolean gone) {

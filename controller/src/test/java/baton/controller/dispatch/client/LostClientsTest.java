@@ -16,9 +16,12 @@ import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
 import baton.controller.dispatch.RecordedClients;
+import baton.controller.dispatch.effect.EffectGuard;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.journal.Submitter;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.EffectKind;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Step;
@@ -158,6 +161,54 @@ class LostClientsTest {
     lead(Set.of());
     log.apply(TimePassed.builder().time(time.now()).build());
     assertEquals(JobState.RUNNING, state(job));
+  }
+
+  @Test
+  void anAllocationEndsIfItsGrantNeverReachesTheHost() {
+    JobId job = queueAndStart();
+    failGrant(job, Reason.UNREACHABLE);
+    assertEquals(JobState.FAILED, state(job));
+  }
+
+  @Test
+  void anAllocationThatIsUsedWithoutItsGrantGoesOn() {
+    JobId job = queueAndStart();
+    begin(job, 5000);
+    failGrant(job, Reason.UNREACHABLE);
+    assertEquals(JobState.RUNNING, state(job));
+  }
+
+  @Test
+  void aFaultOfTheSenderEndsNoAllocation() {
+    JobId job = queueAndStart();
+    failGrant(job, Reason.NO_SOCKET);
+    assertEquals(JobState.RUNNING, state(job));
+  }
+
+  private JobId queueAndStart() {
+    SubmitJob asked = request("salloc");
+    JobRequest listening = asked.request().toBuilder().responsePort(39_000).build();
+    Reply reply = log.apply(asked.toBuilder().request(listening).build());
+    JobId job = assertInstanceOf(Reply.JobAccepted.class, reply, reply::toString).jobId();
+    log.apply(Scheduler.plan(log.state(), time.now(), Budget.unlimited()).toCommand(time.now()));
+    return job;
+  }
+
+  private void failGrant(JobId job, Reason reason) {
+    Submitter submitter = new Submitter(log, new WakeSignal());
+    EffectGuard guard = new EffectGuard(quarantine, log::state, _ -> {});
+    ClientEffects effects = new ClientEffects(log, submitter, clients, time, guard, quarantine);
+    log.state().effectsOf(job).stream()
+        .filter(effect -> effect.kind() == EffectKind.GRANT_ALLOCATION)
+        .forEach(effect -> effects.see(log.state(), effect, true, time.monotonicNanos()));
+    for (int second = 0; second < 60; second++) {
+      effects.work(log.state(), time.monotonicNanos());
+      clients.all(MessageType.RESPONSE_RESOURCE_ALLOCATION).stream()
+          .filter(answered::add)
+          .forEach(sent -> sent.fail(reason));
+      submitter.takeUp();
+      time.pass(Duration.ofSeconds(1));
+    }
   }
 
   private void setInactiveLimit(int seconds) {
