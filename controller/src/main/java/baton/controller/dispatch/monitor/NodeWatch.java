@@ -86,6 +86,7 @@ public final class NodeWatch implements Worker {
   private static final class Sight {
     private boolean underWay;
     private boolean owed;
+    private boolean replaced;
     private long askNanos;
     private long pingNanos;
     private int failures;
@@ -312,6 +313,8 @@ public final class NodeWatch implements Worker {
     if (sight.underWay) {
       return;
     }
+    // the node itself has registered or answered since
+    sight.replaced &= NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
     // one that is down comes back by itself, or when it answers a ping, as with slurmctld
     boolean returnsUnasked =
         NodeLifecycle.isDown(node)
@@ -538,6 +541,11 @@ public final class NodeWatch implements Worker {
       }
       return;
     }
+    if (isOfAnotherNode(name, sight, reply)) {
+      // as after a rejection, it keeps its jobs: the address may only be mistyped
+      failed(name, sight, asked, true);
+      return;
+    }
     long now = time.monotonicNanos();
     sight.failures = 0;
     sight.wrongGuesses = 0;
@@ -548,6 +556,21 @@ public final class NodeWatch implements Worker {
       response.cpuLoad(ping.cpuLoad()).freeMemoryMiB(ping.freeMemoryMib());
     }
     responded.add(response.build());
+  }
+
+  /**
+   * A cloud may give a lost node's address to a new one. From 26.05 the answer to a ping names its
+   * sender. Other answers do not, so the last ping decides for them.
+   */
+  private static boolean isOfAnotherNode(NodeName name, Sight sight, Replied reply) {
+    if (reply.body() instanceof PingSlurmdResponse ping) {
+      boolean isAnother = ping.nodeName() != null && !ping.nodeName().equals(name.value());
+      if (isAnother && !sight.replaced) {
+        LOG.warn("Node {} answers at the address of {}. Check NodeAddr", ping.nodeName(), name);
+      }
+      sight.replaced = isAnother;
+    }
+    return sight.replaced;
   }
 
   /** A wrong guess at its release crossed its registration. That says nothing of its health. */

@@ -45,6 +45,8 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.PingSlurmdResponse;
+import baton.protocol.net.client.Replied;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -53,6 +55,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +128,47 @@ final class NodeWatchTest {
     assertFalse(NodeLifecycle.isDown(log.state().nodes().require(N1)));
     passAndAnswer(310, sent -> sent.fail(SendFailure.Reason.TIMEOUT));
     assertTrue(NodeLifecycle.isDown(log.state().nodes().require(N1)));
+  }
+
+  @Test
+  void aNodeWhoseAddressWentToAnotherGetsNoJobsButStaysUp() {
+    log.apply(
+        NodeRegistered.builder()
+            .time(time.now())
+            .registration(
+                NodeRegistration.builder()
+                    .node(N1)
+                    .protocolVersion(Release.V26_05.protocolVersion())
+                    .cpus(4)
+                    .sockets(4)
+                    .coresPerSocket(4)
+                    .threadsPerCore(1)
+                    .realMemoryMiB(1000)
+                    .build())
+            .build());
+    passAndAnswer(600, sent -> answerAs("n1", sent));
+    assertTrue(NodeLifecycle.isAvailable(log.state().nodes().require(N1)));
+    passAndAnswer(410, sent -> answerAs("n2", sent));
+    // long enough for a request to register, whose answer has no name
+    for (int i = 0; i < 2500; i++) {
+      assertTrue(NodeLifecycle.has(log.state().nodes().require(N1), NodeFlag.NO_RESPOND));
+      assertFalse(NodeLifecycle.isDown(log.state().nodes().require(N1)));
+      passAndAnswer(1, sent -> answerAs("n2", sent));
+    }
+    passAndAnswer(60, sent -> answerAs("n1", sent));
+    assertTrue(NodeLifecycle.isAvailable(log.state().nodes().require(N1)));
+  }
+
+  private static void answerAs(String name, RecordedChannel.Sent sent) {
+    if (sent.message().type() != MessageType.REQUEST_PING) {
+      sent.answer(0);
+      return;
+    }
+    PingSlurmdResponse body = PingSlurmdResponse.builder().nodeName(name).build();
+    sent.told()
+        .accept(
+            sent.node(),
+            new Replied(Release.V26_05, MessageType.RESPONSE_PING_SLURMD, body, Optional.empty()));
   }
 
   @Test
