@@ -12,7 +12,7 @@ import baton.controller.model.Job;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
-import baton.controller.rules.accounting.AccountingRecords;
+import baton.controller.rules.accounting.ReusedIds;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.reservation.AllowedNames;
 import java.util.List;
@@ -162,7 +162,7 @@ public final class AccountingLists {
           List.copyOf(change.jobs().values()),
           Job::id,
           job -> {
-            if (JobLifecycle.isPending(job) && countsForAnother(accounting, job)) {
+            if (JobLifecycle.isPending(job) && ReusedIds.countsForAnother(accounting, job)) {
               change.put(job.toBuilder().associationId(AssociationId.NONE));
             }
           });
@@ -172,24 +172,6 @@ public final class AccountingLists {
         job ->
             JobLifecycle.isPending(job)
                 && !accounting.associations().contains(job.associationId()));
-  }
-
-  /**
-   * True after its user was renamed to another login, or a database that was set up anew has given
-   * the id to somebody else. A user without a login proves nothing.
-   *
-   * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/acct_policy.c.
-   */
-  private static boolean countsForAnother(Accounting accounting, Job job) {
-    Association counted = accounting.associations().get(job.associationId()).orElse(null);
-    if (counted == null) {
-      return false;
-    }
-    String account = job.request().account();
-    return counted.user() == null
-        || (counted.userId().value() != AccountingRecords.NOBODY
-            && !counted.userId().equals(job.request().userId()))
-        || (account != null && !account.isEmpty() && !account.equalsIgnoreCase(counted.account()));
   }
 
   /** Jobs that ran before accounting was switched on count for their users' associations. */

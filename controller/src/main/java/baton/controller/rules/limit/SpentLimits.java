@@ -11,6 +11,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.accounting.ReusedIds;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
@@ -134,12 +135,14 @@ public final class SpentLimits {
 
   /**
    * A timeout would cost a preempted job its grace time and its requeue. A job whose nodes boot has
-   * used nothing yet.
+   * used nothing yet. If a new database has given its ids to others, the limits are theirs.
    */
   static boolean applyTo(ClusterState state, Job job) {
     return JobLifecycle.isRunning(job)
         && job.preemptTime() == null
-        && !(state.facts().format().atLeast(Format.V5) && LaunchLifecycle.awaitsNodes(state, job));
+        && !(state.facts().format().atLeast(Format.V5)
+            && (LaunchLifecycle.awaitsNodes(state, job)
+                || ReusedIds.countsForAnother(state.accounting(), job)));
   }
 
   /** True if what it had together with others is used up. */

@@ -20,6 +20,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.model.job.SignalNumbers;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -91,6 +92,15 @@ class SpentLimitsTest {
     assertEquals(JobState.RUNNING, state(small));
     pass(1);
     assertEquals(JobState.TIMEOUT, state(small));
+  }
+
+  @Test
+  void theLimitsOfWhoeverGotItsIdInANewDatabaseEndNoJob() {
+    JobId id = running(2);
+    pass(150);
+    limited.alice(one -> one.user("bob").userId(Uid.of(2002)).maxTresMinutesPerJob(FOUR));
+    pass(5);
+    assertEquals(JobState.RUNNING, state(id));
   }
 
   @Test
