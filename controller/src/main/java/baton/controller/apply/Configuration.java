@@ -33,11 +33,16 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.model.topology.NodeLookup;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.partition.MissingInUse;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -57,16 +62,9 @@ final class Configuration {
   private Configuration() {}
 
   static Reply configure(Change change, Configure asked) {
-    if (OutdatedConf.isStaleReload(change, asked)) {
-      return new Reply.Rejected(
-          SlurmError.SLURM_ERROR, "it is outdated. If this repeats, run baton agent status");
-    }
-    if (!asked.config().topologies().stream().allMatch(NodeLookup::canRead)) {
-      return new Reply.Rejected(SlurmError.SLURM_ERROR, "a topology has an invalid host list");
-    }
-    if (change.follows(NodeRule.UNKNOWN_NODE_STATES_ARE_REFUSED)
-        && !asked.config().nodes().stream().allMatch(Configuration::hasKnownState)) {
-      return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_STATE);
+    Reply refusal = refusal(change, asked);
+    if (refusal != null) {
+      return refusal;
     }
     ClusterConfig before = change.config();
     ClusterConfig config = before;
@@ -124,6 +122,43 @@ final class Configuration {
     return Reply.ACCEPTED;
   }
 
+  /** Null if the configuration can be taken. */
+  private static Reply refusal(Change change, Configure asked) {
+    if (OutdatedConf.isStaleReload(change, asked)) {
+      return new Reply.Rejected(
+          SlurmError.SLURM_ERROR, "it is outdated. If this repeats, run baton agent status");
+    }
+    if (!asked.config().topologies().stream().allMatch(NodeLookup::canRead)) {
+      return new Reply.Rejected(SlurmError.SLURM_ERROR, "a topology has an invalid host list");
+    }
+    if (change.follows(NodeRule.UNKNOWN_NODE_STATES_ARE_REFUSED)
+        && !asked.config().nodes().stream().allMatch(Configuration::hasKnownState)) {
+      return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_STATE);
+    }
+    List<NodeName> busy = busyNodesToKeep(change, asked);
+    if (!busy.isEmpty()) {
+      return new Reply.Rejected(
+          SlurmError.SLURM_ERROR,
+          "jobs run on nodes that it lacks ("
+              + HostList.of(busy.stream().map(NodeName::value).toList()).sorted().ranged()
+              + "). Correct the file, or set those nodes DOWN first");
+    }
+    return null;
+  }
+
+  /**
+   * Sites with an older release know that a mistyped NodeName line costs no job: they correct it,
+   * and start slurmctld again. Agents write no such line, and omit only machines that were removed.
+   */
+  private static List<NodeName> busyNodesToKeep(Change change, Configure command) {
+    boolean keeps =
+        !command.start()
+            && change.follows(NodeRule.RECONFIGURATIONS_MAY_KEEP_BUSY_NODES)
+            && change.before().machines().settings().source() != ConfSource.GROUP
+            && !Behaviour.RECONFIGURATIONS_REMOVE_NODES.in(EmulatedRelease.of(command.config()));
+    return keeps ? MissingInUse.of(change.before(), command.config()).nodes() : List.of();
+  }
+
   /** Clients were pinged only as often as the old limit needed, or never. */
   private static boolean hasNewInactiveLimit(Change change, ClusterConfig before) {
     return change.config().inactiveLimitSeconds() != before.inactiveLimitSeconds()
@@ -175,6 +210,9 @@ final class Configuration {
                   command.start() ? RestoredNodes.atStart(change, known) : known,
                   withCpuBind(known, definition(change, known, definition), bindsBefore),
                   command);
+      if (known != null && change.follows(NodeRule.NEW_STATES_IN_THE_FILE_APPLY)) {
+        node = ConfiguredStates.applied(change, known.definition(), node);
+      }
       node = ReportedFeatures.reconfigured(change.before().config(), command.config(), known, node);
       boolean counted =
           change.follows(JobRule.GRES_ARE_COUNTED)

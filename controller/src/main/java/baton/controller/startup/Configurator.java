@@ -364,7 +364,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
         + why
         + ". The active configuration is unchanged. If this file is correct, run"
         + " scontrol reconfigure to apply it"
-        + (missing.isEmpty() ? "" : ". These jobs then lose the missing nodes or partitions");
+        + (missing.isEmpty() ? "" : ". Wait for these jobs first, or set their nodes DOWN");
   }
 
   private Configure configure(ClusterConfig config, String digest, boolean start) {

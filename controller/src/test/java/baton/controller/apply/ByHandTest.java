@@ -67,11 +67,16 @@ class ByHandTest {
     cluster.apply(Configure.builder().time(cluster.now()).config(config).build());
   }
 
+  /** Earlier releases refuse that under running jobs. */
+  private void removeNodes(ClusterConfig config) {
+    configure(config.toBuilder().release("23.11").build());
+  }
+
   @Test
   void aJobOnARemovedNodeIsQueuedAgainOnceItsScriptHasEnded() {
     JobId job = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2));
     cluster.schedule();
-    configure(Fixture.config(1));
+    removeNodes(Fixture.config(1));
     assertEquals(JobState.PENDING, cluster.job(job).state());
     assertEquals(List.of(N1), cluster.job(job).completingNodes());
     assertEquals(1, cluster.job(job).restartCount());
@@ -84,7 +89,7 @@ class ByHandTest {
     JobId job = cluster.accepted(Fixture.batch().requeue(false).minNodes(2).minCpus(2));
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(job).state());
-    configure(Fixture.config(1));
+    removeNodes(Fixture.config(1));
     assertEquals(JobState.NODE_FAIL, cluster.job(job).state());
     assertEquals(List.of(N1), cluster.job(job).completingNodes());
     assertTrue(
@@ -101,7 +106,7 @@ class ByHandTest {
     cluster.schedule();
     NodeName host = cluster.job(job).batchHost();
     ClusterConfig both = Fixture.config(2);
-    configure(
+    removeNodes(
         both.toBuilder()
             .nodes(both.nodes().stream().filter(one -> !one.name().equals(host)).toList())
             .build());

@@ -1,11 +1,16 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectKind;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.flag.JobFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
@@ -26,7 +31,7 @@ class GoneNodesTest {
     cluster.sendLaunch(ending);
     cluster.sendLaunch(running);
     cluster.end(ending, 0);
-    cluster.apply(Configure.builder().time(cluster.now()).config(Fixture.config(1)).build());
+    cluster.configure(_ -> Fixture.config(1).toBuilder().release("23.11"));
     assertEquals(LEFT, List.copyOf(cluster.state().nodes().keys()));
     cluster
         .state()
@@ -42,5 +47,22 @@ class GoneNodesTest {
         "the first job had cleaned up on its last node");
     assertEquals(0, cluster.job(ending).stateFlags() & JobFlag.COMPLETING.bit());
     assertEquals(JobState.PENDING, cluster.job(running).state(), "its script's node is there");
+  }
+
+  @Test
+  void anOlderReleaseRemovesNodesOnlyOnceNoJobRunsThere() {
+    JobId job = cluster.accepted(Fixture.batch().requiredNodes("n4"));
+    cluster.schedule();
+    cluster.sendLaunch(job);
+    ClusterConfig fewer = Fixture.config(1).toBuilder().release("23.02").build();
+    Configure typo = Configure.builder().time(cluster.now()).config(fewer).build();
+
+    Reply.Rejected refusal = assertInstanceOf(Reply.Rejected.class, cluster.apply(typo).reply());
+    assertTrue(refusal.text().contains("(n4)"), refusal.text());
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+
+    cluster.setNode(NodeName.of("n4"), NodeState.DOWN.value());
+    cluster.apply(typo);
+    assertEquals(LEFT, List.copyOf(cluster.state().nodes().keys()));
   }
 }

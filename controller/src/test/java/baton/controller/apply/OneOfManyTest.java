@@ -64,7 +64,7 @@ final class OneOfManyTest {
       ClusterConfig config = test.cluster.state().config();
       return Configure.builder()
           .time(test.cluster.now())
-          .config(config.toBuilder().nodes(config.nodes().subList(1, 2)).build())
+          .config(config.toBuilder().release("23.11").nodes(config.nodes().subList(1, 2)).build())
           .build();
     }),
     CLIENTS_THAT_ARE_GONE(test ->

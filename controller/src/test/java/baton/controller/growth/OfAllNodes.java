@@ -109,6 +109,7 @@ final class OfAllNodes {
   private static ClusterConfig ofOneNode(ClusterConfig config) {
     Partition main = config.partitions().get(0);
     return config.toBuilder()
+        .release("23.11")
         .nodes(config.nodes().subList(0, 1))
         .partitions(List.of(main.toBuilder().members(main.members().subList(0, 1)).build()))
         .build();

@@ -217,7 +217,13 @@ public enum NodeRule implements FormatRule {
   NEW_NODES_AND_CONFIGURATIONS_RELEASE_JOBS(Format.V5),
 
   /** The nodes of a counted feature must alone have the job's GPUs, and obey --contiguous. */
-  COUNTED_NODES_FIT_ALONE(Format.V5);
+  COUNTED_NODES_FIT_ALONE(Format.V5),
+
+  /** A State that has changed in slurm.conf also applies to a node that exists already. */
+  NEW_STATES_IN_THE_FILE_APPLY(Format.V5),
+
+  /** Before 23.11, a reconfiguration that lacks a node with running jobs is refused. */
+  RECONFIGURATIONS_MAY_KEEP_BUSY_NODES(Format.V5);
 
   private final Format since;
 

@@ -552,6 +552,10 @@ public enum Behaviour {
   FAILING_NODES_HAVE_THEIR_TRIGGER(V25_11),
   /** A drained or maintained node is not down when it was rebooted. */
   DRAINED_NODES_MAY_REBOOT(V23_11),
+  /**
+   * A reconfiguration may remove nodes. Before, slurmctld exits and ends no job (read_config.c).
+   */
+  RECONFIGURATIONS_REMOVE_NODES(V23_11),
   /** scontrol powers nodes down and up without any SuspendTime (slurmctld/power_save.c). */
   POWER_BY_HAND_NEEDS_NO_SUSPEND_TIME(V26_05),
   /** An invalid registration requeues the jobs that woke the node (slurmctld/node_mgr.c). */
