@@ -205,7 +205,7 @@ final class Configuration {
       Node known = change.node(definition.name());
       Node node =
           known == null
-              ? created(command.config(), definition, command.time())
+              ? created(change, command.config(), definition, command.time())
               : kept(
                   command.start() ? RestoredNodes.atStart(change, known) : known,
                   withCpuBind(known, definition(change, known, definition), bindsBefore),
@@ -239,7 +239,10 @@ final class Configuration {
     return Arrays.stream(NodeState.values()).anyMatch(state -> state.value() == base);
   }
 
-  static Node created(ClusterConfig config, NodeDefinition definition, Instant now) {
+  static Node created(Change change, ClusterConfig config, NodeDefinition definition, Instant now) {
+    boolean followsCrash =
+        change.facts().unsavedAt() != null
+            && change.follows(NodeRule.NODES_ADDED_AFTER_A_CRASH_ARE_MARKED);
     // What never had a reason has it from root.
     boolean roots = NodeReasons.areKept(config);
     return Node.builder()
@@ -251,6 +254,7 @@ final class Configuration {
         .weight(definition.weight())
         .featuresAvailable(definition.features())
         .featuresActive(ChangeableFeatures.fixedOf(config, definition.features()))
+        .addedAt(followsCrash ? now : null)
         .lastResponse(now)
         .registrationOwed(true)
         .reasonUid(roots ? Uid.ROOT : Uid.of(NoVal.NO_VAL))

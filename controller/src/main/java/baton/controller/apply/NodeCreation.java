@@ -178,7 +178,7 @@ final class NodeCreation {
     for (NodeDefinition definition : nodes) {
       // slurmctld clears a reason's user when a node comes up, and a new slurmd -Z is up already
       Node node =
-          Configuration.created(config, definition, change.now()).toBuilder()
+          Configuration.created(change, config, definition, change.now()).toBuilder()
               .createdAtRuntime(true)
               .lastBusy(NodeFlag.CLOUD.isIn(definition.state()) ? change.now() : null)
               .reasonUid(Uid.ROOT)

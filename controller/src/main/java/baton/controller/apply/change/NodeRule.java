@@ -201,6 +201,9 @@ public enum NodeRule implements FormatRule {
   /** A power-down ends with SuspendTimeout, which an outage restarts, and by no registration. */
   POWER_DOWNS_TAKE_THEIR_TIME(Format.V5),
 
+  /** A node that is added after a crash of slurmctld remembers when. */
+  NODES_ADDED_AFTER_A_CRASH_ARE_MARKED(Format.V5),
+
   /** A node remembers the address that it registered from. */
   SOURCE_ADDRESSES_ARE_KEPT(Format.V5),
 

@@ -20,6 +20,12 @@ public final class DoubtfulHolds {
 
   private DoubtfulHolds() {}
 
+  /** Whether the job is held for a start that a crashed slurmctld may not have saved. */
+  public static boolean isForUnsavedStart(Job job) {
+    return isOn(job)
+        && (BEGUN.equals(job.stateDescription()) || LOGGED.equals(job.stateDescription()));
+  }
+
   public static boolean isOn(Job job) {
     return job.priority() == 0
         && job.stateDescription() != null

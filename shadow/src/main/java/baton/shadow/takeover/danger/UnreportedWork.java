@@ -1,6 +1,7 @@
 package baton.shadow.takeover.danger;
 
 import baton.controller.apply.crash.UnsavedLaunches;
+import baton.controller.apply.health.Draining;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -9,6 +10,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.report.Samples;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.UnseenScript;
@@ -30,7 +32,19 @@ public final class UnreportedWork {
 
   /** The jobs first, because their nodes are often the silent ones. */
   public static List<Danger> of(ClusterState state) {
-    return Stream.of(ofScripts(state), ofNodes(state)).flatMap(Optional::stream).toList();
+    return Stream.of(ofScripts(state), ofNodes(state), ofHeldJobs(state))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  /** Whether a wait may settle some of it. Nodes that are down or off are not asked to register. */
+  public static boolean isAwaited(ClusterState state) {
+    return ofScripts(state).isPresent()
+        || state.nodes().values().stream().anyMatch(node -> isAwaited(state, node));
+  }
+
+  private static boolean isAwaited(ClusterState state, Node node) {
+    return isUnheard(state, node) && isExpectedToAnswer(node);
   }
 
   private static Optional<Danger> ofScripts(ClusterState state) {
@@ -70,7 +84,7 @@ public final class UnreportedWork {
   private static Optional<Danger> ofNodes(ClusterState state) {
     List<String> nodes =
         state.nodes().values().stream()
-            .filter(node -> isUnheard(state, node) && isExpectedToAnswer(node))
+            .filter(node -> isAwaited(state, node) || wentDownUnheard(state.facts(), node))
             .map(node -> node.name().toString())
             .toList();
     if (nodes.isEmpty()) {
@@ -84,7 +98,41 @@ public final class UnreportedWork {
                     (nodes.size() == 1 ? "node %s has" : "nodes %s have")
                         .formatted(Samples.withCommas(nodes, MOST_NAMED)),
                     lastLoss(state.facts())),
-            "start slurmd there, or set the node DOWN if it runs nothing"));
+            "start slurmd there, or set the node DOWN with a reason of your own if it runs nothing"));
+  }
+
+  /** A timeout only shows that slurmd is gone. Its jobs may still run. */
+  private static boolean wentDownUnheard(ClusterFacts facts, Node node) {
+    return isUnheardSinceCrash(facts, node)
+        && NodeLifecycle.isDown(node)
+        && !NodeLifecycle.isOff(node)
+        && node.reason() != null
+        && node.reason().contains(Draining.NOT_RESPONDING)
+        && node.reasonTime() != null
+        && !node.reasonTime().isBefore(facts.unsavedAt());
+  }
+
+  /**
+   * slurmctld may have woken or resumed a node after its last save. Most such nodes never register,
+   * so they count only while a job is held for a start that may have been there.
+   */
+  private static Optional<Danger> ofHeldJobs(ClusterState state) {
+    List<String> nodes =
+        state.nodes().values().stream()
+            .filter(node -> isUnheardSinceCrash(state.facts(), node) && isDownOrOff(node))
+            .map(node -> node.name().toString())
+            .toList();
+    if (nodes.isEmpty()) {
+      return Optional.empty();
+    }
+    return Danger.ifAny(
+        state.jobs().values().stream()
+            .filter(job -> JobLifecycle.isPending(job) && DoubtfulHolds.isForUnsavedStart(job))
+            .map(job -> job.id().toString())
+            .toList(),
+        "slurmctld may have started it before it died, and would kill it on a down or powered-down node that has not registered since (%s)"
+            .formatted(Samples.withCommas(nodes, MOST_NAMED)),
+        "cancel the job when its output shows that it has ended, or release it if it has not run");
   }
 
   /** A node may have registered between the two events. */
@@ -97,15 +145,27 @@ public final class UnreportedWork {
   }
 
   private static boolean isUnheard(ClusterState state, Node node) {
-    return (state.facts().unsavedAt() != null && node.registration().isEmpty())
+    return isUnheardSinceCrash(state.facts(), node)
         || UnknownWork.isUnheardSinceRestore(state.facts(), node);
+  }
+
+  private static boolean isUnheardSinceCrash(ClusterFacts facts, Node node) {
+    Instant died = facts.unsavedAt();
+    return died != null
+        && node.registration().isEmpty()
+        && (node.addedAt() == null || !node.addedAt().isAfter(died));
   }
 
   /** The others may never register, and must not prevent a handback for ever. */
   private static boolean isExpectedToAnswer(Node node) {
     return node.baseState() != NodeState.FUTURE
-        && !NodeLifecycle.isDown(node)
-        && !NodeLifecycle.isOff(node)
-        && !NodeLifecycle.hasAny(node, NodeFlag.POWERING_DOWN, NodeFlag.EXTERNAL);
+        && !isDownOrOff(node)
+        && !NodeLifecycle.has(node, NodeFlag.EXTERNAL);
+  }
+
+  private static boolean isDownOrOff(Node node) {
+    return NodeLifecycle.isDown(node)
+        || NodeLifecycle.isOff(node)
+        || NodeLifecycle.has(node, NodeFlag.POWERING_DOWN);
   }
 }

@@ -1,17 +1,22 @@
 package baton.shadow.takeover.danger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.health.Draining;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -77,7 +82,53 @@ final class UnreportedWorkTest {
   }
 
   @Test
-  void soIsOneAfterARestore() {
+  void aNodeThatWentDownInSilenceIsADangerUntilAnAdministratorSetsItDown() {
+    change(NODE, node -> silentlyDown(node).registration(List.of()));
+    cluster.pass(1);
+    crash();
+    assertEquals(List.of(), dangers(), "slurmctld had set it down");
+    change(NODE, this::silentlyDown);
+    assertSays("node n1 has not registered since slurmctld died");
+    assertFalse(UnreportedWork.isAwaited(cluster.state()));
+    cluster.setNode(NODE, NodeState.DOWN.value());
+    assertEquals(List.of(), dangers());
+  }
+
+  @Test
+  void aJobThatMayHaveStartedIsInDangerWhileANodeIsDownOrOff() {
+    Job waiting = cluster.job(cluster.accepted(Fixture.batch()));
+    Job held = waiting.toBuilder().priority(0).stateDescription(DoubtfulHolds.LOGGED).build();
+    crash();
+    cluster.show(state -> state.with(held));
+    change(NODE, node -> node.flags(NodeFlag.POWERED_DOWN.bit()));
+    assertEquals(List.of(), dangers(), "it has registered since");
+    change(NODE, node -> node.registration(List.of()));
+    assertEquals(List.of(List.of("1")), endangered());
+    change(NODE, node -> node.flags(0).baseState(NodeState.DOWN));
+    assertEquals(List.of(List.of("1")), endangered());
+    cluster.show(state -> state.with(waiting));
+    assertEquals(List.of(), dangers());
+  }
+
+  @Test
+  void aNodeThatWasAddedAfterTheCrashIsNoDanger() {
+    crash();
+    cluster.pass(1);
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.add(nodes.getFirst().toBuilder().name(NodeName.of("n3")).build());
+    cluster.configure(config -> config.nodes(nodes));
+    assertEquals(List.of(), dangers());
+    cluster.pass(1);
+    crash();
+    assertSays("node n3 has not registered since slurmctld died");
+  }
+
+  private Node.Builder silentlyDown(Node.Builder node) {
+    return node.baseState(NodeState.DOWN).reason(Draining.NOT_RESPONDING).reasonTime(cluster.now());
+  }
+
+  @Test
+  void aSilentNodeIsADangerAfterARestore() {
     restore();
     assertSays("node n1 has not registered since the restore");
     cluster.register(NODE);
