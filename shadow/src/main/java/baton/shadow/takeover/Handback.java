@@ -41,7 +41,6 @@ import java.util.Set;
 public final class Handback {
   private static final Duration CLOSED_WITHIN = Duration.ofSeconds(5);
   private static final long LOOK_MILLIS = 20;
-  private static final long REPORT_LOOK_MILLIS = 500;
   private static final long LITTLE_ROOM = 1 << 20;
 
   /** For requests that were under way when the ports were closed. */
@@ -116,7 +115,7 @@ public final class Handback {
     Slurmctld.requireAddress(move.slurmctld().look());
     ClusterState before = move.controllers().state();
     Ownership owner = before.facts().ownership();
-    move.site().requireConfiguredState();
+    move.site().requireConfiguredState(owner.runs());
     if (!owner.runs() && move.mark().reason().equals(Optional.of(ClusterMark.Reason.MOVING))) {
       requireKept(HandMadePartitions.ofSaved(move.site()));
       giveUp(dryRun);
@@ -145,7 +144,7 @@ public final class Handback {
     }
     boolean wasUsed = wasGiven && StateSwap.isUsed(move.site().state());
     try {
-      checkAndGive(hasNodes ? reported(before) : before, wasUsed, dryRun);
+      checkAndGive(hasNodes ? reported(before, dryRun) : before, wasUsed, dryRun);
     } catch (MigrationRefused refused) {
       if (dryRun || owner == Ownership.ACTIVE || wasUsed) {
         throw refused;
@@ -169,16 +168,21 @@ public final class Handback {
   }
 
   /** Waits for nodes to report what they run. The first check after that sees unknown work. */
-  private ClusterState reported(ClusterState state) throws IOException, InterruptedException {
-    if (state.facts().ownership() != Ownership.ACTIVE || UnreportedWork.of(state).isEmpty()) {
+  private ClusterState reported(ClusterState state, boolean dryRun)
+      throws IOException, InterruptedException {
+    if (state.facts().ownership() != Ownership.ACTIVE || !UnreportedWork.isAwaited(state)) {
       return state;
     }
-    move.say("waiting up to %d s for nodes to report their jobs", reportsWithin.toSeconds());
-    long end = System.nanoTime() + reportsWithin.toNanos();
+    move.say(
+        "%s up to %d s for nodes to report their jobs",
+        dryRun ? "would wait" : "waiting", reportsWithin.toSeconds());
+    long began = System.nanoTime();
     ClusterState last = state;
-    while (!UnreportedWork.of(last).isEmpty() && System.nanoTime() - end < 0) {
-      Thread.sleep(REPORT_LOOK_MILLIS);
-      last = move.controllers().state();
+    // also with --force, which does not accept killing a job that a node has shown
+    while (!dryRun
+        && UnreportedWork.isAwaited(last)
+        && System.nanoTime() - began < reportsWithin.toNanos()) {
+      last = move.laterState(began, reportsWithin);
     }
     return last;
   }
@@ -226,7 +230,7 @@ public final class Handback {
     }
     ClusterState last = before;
     if (wasGiven) {
-      startOnGiven(wasUsed);
+      startOnGiven(before, wasUsed);
       tellLeft(before);
     } else {
       last = exportAndGive(before);
@@ -251,7 +255,8 @@ public final class Handback {
    * Leaves the files of an earlier handback as they are. The controllers' state has not changed
    * since, and a slurmctld that the earlier command has started may be reading them.
    */
-  private void startOnGiven(boolean wasUsed) throws IOException, InterruptedException {
+  private void startOnGiven(ClusterState given, boolean wasUsed)
+      throws IOException, InterruptedException {
     if (wasUsed) {
       move.say("slurmctld has already run with the state that was handed back");
     } else {
@@ -259,7 +264,7 @@ public final class Handback {
       move.interruption().leaves("the controllers");
     }
     try {
-      start(System.nanoTime());
+      start(System.nanoTime(), Optional.of(given));
     } catch (IOException failure) {
       if (!wasUsed) {
         throw takeBack(true, failure);
@@ -450,7 +455,7 @@ public final class Handback {
     if (!dryRun) {
       move.own(Ownership.STANDBY); // a last part that is still under way is void from now on
       move.mark().clear();
-      start(System.nanoTime());
+      start(System.nanoTime(), Optional.empty());
     }
   }
 
@@ -505,7 +510,7 @@ public final class Handback {
 
   /** Only looks what slurmctld could be given. */
   private void exportAhead(ClusterState state) throws IOException, MigrationRefused {
-    StateSwap ahead = move.site().swap();
+    StateSwap ahead = move.site().preview();
     try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
       tellAhead(export(state, blobs, ahead));
     } finally {
@@ -572,7 +577,7 @@ public final class Handback {
           "%d jobs are in %s: %d ms",
           last.jobs().size(), move.site().state(), Migration.millisSince(began));
       move.tell("stays behind", behind.stream().filter(one -> !told.contains(one)).toList());
-      start(began);
+      start(began, Optional.of(last));
       if (hasNodes) {
         tellLeft(last);
       }
@@ -599,16 +604,37 @@ public final class Handback {
     Thread.sleep(ANSWERED_MILLIS);
   }
 
-  private void start(long began) throws IOException, InterruptedException {
+  /**
+   * @param given the state that was handed back; empty if slurmctld resumes from its own
+   */
+  private void start(long began, Optional<ClusterState> given)
+      throws IOException, InterruptedException {
     move.requireAlone();
     if (move.slurmctld().answering().isEmpty()) {
       move.slurmctld().start();
+    }
+    if (given.isPresent()) {
+      requireLoaded(given.get());
     }
     move.interruption().check(); // whoever interrupted it was told that the cluster goes back
     move.interruption().arrives(Runner.SLURMCTLD);
     move.say(
         "slurmctld answers: %d ms after the controllers stopped serving",
         Migration.millisSince(began));
+  }
+
+  /**
+   * Catches a slurmctld that has started on another directory, before the controllers forget their
+   * jobs. Neither sign is enough alone: ids wrap, and NFS may show new files late.
+   */
+  private void requireLoaded(ClusterState given) throws IOException {
+    long next = given.facts().nextJobId().value();
+    if (!StateSwap.isUsed(move.site().state())
+        && move.slurmctld().nextJobId().filter(its -> its.value() < next).isPresent()) {
+      throw new IOException(
+          "slurmctld did not start on %s, and may have killed running jobs. Check --state and --start"
+              .formatted(move.site().state()));
+    }
   }
 
   /** Whether slurmctld has saved something since that can be taken over. */

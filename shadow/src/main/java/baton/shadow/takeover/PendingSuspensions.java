@@ -27,8 +27,6 @@ final class PendingSuspensions {
   /** Enough for a restart of slurmd. */
   private static final Duration WITHIN = Duration.ofSeconds(30);
 
-  private static final long LOOK_MILLIS = 500;
-
   private final Migration move;
 
   PendingSuspensions(Migration move) {
@@ -45,8 +43,7 @@ final class PendingSuspensions {
     ClusterState last = state;
     long began = System.nanoTime();
     while (!open.isEmpty() && System.nanoTime() - began < WITHIN.toNanos()) {
-      Thread.sleep(LOOK_MILLIS);
-      last = move.controllers().state();
+      last = move.laterState(began, WITHIN);
       open.retainAll(all(last));
     }
     return new Settled(last, danger(needingResume(last).filter(job -> open.contains(job.id()))));

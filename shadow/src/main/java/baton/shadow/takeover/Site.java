@@ -2,7 +2,6 @@ package baton.shadow.takeover;
 
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.SlurmConf;
-import baton.importer.state.ClusterName;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.io.IOException;
@@ -80,24 +79,36 @@ public record Site(
     return new StateSwap(state, conf.slurmUser().uid());
   }
 
+  /** A new directory that is only filled, and then deleted. */
+  StateSwap preview() throws IOException {
+    return StateSwap.preview(state, conf.slurmUser().uid());
+  }
+
   /**
    * Makes certain that slurmctld would not start on another directory. A command of the site's own
-   * may start it where paths differ, so then only a state at slurm.conf's path shows the mistake.
-   * Where slurmctld has never run, neither directory has a state, and that path must not exist.
+   * may start it where paths differ. Then slurm.conf's path must not exist here, and a takeover's
+   * mark must show that slurmctld has used this directory.
+   *
+   * @param isTaken whether the controllers run the cluster; if not, the mark may be gone
    */
-  void requireConfiguredState() throws IOException, MigrationRefused {
+  void requireConfiguredState(boolean isTaken) throws IOException, MigrationRefused {
     Path named = Path.of(conf.values().text("StateSaveLocation", release));
-    boolean isUsed = ownUnits || hasState(named) || (Files.isDirectory(named) && !hasState(state));
-    if (isUsed && named.isAbsolute() && !(Files.exists(named) && Files.isSameFile(named, state))) {
+    boolean exists = Files.exists(named);
+    if (!named.isAbsolute() || (exists && Files.isSameFile(named, state))) {
+      return;
+    }
+    boolean startsHere = ownUnits || start.filter(StartCommand::startsHere).isPresent();
+    if (startsHere || exists || (isTaken && !isElsewhere(state))) {
       throw new MigrationRefused(
           "slurmctld would not start on %s: slurm.conf names %s as StateSaveLocation. Leave out --state%s"
               .formatted(
-                  state, named, ownUnits ? "" : ", or rename that directory if nothing uses it"));
+                  state,
+                  named,
+                  startsHere
+                      ? ""
+                      : ". If slurmctld runs where paths differ, first make %s a link to its directory"
+                          .formatted(named)));
     }
-  }
-
-  private static boolean hasState(Path directory) {
-    return Files.exists(directory.resolve(ClusterName.FILE));
   }
 
   /**

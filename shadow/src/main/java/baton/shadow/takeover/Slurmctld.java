@@ -2,8 +2,10 @@ package baton.shadow.takeover;
 
 import baton.controller.auth.plugin.Authentication;
 import baton.controller.auth.sack.SackSocket;
+import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.SchedulingStatistics;
+import baton.protocol.type.JobId;
 import baton.shadow.running.RunningController;
 import baton.shadow.takeover.host.Heartbeat;
 import baton.shadow.takeover.host.SlurmctldLog;
@@ -292,6 +294,14 @@ final class Slurmctld {
   /** Where a controller of slurm.conf answers; empty if none does. */
   Optional<String> answering() {
     return look().live().map(RunningController.Response::place);
+  }
+
+  /** The id that it would give next; empty if it does not answer. */
+  Optional<JobId> nextJobId() {
+    return look()
+        .live()
+        .flatMap(RunningController.Response::configuration)
+        .map(ClusterConfiguration::nextJobId);
   }
 
   /** What all controllers of slurm.conf answer. */

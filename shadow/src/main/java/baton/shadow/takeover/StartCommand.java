@@ -26,6 +26,10 @@ final class StartCommand {
   private static final Pattern PROGRAM =
       Pattern.compile("\\s*((?:\\S*/s?bin/)?slurmctld)((?:\\s+[^\\s;&|<>()$`'\"\\\\]+)*)\\s*");
 
+  /** Another unit may start a container. */
+  private static final Pattern OWN_UNIT =
+      Pattern.compile("\\s*systemctl\\s+(?:re)?start\\s+slurmctld(?:\\.service)?\\s*");
+
   /** Runs a command. */
   @FunctionalInterface
   interface Shell {
@@ -47,6 +51,11 @@ final class StartCommand {
     this.command = command;
     this.unit = unit;
     this.shell = shell;
+  }
+
+  /** Whether a command is known to start slurmctld on this host, with this host's paths. */
+  static boolean startsHere(String command) {
+    return PROGRAM.matcher(command).matches() || OWN_UNIT.matcher(command).matches();
   }
 
   /** Whether slurmctld gets the option; if not, the command is run as it is. */

@@ -16,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -43,6 +45,11 @@ final class StateSwap {
 
   private static final String BEFORE = ".before-";
   private static final String NEXT = ".next-";
+
+  /** A dry run holds no lease, so only the age of its directory shows that it was killed. */
+  private static final String PREVIEW = ".preview-";
+
+  private static final Duration LONGEST_PREVIEW = Duration.ofHours(1);
 
   /** Made last; what is younger slurmctld has written. */
   private static final String STAMP_FILE = ".handed-back";
@@ -69,25 +76,38 @@ final class StateSwap {
    * @param slurmUser who slurmctld runs as; NO_VAL if that is not known
    */
   StateSwap(Path place, Uid slurmUser) throws IOException {
-    this(place, slurmUser, isMountPoint(place) || isShared(place) || !isReplaceable(place));
+    this(place, slurmUser, staysInPlace(place));
   }
 
   StateSwap(Path place, Uid slurmUser, boolean inside) throws IOException {
+    this(place, slurmUser, inside, NEXT);
+  }
+
+  private StateSwap(Path place, Uid slurmUser, boolean inside, String kind) throws IOException {
     this.place = place;
     this.inside = inside;
     FileOwner owner = FileOwner.of(place);
     this.slurmctld =
         slurmUser.value() == NoVal.NO_VAL ? owner : new FileOwner(slurmUser.value(), owner.gid());
-    String stamp = unusedStamp();
-    this.next = with(NEXT + stamp);
+    String stamp = unusedStamp(kind);
+    this.next = with(kind + stamp);
     this.before = with(BEFORE + stamp);
     make(next);
   }
 
+  /** For a dry run, which never commits it. */
+  static StateSwap preview(Path place, Uid slurmUser) throws IOException {
+    return new StateSwap(place, slurmUser, staysInPlace(place), PREVIEW);
+  }
+
+  private static boolean staysInPlace(Path place) throws IOException {
+    return isMountPoint(place) || isShared(place) || !isReplaceable(place);
+  }
+
   /** Two swaps may begin within one millisecond. */
-  private String unusedStamp() {
+  private String unusedStamp(String kind) {
     Instant time = Instant.now();
-    while (Files.exists(with(NEXT + STAMP.format(time)))
+    while (Files.exists(with(kind + STAMP.format(time)))
         || Files.exists(with(BEFORE + STAMP.format(time)))) {
       time = time.plusMillis(1);
     }
@@ -149,20 +169,28 @@ final class StateSwap {
 
   /** Deletes the new directories that killed commands have left. No other swap may be under way. */
   static void deleteUnfinished(Path place) throws IOException {
-    deleteStamped(place, NEXT);
+    deleteUnfinished(place, "");
     Path parent = place.toAbsolutePath().getParent();
     if (Files.isWritable(parent)) {
-      deleteStamped(parent, place.getFileName() + NEXT);
+      deleteUnfinished(parent, place.getFileName().toString());
     }
   }
 
-  private static void deleteStamped(Path directory, String prefix) throws IOException {
+  private static void deleteUnfinished(Path directory, String name) throws IOException {
+    String old = STAMP.format(Instant.now().minus(LONGEST_PREVIEW));
+    deleteStamped(directory, name + NEXT, _ -> true);
+    deleteStamped(directory, name + PREVIEW, stamp -> stamp.compareTo(old) < 0);
+  }
+
+  private static void deleteStamped(Path directory, String prefix, Predicate<String> isLeftOver)
+      throws IOException {
     // StateWriter fills a hidden twin first
     Pattern stamped =
-        Pattern.compile("\\.?" + Pattern.quote(prefix) + "\\d{8}T\\d{6}\\.\\d{3}(\\.\\d+)?");
+        Pattern.compile("\\.?" + Pattern.quote(prefix) + "(\\d{8}T\\d{6}\\.\\d{3})(\\.\\d+)?");
     try (Stream<Path> all = Files.list(directory)) {
       for (Path one : all.toList()) {
-        if (stamped.matcher(one.getFileName().toString()).matches()) {
+        Matcher name = stamped.matcher(one.getFileName().toString());
+        if (name.matches() && isLeftOver.test(name.group(1))) {
           DurableFile.deleteTree(one);
         }
       }

@@ -29,8 +29,6 @@ final class UncertainLaunches {
    */
   private static final Duration WITHIN = Duration.ofSeconds(30);
 
-  private static final long LOOK_MILLIS = 500;
-
   private final Migration move;
 
   UncertainLaunches(Migration move) {
@@ -48,8 +46,7 @@ final class UncertainLaunches {
     long began = System.nanoTime();
     boolean told = false;
     while (!open.isEmpty() && System.nanoTime() - began < WITHIN.toNanos()) {
-      Thread.sleep(LOOK_MILLIS);
-      last = move.controllers().state();
+      last = move.laterState(began, WITHIN);
       open.retainAll(of(last));
       if (!open.isEmpty() && !told) {
         say("waiting for confirmation that %s started", sending(last, open));

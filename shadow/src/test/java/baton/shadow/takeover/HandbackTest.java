@@ -42,6 +42,7 @@ import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.snapshot.BlobStore;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.BitString;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -257,6 +258,23 @@ final class HandbackTest {
     site.view = state -> site.said().contains(wait) ? withUnknownJob(state) : afterCrash(state);
     String refusal = assertThrows(MigrationRefused.class, this::handBack).getMessage();
     assertTrue(refusal.contains("runs job 9"), refusal);
+  }
+
+  /** Each fetch copies the whole state. */
+  @Test
+  void silentNodesCostFewFetchesAndADryRunDoesNotWaitForThem() throws Exception {
+    new Takeover(site.move()).run(false);
+    AtomicInteger fetches = new AtomicInteger();
+    site.view =
+        state -> {
+          fetches.incrementAndGet();
+          return afterCrash(state);
+        };
+    Handback handback = new Handback(site.move()).awaitingReportsFor(Duration.ofSeconds(4));
+    assertThrows(MigrationRefused.class, () -> handback.run(true));
+    assertEquals(1, fetches.getAndSet(0));
+    assertThrows(MigrationRefused.class, () -> handback.run(false));
+    assertTrue(fetches.get() <= 6, fetches::toString);
   }
 
   @Test
@@ -850,10 +868,79 @@ final class HandbackTest {
     String said = assertThrows(MigrationRefused.class, this::handBack).getMessage();
     assertTrue(said.contains("slurm.conf names " + named), said);
     assertEquals(Ownership.ACTIVE, site.ownership());
-    // a package has made the empty one, and --start runs slurmctld where paths differ
+    // as when StateSaveLocation was changed after the takeover
     shell(other, "rmdir state && mv used state");
+    assertThrows(MigrationRefused.class, this::handBack);
+    shell(other, "rmdir named");
     handBack();
     assertTrue(site.isRunning());
+  }
+
+  /** As after baton import, where slurmctld's own directory would let it start on old jobs. */
+  @Test
+  void soIsOneThatNoTakeoverHasMarked() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.move().mark().clear();
+    String said = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    assertTrue(said.contains("slurm.conf names /state"), said);
+    assertEquals(Optional.empty(), site.mark());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/usr/sbin/slurmctld -v", "systemctl start slurmctld"})
+  void soIsAnyOtherIfSlurmctldStartsOnThisHost(String start) throws Exception {
+    new Takeover(site.move()).run(false);
+    site.start = start;
+    Handback preview = new Handback(site.move());
+    String said = assertThrows(MigrationRefused.class, () -> preview.run(true)).getMessage();
+    assertTrue(said.contains("slurm.conf names /state"), said);
+  }
+
+  @Test
+  void aSlurmctldThatStartsOnAnotherStateIsStopped() throws Exception {
+    new Takeover(site.move()).run(false);
+    int jobs = site.controllers.state().jobs().size();
+    site.nextJobId = JobId.of(1);
+    site.stop = "rm '" + directory.resolve("running") + "'";
+    String said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("serve again: slurmctld did not start on " + site.state), said);
+    assertFalse(site.isRunning());
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    assertEquals(jobs, site.controllers.state().jobs().size());
+    // on the right state, its ids may have wrapped
+    site.start += "; touch -d '1 minute' '" + site.state + "/last_config_lite'";
+    handBack();
+    assertTrue(site.isRunning());
+  }
+
+  @Test
+  void theExportOfADryRunIsDeletedOnlyWhenItIsOld() throws Exception {
+    new Takeover(site.move()).run(false);
+    Path killed = Files.createDirectory(directory.resolve("state.preview-20200101T000000.000"));
+    List<Path> exports = new ArrayList<>();
+    Job held = first(JobState.PENDING);
+    site.damaged = Set.of(held.request().script());
+    site.heard =
+        step -> {
+          if (step.startsWith("will stay behind")) {
+            site.heard = _ -> {};
+            exports.addAll(assertDoesNotThrow(() -> besideState(killed)));
+            assertDoesNotThrow(this::handBack);
+            exports.removeIf(Files::notExists);
+          }
+        };
+    new Handback(site.move()).run(true);
+    assertEquals(1, exports.size());
+    assertFalse(Files.exists(exports.getFirst()));
+    assertFalse(Files.exists(killed));
+  }
+
+  private List<Path> besideState(Path except) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.filter(one -> one.getFileName().toString().startsWith("state."))
+          .filter(one -> !one.equals(except))
+          .toList();
+    }
   }
 
   /** They hold users' scripts and environments. */
@@ -912,6 +999,10 @@ final class HandbackTest {
   /** As after baton import --data, which leaves StateSaveLocation as it is. */
   @Test
   void aKilledHandbackOfAnUnmarkedClusterDoesNotPassForComplete() throws Exception {
+    Path other = Files.createDirectory(directory.resolve("other"));
+    String named = "StateSaveLocation=" + other.resolve("state");
+    site.close();
+    site = new PlayedSite(other, conf -> conf.replace("StateSaveLocation=/state", named));
     new Takeover(site.move()).run(false);
     site.move().mark().clear();
     site.heard =

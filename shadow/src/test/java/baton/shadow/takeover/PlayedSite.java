@@ -27,6 +27,7 @@ import baton.protocol.message.NodeInfo;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.SchedulingStatistics;
 import baton.protocol.net.client.SendFailure;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
 import baton.shadow.running.RunningController.Response;
@@ -80,6 +81,9 @@ final class PlayedSite implements AutoCloseable {
 
   /** Whether slurm.conf names another StateSaveLocation since slurmctld was started. */
   boolean savesElsewhere;
+
+  /** The id that slurmctld would give next. */
+  JobId nextJobId = JobId.of(1_000_000);
 
   /** Whether a second slurmctld waits for the end of the first. */
   boolean hasBackup;
@@ -259,7 +263,8 @@ final class PlayedSite implements AutoCloseable {
     if (dnsIsDown) {
       answers.add(unresolved("ctl"));
     } else if (isRunning() || ownership() == Ownership.ACTIVE) {
-      ClusterConfiguration told = ClusterConfiguration.builder().stateSaveLocation(told()).build();
+      ClusterConfiguration told =
+          ClusterConfiguration.builder().stateSaveLocation(told()).nextJobId(nextJobId).build();
       answers.add(answer(Optional.of(told), false));
     }
     if (hasBackup) {
