@@ -4,9 +4,9 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.JobReason;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.license.ClusterLicenses;
+import baton.controller.rules.license.MissingLicenses;
 import baton.protocol.type.Behaviour;
 import java.util.List;
 
@@ -36,29 +36,11 @@ final class RemovedLicenses {
         Job::id,
         job -> {
           String licenses = job.request().licenses();
-          if (exist(before, licenses) && !exist(now, licenses)) {
-            renameOrHold(change, job);
+          if (!MissingLicenses.in(before, licenses) && MissingLicenses.in(now, licenses)) {
+            Job.Builder next = job.toBuilder();
+            MissingLicenses.renameOrHold(now, next);
+            change.put(next);
           }
         });
-  }
-
-  /** Under RemoteFuzzyMatch, slurmdbd may have a license of the same name. */
-  private static void renameOrHold(Change change, Job job) {
-    String remote = ClusterLicenses.withServers(change.state(), job.request().licenses());
-    if (exist(change.state(), remote)) {
-      change.put(job.toBuilder().request(job.request().toBuilder().licenses(remote).build()));
-    } else if (job.priority() != 0) {
-      hold(change, job);
-    }
-  }
-
-  private static boolean exist(ClusterState state, String licenses) {
-    return licenses == null || ClusterLicenses.asked(state, licenses, true).isPresent();
-  }
-
-  private static void hold(Change change, Job job) {
-    String text =
-        "License request '" + job.request().licenses() + "' is no longer valid, holding job";
-    change.put(job.toBuilder().priority(0).reason(JobReason.HELD_BY_ADMIN).stateDescription(text));
   }
 }

@@ -285,6 +285,43 @@ class LicenseTest {
         job.stateDescription());
   }
 
+  @ParameterizedTest
+  @CsvSource({"25.05, a:2, false", "25.11, a:2, true", "26.05, b:1, true", "26.05, a:1, false"})
+  void aRequeueHoldsAJobWhoseLicensesWereRemoved(String release, String asked, boolean isHeld) {
+    cluster.configure(config -> config.release(release));
+    Job job = requeuedUnder(asked, Parameter.builder().name("Licenses").value("a").build());
+    assertEquals(JobState.PENDING, job.state());
+    assertEquals(isHeld, job.priority() == 0);
+    assertEquals(isHeld, job.reason() == JobReason.HELD_BY_ADMIN);
+    assertEquals(
+        isHeld ? "License request '" + asked + "' is no longer valid, holding job" : null,
+        job.stateDescription());
+  }
+
+  @Test
+  void aRequeuedJobFollowsItsLicenseIntoTheDatabase() {
+    matchShortNames();
+    Job job =
+        requeuedUnder(
+            "b",
+            Parameter.builder().name("Licenses").value("a").build(),
+            Parameter.builder().name("LicenseParameters").value("RemoteFuzzyMatch").build());
+    assertEquals("b@one:1", job.request().licenses());
+    assertEquals(JobReason.NONE, job.reason());
+  }
+
+  /** Starts a job, changes the configuration, and requeues the job. */
+  private Job requeuedUnder(String licenses, Parameter... parameters) {
+    JobId id = cluster.accepted(Fixture.batch().licenses(licenses).requeue(true));
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    NodeName node = cluster.job(id).batchHost();
+    cluster.configure(config -> config.parameters(List.of(parameters)));
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
+    return cluster.job(id);
+  }
+
   @Test
   void aPendingJobFollowsItsLicenseIntoTheDatabase() {
     matchShortNames();

@@ -38,6 +38,9 @@ public enum JobRule implements FormatRule {
   /** A requeued job names each license once, with its count, where slurmctld does. */
   REQUEUES_REWRITE_LICENSES(Format.V5),
 
+  /** A requeue holds a job whose licenses the cluster no longer has, where slurmctld does. */
+  REQUEUES_CHECK_LICENSES(Format.V5),
+
   /** A configuration that lacks a pending job's licenses holds the job, where slurmctld does. */
   REMOVED_LICENSES_HOLD_JOBS(Format.V5),
 

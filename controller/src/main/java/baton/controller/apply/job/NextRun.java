@@ -28,6 +28,7 @@ import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LateLaunch;
+import baton.controller.rules.license.MissingLicenses;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.setting.Settings;
@@ -79,6 +80,10 @@ public final class NextRun {
 
   /** Clears what the last run left, so that the job looks new. */
   static void makeNew(Change change, Job.Builder next) {
+    if (change.follows(JobRule.REQUEUES_CHECK_LICENSES)
+        && Behaviour.REQUEUES_CHECK_LICENSES.in(EmulatedRelease.of(change.config()))) {
+      MissingLicenses.renameOrHold(change.state(), next);
+    }
     Job draft = next.build();
     StoredCounts.requeued(change, draft, next);
     JobRequest request = nextRequest(change, draft);

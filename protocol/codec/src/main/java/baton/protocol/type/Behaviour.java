@@ -845,6 +845,8 @@ public enum Behaviour {
   ZERO_LICENSES_ARE_NONE(V25_11),
   /** A requeue turns a job's licenses {@code a,b,a} into {@code a:2;b:1} (job_mgr.c of 25.11.7). */
   REQUEUES_REWRITE_LICENSES(V25_11),
+  /** A requeue holds a job if the cluster no longer has its licenses (job_mgr.c of 25.11.7). */
+  REQUEUES_CHECK_LICENSES(V25_11),
   /** The same for those of a reservation (reservation.c). */
   RESERVATIONS_REWRITE_LICENSES(V25_05),
   /** A pending job is held if slurm.conf loses its licenses (slurmctld/read_config.c). */
