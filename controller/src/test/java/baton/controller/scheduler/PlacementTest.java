@@ -367,6 +367,43 @@ final class PlacementTest {
         cluster.submit(nodes(3).build()));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "26.05, block, 2, 5, true",
+    "26.05, torus, 2, 5, true",
+    "26.05, ring, 2, 5, false",
+    "26.05, block, 2, 6, false",
+    "26.05, block, 4, 5, false",
+    "25.11, block, 2, 5, false"
+  })
+  void gpusMustDivideAmongSegments(
+      String release, String kind, int segment, int gpus, boolean isRefused) {
+    Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.toBuilder().gres("gpu:2").build())
+            .toList();
+    cluster.configure(config -> config.parameters(List.of(types)).nodes(nodes));
+    GresLine two = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
+    nodes.forEach(node -> cluster.register(node.name(), said -> said.gres(List.of(two))));
+    use(
+        release,
+        switch (kind) {
+          case "block" -> BLOCKS;
+          case "ring" -> TestTopologies.rings(8, 4);
+          default -> TestTopologies.torus(4, 2);
+        });
+    JobRequest.Builder asked = nodes(4).segmentSize(segment).tresPerJob("gres/gpu:" + gpus);
+    if (isRefused) {
+      assertEquals(
+          new Reply.JobFailed(
+              JobId.of(1), SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE, null),
+          cluster.submit(asked.build()));
+    } else {
+      assertNotNull(placed(asked));
+    }
+  }
+
   @Test
   void eachSegmentLiesInOneBlock() {
     use("24.11", BLOCKS);

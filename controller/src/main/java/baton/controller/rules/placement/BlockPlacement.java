@@ -45,7 +45,9 @@ record BlockPlacement(BlockLayout layout, Release release, JobRequest request)
         asked == 0 || (asked > nodes && Behaviour.OVERSIZED_SEGMENTS_ARE_IGNORED.in(release));
     int size = isIgnored ? nodes : asked;
     boolean isFlexible = Behaviour.SEGMENTS_ARE_FLEXIBLE.in(release);
-    if (nodes % size != 0 || (asked > layout.baseSize() && !isFlexible)) {
+    if (nodes % size != 0
+        || (asked > layout.baseSize() && !isFlexible)
+        || !SegmentPlacement.dividesGres(request, nodes / size, release)) {
       return Misfit.IMPOSSIBLE;
     }
     if (demand.required().stream().anyMatch(node -> units().unitsOf(node).length == 0)) {

@@ -25,7 +25,7 @@ abstract sealed class ShapePlacement implements SegmentPlacement
   /** False if the topology forbids segments of this size, or naming only a part of the nodes. */
   abstract boolean allows(int segmentSize, boolean namesSomeNodes);
 
-  /** Whether tasks are spread evenly over the segments, instead of filling the first nodes. */
+  /** Whether each segment counts for an equal part of the job. If not, the first nodes fill. */
   abstract boolean spreadsTasks();
 
   /** The best of the groups that the test accepts; null for none. */
@@ -41,6 +41,9 @@ abstract sealed class ShapePlacement implements SegmentPlacement
     int size = SegmentPlacement.segmentSize(request, nodes);
     Set<Integer> required = demand.required();
     if (nodes % size != 0 || !allows(size, false)) {
+      return Misfit.IMPOSSIBLE;
+    }
+    if (spreadsTasks() && !SegmentPlacement.dividesGres(request, nodes / size, release)) {
       return Misfit.IMPOSSIBLE;
     }
     if (required.size() > nodes

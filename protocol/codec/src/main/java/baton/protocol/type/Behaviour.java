@@ -646,6 +646,8 @@ public enum Behaviour {
   PLACEMENTS_DROP_ONE_NODE_AT_A_TIME(V25_11),
   /** --segment is ignored if it exceeds the job (eval_nodes_block.c). */
   OVERSIZED_SEGMENTS_ARE_IGNORED(V26_05),
+  /** In blocks and toruses, --gpus must be a multiple of the segments (gres.c of 26.05.5). */
+  SEGMENTS_DIVIDE_GRES(V26_05),
   /** With --exclusive=topo, the other nodes of a job's leaf switches are marked (node_mgr.c). */
   EXCLUSIVE_LEAVES_SHOW_AS_BLOCKED(V24_11),
   /** A pending reason says why no switch or block holds the job (node_scheduler.c). */
