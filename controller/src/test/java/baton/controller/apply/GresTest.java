@@ -28,6 +28,7 @@ import baton.controller.model.StepRequest;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
+import baton.controller.model.resource.Gres;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.job.TaskCount;
@@ -405,6 +406,23 @@ class GresTest {
     assertEquals(
         Reply.rejected(SlurmError.ESLURM_INVALID_GRES),
         cluster.submit(tasksWithAShard(1, true).build()));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {"V25_11; shard:1(0/4,1/4)", "V26_05; shard:1(-/4,1/4)"})
+  void theShardsOfAHeldGpuAreShownAsADash(Release release, String shown) {
+    ShardedNode.use(cluster, "0x14");
+    started(gpus("gpu:1"));
+    started(gpus("shard:1"));
+    Gres used =
+        cluster.state().holdingsOn(N1).stream()
+            .map(one -> one.held().gres())
+            .reduce(Gres.NONE, Gres::plus);
+    List<NodeGres> node = cluster.state().nodes().require(N1).gres();
+    assertEquals(
+        shown, GresText.used(node, List.of("shard"), used, release).replace("(null):", ""));
   }
 
   private String shared() {

@@ -144,7 +144,9 @@ public final class GresText {
       }
     }
     if (GresKind.isShare(one.name()) && Behaviour.GRES_SHARES_ARE_SHOWN.in(release)) {
-      return kind + ":" + usedParts(one, type, parts);
+      BitString whole =
+          Behaviour.SHARES_OF_HELD_GPUS_ARE_DASHES.in(release) ? heldGpus(used) : BitString.EMPTY;
+      return kind + ":" + usedParts(one, type, parts, whole);
     }
     BitString own = BitString.EMPTY;
     for (GresGroup group : one.groups()) {
@@ -155,14 +157,23 @@ public final class GresText {
     return kind + ":" + taken.cardinality() + "(IDX:" + which + ")";
   }
 
-  private static String usedParts(NodeGres one, String type, long[] parts) {
+  private static BitString heldGpus(Gres used) {
+    return used.amounts().entrySet().stream()
+        .filter(held -> GresKind.isGpu(held.getKey().name()))
+        .map(held -> held.getValue().devices())
+        .reduce(BitString.EMPTY, BitString::or);
+  }
+
+  /** The shares in use of each device; a dash for an otherwise unused one among {@code whole}. */
+  private static String usedParts(NodeGres one, String type, long[] parts, BitString whole) {
     StringJoiner each = new StringJoiner(",");
     long sum = 0;
     for (GresGroup group : one.groups()) {
       if (Objects.equals(group.type(), type)) {
         long here = group.devices().indices().mapToLong(device -> parts[device]).sum();
         sum += here;
-        each.add(here + "/" + group.count());
+        boolean isTaken = here == 0 && !group.devices().and(whole).isEmpty();
+        each.add((isTaken ? "-" : here) + "/" + group.count());
       }
     }
     return sum + "(" + each + ")";
