@@ -4,6 +4,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.TaskDistribution;
+import baton.controller.rules.node.BoardChoice;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
@@ -137,10 +138,12 @@ final class CoreChoice {
 
   /** The smallest socket that suffices, or the largest ones until they do. */
   private void block() {
+    int cores = missing / perCore;
+    int[] sockets = BoardChoice.sockets(defined, this::freeOf, cores);
     while (missing > 0) {
       int best = -1;
-      for (int socket = 0; socket < defined.sockets(); socket++) {
-        if (freeOf(socket) > 0 && (best < 0 || isBetter(socket, best))) {
+      for (int socket : sockets) {
+        if (freeOf(socket) > 0 && (best < 0 || isBetter(socket, best, cores))) {
           best = socket;
         }
       }
@@ -153,9 +156,10 @@ final class CoreChoice {
     }
   }
 
-  private boolean isBetter(int socket, int best) {
-    boolean suffices = freeOf(socket) * perCore >= missing;
-    boolean bestSuffices = freeOf(best) * perCore >= missing;
+  /** As in slurmctld, a socket suffices only if it has all the cores, and not just the rest. */
+  private boolean isBetter(int socket, int best, int cores) {
+    boolean suffices = freeOf(socket) >= cores;
+    boolean bestSuffices = freeOf(best) >= cores;
     if (suffices != bestSuffices) {
       return suffices;
     }
