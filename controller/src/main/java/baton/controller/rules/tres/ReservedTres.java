@@ -8,6 +8,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresCounts;
@@ -54,13 +55,19 @@ public record ReservedTres(long cores, long cpus, OtherTres gres, OtherTres lice
                 : Licenses.parse(reservation.licenses()).orElse(Licenses.NONE)));
   }
 
-  /** A release that chooses cores as for a job counts no threads that are not CPUs. */
+  /**
+   * A release that chooses cores as for a job counts the CPUs of that job. It asks for one thread
+   * of each core, and under CR_CPU gets no more.
+   */
   private static int cpusOfCore(ClusterState state, Node node) {
     // apply tells slurmdbd this count, and older logs must replay unchanged
-    return state.facts().format().atLeast(Format.V5)
-            && Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(EmulatedRelease.of(state.config()))
-        ? NodeCapacity.cpusOfCore(node.definition())
-        : node.definition().threadsPerCore();
+    if (!state.facts().format().atLeast(Format.V5)
+        || !Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(EmulatedRelease.of(state.config()))) {
+      return node.definition().threadsPerCore();
+    }
+    return SelectTypeParameter.CR_CPU.isIn(state.config().selectTypeParameters())
+        ? 1
+        : NodeCapacity.cpusOfCore(node.definition());
   }
 
   /** As clients show it: {@code cpu=4,gres/gpu=2}; null for nothing. */
