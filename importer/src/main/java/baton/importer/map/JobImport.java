@@ -70,7 +70,7 @@ public final class JobImport {
         .sluid(sluid(saved))
         .requestedTres(SavedTresIds.count(saved.tresRequested()))
         .lastRunTres(allocation.isEmpty() ? SavedTresIds.count(saved.tresAllocated()) : null)
-        .lastRunNodes(allocation.isEmpty() && saved.restartCount() > 0 ? saved.totalNodes() : 0)
+        .lastRunNodes(allocation.isEmpty() ? lastRunNodes(saved, request) : 0)
         .trialNodes(trialNodes(saved, request, allocation))
         .startMaxShare(allocation.isEmpty() ? NoVal.NO_VAL16 : Allocations.startMaxShare(saved))
         .associationId(AssociationId.of(saved.associationId()))
@@ -85,6 +85,17 @@ public final class JobImport {
         // who waits for it may have been heard last just then
         .clientSeen(interactive && request.responseHost() != null ? savedAt : null)
         .build();
+  }
+
+  /**
+   * From 23.02 a requeue clears the count. The minimum then stands in for it, because a job that
+   * has run shows that run's sharing.
+   */
+  private static long lastRunNodes(SavedJob saved, JobRequest request) {
+    if (saved.restartCount() == 0) {
+      return 0;
+    }
+    return saved.totalNodes() == 0 ? Math.max(1, request.minNodes()) : saved.totalNodes();
   }
 
   /** A shrunk job saves only the nodes that are left. After a requeue it asks for all again. */

@@ -32,6 +32,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.LaunchState;
 import baton.controller.model.job.Sluid;
+import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.tres.OriginalRequest;
 import baton.importer.Fixture;
 import baton.protocol.buffer.WireReader;
@@ -175,6 +176,23 @@ class StateExportTest {
     ClusterState state = fixture.state();
     Allocation back = Allocations.of(saved, state.order(), new SavedGres(state.config())).get(0);
     assertEquals(1, back.wholeNode());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 1, NO", "24.11, 1, NO", "26.05, 1, NO", "24.11, 0, OK"})
+  void aRequeuedJobComesBackWithItsRequestAndShowsItsLastSharing(
+      String release, int runs, String shown) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job waits = fixture.job("later").toBuilder().restartCount(runs).lastRunNodes(runs).build();
+    ClusterState linear =
+        fixture.state().toBuilder()
+            .config(fixture.state().config().toBuilder().selectType("select/linear").build())
+            .build();
+
+    SavedJob saved = saved(fixture, with(linear, waits), waits).get(0);
+    Job back = taken(fixture, saved.toBuilder().totalNodes(0).build());
+    assertEquals(waits.request().shareMode(), back.request().shareMode());
+    assertEquals(shown, ShownSharing.of(linear, back).sharedWord());
   }
 
   /** slurmctld ends a job whose record does not agree with slurm.conf about its nodes' cores. */
