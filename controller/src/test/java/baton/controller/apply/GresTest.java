@@ -106,6 +106,26 @@ class GresTest {
     assertEquals(given, devices(job).getFirst());
   }
 
+  @ParameterizedTest
+  @CsvSource({"24.05, 0-1", "24.11, '0,2'"})
+  void tasksOnAWholeNodeTakeTheExplicitGpusOfAllItsSockets(String release, String given) {
+    cluster.configure(config -> config.release(release));
+    List<GresLine> lines =
+        Stream.of(gpus("a100", "0-3"), gpus("v100", "4-7"))
+            .map(line -> line.toBuilder().flags(line.flags() | GresFlag.EXPLICIT.bit()).build())
+            .toList();
+    cluster.register(
+        N1, told -> told.cpus(8).sockets(2).coresPerSocket(4).realMemoryMiB(4000).gres(lines));
+    Job job =
+        started(Fixture.batch().taskCount(2).minCpus(2).tresPerTask("gres:gpu:1").shareMode(0));
+    assertEquals(
+        given,
+        job.allocation().getFirst().nodes().getFirst().gres().stream()
+            .map(held -> held.devices())
+            .reduce(BitString.EMPTY, BitString::or)
+            .ranges());
+  }
+
   @Test
   void aWholeNodeBringsTheMemoryOfAllItsExplicitGpus() {
     List<GresLine> lines =

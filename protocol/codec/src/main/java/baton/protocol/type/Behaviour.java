@@ -883,6 +883,8 @@ public enum Behaviour {
   GRES_SHARES_ARE_SHOWN(V23_11),
   /** The shares in use of a GPU that a job holds whole are shown as a dash (gres.c). */
   SHARES_OF_HELD_GPUS_ARE_DASHES(V26_05),
+  /** For their devices, tasks count as spread over all the job's cores (gres_select_filter.c). */
+  TASKS_SPREAD_OVER_SPARE_CORES(V24_11),
   /** Those without a type are shown as of the type (null). */
   UNTYPED_GRES_ARE_NULL(V22_05, V25_11),
   /** Devices go to sockets by the cores that a job has there; before, one to each first. */

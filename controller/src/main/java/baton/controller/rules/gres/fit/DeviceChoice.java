@@ -7,6 +7,7 @@ import baton.controller.model.resource.GresKind;
 import baton.controller.rules.gres.GresCpus;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.node.NodeCapacity;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
@@ -157,6 +158,9 @@ public final class DeviceChoice {
     long[] tasks = new long[cores.length];
     int threads = NodeCapacity.usedOfCore(request, place.offer().node());
     int cpusPerTask = NodeCapacity.cpusPerTask(request);
+    if (rules.follow(Behaviour.TASKS_SPREAD_OVER_SPARE_CORES) && place.tasks() > 0) {
+      cpusPerTask = Math.max(cpusPerTask, place.cores().cardinality() * threads / place.tasks());
+    }
     boolean given = request.tasksPerCore() != NoVal.INFINITE16 && request.tasksPerCore() != 0;
     int perCore = given ? request.tasksPerCore() : Math.max(1, threads / cpusPerTask);
     int coresOfTask = given ? 1 : Math.max(1, cpusPerTask / threads);
