@@ -126,6 +126,20 @@ class GresTest {
             .ranges());
   }
 
+  @ParameterizedTest
+  @CsvSource({"22.05, 1", "25.05, 1", "25.11, 0"})
+  void aBoundJobOfOneCpuGetsTheLastSocketInOlderReleases(String release, int socket) {
+    cluster.configure(config -> config.release(release));
+    Job job =
+        started(
+            Fixture.batch()
+                .tresPerJob("gres:gpu:2")
+                .bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit()));
+    BitString cores = job.allocation().getFirst().nodes().getFirst().cores();
+    assertEquals(
+        List.of(socket), cores.indices().map(core -> core / 4).distinct().boxed().toList());
+  }
+
   @Test
   void aWholeNodeBringsTheMemoryOfAllItsExplicitGpus() {
     List<GresLine> lines =
