@@ -112,12 +112,16 @@ public final class ConsistencyCheck {
     filesOf(job);
   }
 
-  /** A batch job that has not ended needs its script to be requeued; that of an array is shared. */
+  /**
+   * A batch job that has not ended needs its script to be requeued. That of an array is shared, and
+   * a heterogeneous job runs only its leader's.
+   */
   private void filesOf(SavedJob job) {
     if ((job.jobState() & STATE_MASK) > LAST_UNFINISHED_STATE) {
       return;
     }
-    if (job.batchFlag() != 0) {
+    boolean isLed = job.hetJobId().value() != 0 && !job.hetJobId().equals(job.jobId());
+    if (job.batchFlag() != 0 && !isLed) {
       JobId owner = job.arrayJobId().value() == 0 ? job.jobId() : job.arrayJobId();
       needs(JobFiles.scriptPath(owner), job);
       needs(JobFiles.environmentPath(owner), job);

@@ -15,6 +15,7 @@ import baton.protocol.type.StepId;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -110,6 +111,22 @@ class ConsistencyCheckTest {
     assertTrue(
         with(10, job -> job.hetJobId(JobId.of(30)))
             .contains("job_state: job 30 leads a heterogeneous job, and does not exist"));
+  }
+
+  /** A handback writes no files for the other components of a job that Baton accepted. */
+  @Test
+  void onlyTheLeaderOfAHeterogeneousJobNeedsFiles() {
+    assertEquals(List.of(), withoutFilesOf(10));
+    assertTrue(withoutFilesOf(9).contains("hash.9/job.9/script: is missing, and job 9 needs it"));
+  }
+
+  private static List<String> withoutFilesOf(long id) {
+    StateDirectory state = StateDirectory.open(FIXTURE).orElseThrow();
+    Set<String> paths = new HashSet<>(state.paths());
+    assertTrue(paths.removeIf(path -> path.contains("/job." + id + "/")));
+    ConsistencyCheck check = new ConsistencyCheck(StateFiles.read(state), state.release(), paths);
+    JobStateHeader header = state.scan(StateFormats.JOBS, check::accept).header().orElseThrow();
+    return check.end(header).stream().map(Fault::toString).toList();
   }
 
   @Test
