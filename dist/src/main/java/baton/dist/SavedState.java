@@ -18,6 +18,7 @@ import baton.protocol.state.SavedJob;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import baton.shadow.preflight.TakeoverMark;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -167,10 +168,11 @@ final class SavedState {
   boolean isOfAnother(String configured) {
     boolean other = !cluster.isEmpty() && !cluster.equalsIgnoreCase(configured);
     if (other) {
-      faults.add(
-          Fault.of(
-              ClusterName.FILE,
-              "belongs to cluster " + cluster + ", but slurm.conf names " + configured));
+      String why =
+          TakeoverMark.of(cluster, configured)
+              .map(mark -> mark.meaning() + ". " + mark.remedy())
+              .orElse("belongs to cluster " + cluster + ", but slurm.conf names " + configured);
+      faults.add(Fault.of(ClusterName.FILE, why));
     }
     return other;
   }

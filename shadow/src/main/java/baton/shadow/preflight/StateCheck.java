@@ -80,6 +80,14 @@ public final class StateCheck implements Check {
                   + " --state."));
     }
     Reading reading = first.get();
+    Optional<TakeoverMark> mark =
+        reading
+            .files()
+            .clusterName()
+            .flatMap(name -> TakeoverMark.of(name.name(), conf.clusterName()));
+    if (mark.isPresent()) {
+      return List.of(marked(mark.get()));
+    }
     List<Fault> damage = reading.damage();
     List<Fault> contradictions = reading.contradictions();
     if (!damage.isEmpty() || !contradictions.isEmpty()) {
@@ -145,6 +153,14 @@ public final class StateCheck implements Check {
       Thread.currentThread().interrupt();
       return Optional.empty();
     }
+  }
+
+  private Finding marked(TakeoverMark mark) {
+    return Finding.noGo(
+        NAME,
+        directory + ": " + mark.meaning(),
+        "slurmctld refuses to start there. Do not change the clustername file: jobs could run twice.",
+        mark.remedy());
   }
 
   private Finding damaged(List<Fault> faults) {

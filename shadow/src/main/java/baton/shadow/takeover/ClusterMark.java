@@ -1,8 +1,8 @@
 package baton.shadow.takeover;
 
-import baton.controller.model.Ownership;
 import baton.importer.state.ClusterName;
 import baton.importer.write.FileOwner;
+import baton.shadow.preflight.TakeoverMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -27,9 +27,9 @@ final class ClusterMark {
   /** Why slurmctld must not start. */
   enum Reason {
     /** A takeover is under way, or ended on the way: the last that was saved counts. */
-    MOVING(".moves-to-baton"),
+    MOVING(TakeoverMark.MOVING.ending()),
     /** The controllers run the cluster. */
-    ELSEWHERE(Ownership.MARK);
+    ELSEWHERE(TakeoverMark.TAKEN.ending());
 
     private final String ending;
 

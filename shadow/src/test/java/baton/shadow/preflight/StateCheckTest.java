@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is said of files that a real slurmctld saved, whole and damaged. */
@@ -54,6 +55,22 @@ final class StateCheckTest {
             + label.replace(".", "")
             + ", but slurm.conf names one",
         findings);
+  }
+
+  /** Told that the name is wrong, an administrator would correct it, and so unlock the state. */
+  @ParameterizedTest
+  @CsvSource({
+    "one.runs-on-baton, Baton has taken over, baton status",
+    "one.moves-to-baton|371, a takeover is in progress or was interrupted, baton takeover"
+  })
+  void theMarkOfATakeoverIsNoOtherCluster(String name, String found, String command)
+      throws Exception {
+    Path state = copy();
+    Files.writeString(state.resolve("clustername"), name);
+    List<Finding> findings = look(state, Duration.ZERO);
+    says(Verdict.NO_GO, found, findings);
+    assertEquals(1, findings.size(), findings::toString);
+    assertTrue(findings.getFirst().remedy().contains(command), findings::toString);
   }
 
   @Test
