@@ -22,6 +22,7 @@ import baton.importer.map.log.UnloggedRuns;
 import baton.importer.read.DamagedState;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
+import baton.importer.read.UnsavedSubmissions;
 import baton.importer.state.ElasticsearchState;
 import baton.importer.state.Fault;
 import baton.importer.state.JobFiles;
@@ -292,6 +293,8 @@ public final class StateImporter {
       UnloggedRuns.doubt(logged).ifPresent(changes::add);
       return state;
     }
+    UnsavedSubmissions.of(directory, header.nextJobId(), state.jobs()::contains)
+        .ifPresent(changes::add);
     return SavedReboots.withoutRequests(withHolds(logged), changes::add);
   }
 

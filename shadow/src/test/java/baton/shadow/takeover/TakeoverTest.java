@@ -428,6 +428,20 @@ final class TakeoverTest {
   }
 
   @Test
+  void jobsThatACrashedSlurmctldDidNotSaveAreNamed() throws Exception {
+    for (String job : List.of("hash.0/job.900", "hash.1/job.1801")) {
+      Path files = Files.createDirectories(site.state.resolve(job));
+      Files.writeString(files.resolve("script"), "#!/bin/sh\n");
+    }
+    new Takeover(site.move()).run(true);
+    assertFalse(site.said().contains("did not save them"), "a running one will: " + site.said());
+    Files.delete(directory.resolve("running"));
+    site.stop = "true";
+    new Takeover(site.move()).holdingPending(true).run(false);
+    assertTrue(site.said().contains("but did not save them: 900, 1801. "), site::said);
+  }
+
+  @Test
   void aDryRunAfterACrashNamesTheRisk() throws Exception {
     Files.delete(directory.resolve("running"));
     Files.delete(site.state.resolve("part_state"));
