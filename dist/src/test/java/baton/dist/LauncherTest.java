@@ -38,9 +38,20 @@ final class LauncherTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "C", "de_DE.ISO-8859-1", "xx_XX.UTF-8"})
   void aControllerRunsInUtf8(String locale) throws Exception {
+    assertUtf8("controller", locale);
+  }
+
+  /** In C, Java cannot open an Include file whose name is not ASCII. */
+  @ParameterizedTest
+  @ValueSource(strings = {"preflight", "takeover", "handback", "backup", "status"})
+  void soDoesWhatReadsItsConfiguration(String command) throws Exception {
+    assertUtf8(command, "C");
+  }
+
+  private void assertUtf8(String command, String locale) throws Exception {
     Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
     TestProgram.write(java, "#!/bin/sh\nlocale charmap\n");
-    ProcessBuilder shell = new ProcessBuilder("/bin/sh", "src/main/bin/baton", "controller");
+    ProcessBuilder shell = new ProcessBuilder("/bin/sh", "src/main/bin/baton", command);
     shell.environment().keySet().retainAll(List.of("PATH"));
     shell.environment().put("BATON_HOME", home.toString());
     shell.environment().put("JAVA_HOME", home.toString());
