@@ -40,6 +40,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PartitionFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
@@ -48,6 +49,7 @@ import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.limit.SpentLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -289,22 +291,25 @@ public final class Deadlines {
         && !job.endTime().plusSeconds(OverTimeLimit.seconds(config, partition)).isAfter(now);
   }
 
-  /**
-   * The client of an allocation was not heard for InactiveLimit and a third, and a message's time.
-   */
   private static boolean isInactive(ClusterState state, Partition partition, Job job, Instant now) {
-    ClusterConfig config = state.config();
-    long limitSeconds = config.inactiveLimitSeconds();
-    return limitSeconds != 0
+    return state.config().inactiveLimitSeconds() != 0
         && JobLifecycle.isRunning(job)
         && !job.request().batch()
         && job.request().otherPort() != 0
         && job.clientSeen() != null
         && (partition == null || !PartitionFlag.ROOT_ONLY.isIn(partition.flags()))
-        && !job.clientSeen()
-            .plusSeconds(limitSeconds * 4 / 3 + config.messageTimeoutSeconds() + 1)
-            .isAfter(now)
+        && !job.clientSeen().plusSeconds(longestSilenceSeconds(state)).isAfter(now)
         && !(LaunchLifecycle.awaitsNodes(state, job)
             && JobRule.ALLOCATIONS_IN_USE_ARE_NOT_INACTIVE.holdsIn(state));
+  }
+
+  /** InactiveLimit and a third, and a message's time. Pings are a third of the limit apart. */
+  private static long longestSilenceSeconds(ClusterState state) {
+    ClusterConfig config = state.config();
+    boolean awaitsPing =
+        JobRule.INACTIVITY_MAY_BEGIN_WITH_A_MISSED_PING.holdsIn(state)
+            && Behaviour.INACTIVITY_BEGINS_WITH_A_MISSED_PING.in(EmulatedRelease.of(config));
+    long thirds = awaitsPing ? 5 : 4;
+    return config.inactiveLimitSeconds() * thirds / 3 + config.messageTimeoutSeconds() + 1;
   }
 }

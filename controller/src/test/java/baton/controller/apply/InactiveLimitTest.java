@@ -51,6 +51,15 @@ final class InactiveLimitTest {
   }
 
   @Test
+  void from2605TheLimitCountsFromTheFirstPingThatIsMissed() {
+    cluster.configure(config -> config.release("26.05"));
+    limit(60);
+    JobId id = allocated();
+    pass(20);
+    assertEndsAfterAWholeLimit(id);
+  }
+
+  @Test
   void aNewStepIsASignOfLife() {
     limit(60);
     JobId id = allocated();

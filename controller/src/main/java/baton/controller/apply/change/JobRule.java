@@ -139,6 +139,9 @@ public enum JobRule implements FormatRule {
   /** InactiveLimit counts from the last step request or its own change, and awaits the nodes. */
   ALLOCATIONS_IN_USE_ARE_NOT_INACTIVE(Format.V5),
 
+  /** From 26.05, a silent client has a third of InactiveLimit more. */
+  INACTIVITY_MAY_BEGIN_WITH_A_MISSED_PING(Format.V5),
+
   /** --requeue=expedite is honoured or refused; it counted as --requeue. */
   REQUEUES_MAY_BE_EXPEDITED(Format.V5),
 

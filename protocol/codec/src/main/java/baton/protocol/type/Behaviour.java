@@ -550,6 +550,8 @@ public enum Behaviour {
   LAST_BUSY_TIME_IS_SAVED(V24_05),
   /** State=FAIL fires {@code strigger --fail}; before, it counts as a drain (node_mgr.c). */
   FAILING_NODES_HAVE_THEIR_TRIGGER(V25_11),
+  /** InactiveLimit counts from the first ping that a client misses (slurmctld/job_mgr.c). */
+  INACTIVITY_BEGINS_WITH_A_MISSED_PING(V26_05),
   /** A drained or maintained node is not down when it was rebooted. */
   DRAINED_NODES_MAY_REBOOT(V23_11),
   /**
