@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -45,15 +46,25 @@ record LogFile(Path path, Packing packing, long size, Instant written) {
 
   /** The time of the first line that begins at or soon after an offset. */
   Optional<Instant> timeAt(long offset, LogTimes times) {
+    return timesAt(offset, times).findFirst();
+  }
+
+  /** The time of the last line; empty for a packed file. */
+  Optional<Instant> lastTime(LogTimes times) {
+    return packing == Packing.PLAIN
+        ? timesAt(Math.max(0, size - BUFFER_BYTES), times).reduce((_, later) -> later)
+        : Optional.empty();
+  }
+
+  private Stream<Instant> timesAt(long offset, LogTimes times) {
     try (InputStream in = open(offset)) {
       return new String(in.readNBytes(2 * BUFFER_BYTES), StandardCharsets.ISO_8859_1)
           .lines()
           .skip(offset == 0 ? 0 : 1)
           .map(times::of)
-          .filter(time -> !time.equals(Instant.EPOCH))
-          .findFirst();
+          .filter(time -> !time.equals(Instant.EPOCH));
     } catch (IOException unreadable) {
-      return Optional.empty(); // reading it will say why
+      return Stream.empty(); // reading it will say why
     }
   }
 

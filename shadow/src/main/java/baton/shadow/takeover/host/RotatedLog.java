@@ -50,14 +50,14 @@ record RotatedLog(Path file, ZoneId zone, long leastBytes, long mostBytes) imple
 
   @Override
   public void read(Instant savedAt, Lines into) {
-    LogTimes times = new LogTimes(zone, Instant.now());
-    List<LogFile> files = newestFirst(times);
+    List<LogFile> files = newestFirst(new LogTimes(zone, Instant.now()));
     if (files.isEmpty()) {
       current()
           .filter(empty -> !empty.written().isBefore(savedAt))
           .ifPresent(empty -> into.skipped(empty.written(), "it was emptied since"));
       return;
     }
+    LogTimes times = new LogTimes(LogZone.of(files.getFirst(), zone), Instant.now());
     List<Part> parts = parts(files, savedAt, times);
     // the newest lines matter most, so old packed files get what the plain ones leave
     long left = mostBytes;

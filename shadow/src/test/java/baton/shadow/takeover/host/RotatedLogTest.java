@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,9 +32,10 @@ final class RotatedLogTest {
   @TempDir Path directory;
 
   private long mostBytes = 1 << 20;
+  private ZoneId zone = ZoneOffset.UTC;
 
   private RotatedLog log() {
-    return new RotatedLog(directory.resolve("ctld.log"), ZoneOffset.UTC, 1000, mostBytes);
+    return new RotatedLog(directory.resolve("ctld.log"), zone, 1000, mostBytes);
   }
 
   private Path write(String suffix, int first, int last) throws IOException {
@@ -108,6 +110,14 @@ final class RotatedLogTest {
     write("", 60, 70);
     write(".bak", 0, 5);
     assertCovered(-50, 70);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"America/Los_Angeles, ''", "Asia/Kathmandu, ''", "Asia/Tokyo, .1"})
+  void theCommandMayRunInAnotherTimeZone(ZoneId own, String suffix) throws IOException {
+    zone = own;
+    write(suffix, -5000, 2004);
+    assertCovered(-5, 2004);
   }
 
   @Test
