@@ -55,6 +55,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Gives a cluster what slurmctld had saved: all that Baton understands as its state, and the files
@@ -100,6 +101,7 @@ public final class StateImporter {
   private boolean holdsPending;
   private Instant savedAt = Instant.EPOCH;
   private boolean unfinished;
+  private Predicate<Job> hasEnded = _ -> false;
   private AuxiliaryState beside;
   private JobId lastOwner;
   private BlobId lastScript;
@@ -304,6 +306,7 @@ public final class StateImporter {
   }
 
   private ClusterState withHolds(LoggedRuns logged) {
+    hasEnded = logged::showsEnd;
     ClusterState state = logged.hold(changes::add);
     if (holdsPending) {
       return UnloggedRuns.hold(state, changes::add);
@@ -334,7 +337,7 @@ public final class StateImporter {
     if (end == SlurmctldEnd.ORDERLY) {
       return UnsentScripts.afterGoodOrder(taken, savedAt);
     }
-    return UnsentScripts.toBeSeen(UnsentScripts.afterDeath(taken, unfinished), savedAt);
+    return UnsentScripts.toBeSeen(UnsentScripts.afterDeath(taken, unfinished), savedAt, hasEnded);
   }
 
   /**

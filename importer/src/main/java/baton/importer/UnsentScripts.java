@@ -19,6 +19,7 @@ import baton.controller.rules.setting.Settings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Batch jobs that slurmctld had begun, and whose script it may not have sent. It saves neither when
@@ -53,18 +54,21 @@ final class UnsentScripts {
         next = next.with(job.toBuilder().launchState(LaunchState.SENDING).build());
       }
     }
-    return toBeSeen(next, savedAt);
+    return toBeSeen(next, savedAt, _ -> false);
   }
 
   /**
    * Nodes must show the scripts of jobs that began just before slurmctld saved last, or that waited
    * for prologs then. This sends nothing by itself, and so is safe however slurmctld ended.
+   *
+   * @param hasEnded whether a script is known to have run, so that its absence leaves no doubt
    */
-  static ClusterState toBeSeen(ClusterState state, Instant savedAt) {
+  static ClusterState toBeSeen(ClusterState state, Instant savedAt, Predicate<Job> hasEnded) {
     ClusterState next = state;
     for (Job job : state.jobs().values()) {
       if (countsAsSent(job)
-          && (isWithin(QUEUED, job, savedAt) || job.reason() == JobReason.PROLOG)) {
+          && (isWithin(QUEUED, job, savedAt) || job.reason() == JobReason.PROLOG)
+          && !hasEnded.test(job)) {
         next = next.with(job.toBuilder().unseen(true).build());
       }
     }

@@ -16,6 +16,7 @@ import baton.controller.model.job.LaunchState;
 import baton.importer.ImportAhead;
 import baton.importer.SlurmctldEnd;
 import baton.importer.StateImporter;
+import baton.importer.map.log.LogSource;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
 import baton.importer.read.StateSource;
@@ -53,6 +54,8 @@ final class HeldScriptsTest {
           .findFirst()
           .orElseThrow();
 
+  private LogSource log = LogSource.NONE;
+
   /** Saves a job that runs, and takes it over; returns the parts of that. */
   private List<ImportState> taken(
       Job.Builder job, UnaryOperator<ClusterConfig.Builder> settings, boolean isLastWord)
@@ -74,6 +77,7 @@ final class HeldScriptsTest {
     new StateImporter(
             files, StateFiles.read(files), ImportAhead.none(1), parts::add, false, List.of())
         .after(isLastWord ? SlurmctldEnd.ORDERLY : SlurmctldEnd.UNKNOWN)
+        .knowing(log)
         .run(set, false);
     return parts;
   }
@@ -177,6 +181,16 @@ final class HeldScriptsTest {
   @Test
   void whatHasJustBegunMustBeSeenWhoeverStoppedSlurmctld() throws IOException {
     assertTrue(job(taken(begunBefore(2), config -> config, false)).unseen());
+  }
+
+  /** It would be held as a job that may not have run, and its release would run it again. */
+  @Test
+  void whatTheLogShowsAsEndedNeedNotBeSeen() throws IOException {
+    String end = "_job_complete: JobId=%s done".formatted(running.id());
+    log = (savedAt, into) -> into.line(end, savedAt.plusSeconds(1));
+    Job job = job(taken(begunBefore(2), config -> config, false));
+    assertFalse(job.unseen());
+    assertFalse(job.request().requeue());
   }
 
   @Test

@@ -260,7 +260,7 @@ public final class LoggedRuns {
         next = next.with(markedAsLaunched(saved, job, told));
       } else if (hasLeftItsRun(job, requeues)) {
         next = next.with(job.toBuilder().unseen(job.launchState() == LaunchState.ACCEPTED).build());
-      } else if (hasLeftItsRun(job, ends)) {
+      } else if (showsEnd(job)) {
         JobRequest once = job.request().toBuilder().requeue(false).build();
         next = next.with(job.toBuilder().request(once).build());
         told.accept(
@@ -280,6 +280,11 @@ public final class LoggedRuns {
       }
     }
     return next;
+  }
+
+  /** True for a job that was saved as running, and whose script has ended since for good. */
+  public boolean showsEnd(Job job) {
+    return hasLeftItsRun(job, ends) && !hasLeftItsRun(job, requeues);
   }
 
   static Fault fault(String reason) {
