@@ -205,10 +205,7 @@ public final class Handback {
     // a slurmctld that serves has loaded the jobs, and their outdated records here never change
     if (!wasUsed || move.slurmctld().answering().isEmpty()) {
       requireKept(made);
-      if (!move.slurmctld().keepsAll()) {
-        refuse(ResumedNodes.of(before, move.site().conf()));
-      }
-      StrandedJobs.requireNone(before, move.site().conf());
+      requireConfigured(before);
     }
     if (!wasUsed) {
       requireKnown(before);
@@ -283,6 +280,7 @@ public final class Handback {
     StateSwap ahead = move.site().swap();
     try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
       ClusterState settled = hasNodes ? settled(before) : before;
+      move.say("copying the jobs and their scripts");
       Set<Fault> told = tellAhead(export(settled, blobs, ahead));
       move.say("the jobs can be handed back to slurmctld");
       return give(blobs, told, before);
@@ -484,6 +482,15 @@ public final class Handback {
     }
   }
 
+  /** Refuses jobs that slurmctld would end because of its slurm.conf. */
+  private void requireConfigured(ClusterState state) throws MigrationRefused, InterruptedException {
+    Optional<Danger> resumed = ResumedNodes.of(state, move.site().conf());
+    if (resumed.isPresent() && !move.slurmctld().keepsAll()) {
+      refuse(resumed);
+    }
+    StrandedJobs.requireNone(state, move.site().conf());
+  }
+
   /** Also asked of the last state: such a job may start while the first one is written. */
   private void requireJobsSurvive(ClusterState state, SavedFiles kept) throws MigrationRefused {
     refuse(DisplacedScripts.of(state, kept, move.site().release()));
@@ -566,6 +573,7 @@ public final class Handback {
     try {
       ClusterState last = move.controllers().state();
       requireKnown(last);
+      requireConfigured(last);
       if (wasServing && !isForced) {
         requireResumable(PendingSuspensions.lostWith(last));
       }

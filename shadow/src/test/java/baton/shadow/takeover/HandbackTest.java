@@ -707,6 +707,20 @@ final class HandbackTest {
   }
 
   @Test
+  void soIsOneThatGetsAJobDuringTheHandback() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view =
+        state ->
+            site.said().contains("can be handed back")
+                ? PlayedSite.withJobOnRemovedNode(state)
+                : state;
+    String said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("does not have node n99"), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    assertFalse(site.isRunning());
+  }
+
+  @Test
   void jobsThatNeedWhatSlurmConfHasLostAreNamed() throws Exception {
     new Takeover(site.move()).run(false);
     PartitionName gone = PartitionName.of("gone");
