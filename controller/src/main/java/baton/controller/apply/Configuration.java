@@ -156,7 +156,13 @@ final class Configuration {
             && change.follows(NodeRule.RECONFIGURATIONS_MAY_KEEP_BUSY_NODES)
             && change.before().machines().settings().source() != ConfSource.GROUP
             && !Behaviour.RECONFIGURATIONS_REMOVE_NODES.in(EmulatedRelease.of(command.config()));
-    return keeps ? MissingInUse.of(change.before(), command.config()).nodes() : List.of();
+    if (!keeps) {
+      return List.of();
+    }
+    // an import removes saved nodes that no configuration of this cluster has had
+    return MissingInUse.of(change.before(), command.config()).nodes().stream()
+        .filter(node -> change.before().order().indexOf(node) >= 0)
+        .toList();
   }
 
   /** Clients were pinged only as often as the old limit needed, or never. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -104,7 +105,9 @@ class NodeTableTest {
             part -> part.jobs().forEach(job -> jobs.put(job.id(), job)),
             true,
             List.of());
-    importer.run(ImportedFixture.of(source, without).configured(), true);
+    ClusterState configured = ImportedFixture.of(source, without).configured();
+    importer.run(
+        configured.with(configured.facts().toBuilder().format(Format.newest()).build()), true);
     assertEquals(List.copyOf(was.state().jobs().keys()), List.copyOf(jobs.keySet()));
     int met = 0;
     for (Job job : was.state().jobs().values()) {
