@@ -28,8 +28,13 @@ final class ConfiguredStates {
       return node;
     }
     Node.Builder next = node.toBuilder();
-    long flags = (node.flags() & ~NodeFlag.CLOUD.bit()) | (state & NodeFlag.CLOUD.bit());
     NodeState base = NodeState.of(state & NodeFlag.BASE_STATE);
+    boolean isOutOfService = base == NodeState.DOWN || (state & DRAIN_OR_FAIL) != 0;
+    // A DownNodes line hides the node's own State. Without CLOUD, the node would lose its address.
+    long flags =
+        isOutOfService
+            ? node.flags()
+            : (node.flags() & ~NodeFlag.CLOUD.bit()) | (state & NodeFlag.CLOUD.bit());
     if (node.baseState() == NodeState.FUTURE && base != NodeState.FUTURE) {
       // Nobody has watched it, so its silence counts from now. It gets jobs once it answers.
       next.baseState(NodeState.IDLE).lastResponse(change.now()).registrationOwed(true);
@@ -43,7 +48,7 @@ final class ConfiguredStates {
       // slurmctld ends the jobs, even if the line is a mistake that is corrected a minute later.
       flags |= NodeFlag.DRAIN.bit();
     }
-    if (base == NodeState.DOWN || (state & DRAIN_OR_FAIL) != 0) {
+    if (isOutOfService) {
       flags |= state & DRAIN_OR_FAIL;
       giveReason(change, node, next);
     }

@@ -69,6 +69,13 @@ class ConfiguredStatesTest {
   }
 
   @Test
+  void aCloudNodeThatIsDrainedStaysInTheCloud() {
+    configure(CLOUD, null);
+    configure(NodeFlag.DRAIN.bit(), "fan");
+    assertEquals(NodeFlag.CLOUD.bit() | NodeFlag.DRAIN.bit(), node().flags());
+  }
+
+  @Test
   void anIdleNodeGoesDownAndStaysSoWithoutTheLine() {
     configure(NodeState.DOWN.value(), "disk");
     configure(UNSET, null);
