@@ -292,9 +292,13 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
             String stamp = configuration.stamp();
             Runnable rollback = configuration.checkpoint();
             configuration.reload();
-            if (!commit(fromFiles(false).toBuilder().byAgent(byAgent).stamp(stamp).build(), true)) {
-              // If the command commits after all, the agent reloads again.
-              if (log.state().machines().settings().source() == ConfSource.GROUP) {
+            Result result =
+                attempt(fromFiles(false).toBuilder().byAgent(byAgent).stamp(stamp).build(), true);
+            if (result != Result.APPLIED) {
+              // Nodes and clients must not be served a refused file. If a command in doubt commits
+              // after all, the agent reloads again.
+              if (result == Result.REFUSED
+                  || log.state().machines().settings().source() == ConfSource.GROUP) {
                 rollback.run();
               }
               return SlurmError.SLURM_ERROR;
@@ -364,7 +368,10 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
         + why
         + ". The active configuration is unchanged. If this file is correct, run"
         + " scontrol reconfigure to apply it"
-        + (missing.isEmpty() ? "" : ". Wait for these jobs first, or set their nodes DOWN");
+        + (missing.partitions().isEmpty() ? "" : ". These jobs then lose the missing partitions")
+        + (missing.nodes().isEmpty()
+            ? ""
+            : ". First let the jobs on the missing nodes finish, or set those nodes DOWN to end them");
   }
 
   private Configure configure(ClusterConfig config, String digest, boolean start) {
@@ -384,6 +391,16 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
   }
 
   private boolean commit(Command command, boolean anyLeader) {
+    return attempt(command, anyLeader) == Result.APPLIED;
+  }
+
+  private enum Result {
+    APPLIED,
+    REFUSED,
+    IN_DOUBT
+  }
+
+  private Result attempt(Command command, boolean anyLeader) {
     CompletionStage<CommitOutcome<Reply>> submitted =
         anyLeader
             ? log.propose(command, configuration.conf().messageTimeout())
@@ -395,6 +412,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
         LOG.error(
             "slurm.conf cannot be applied: it exceeds 16 MiB with each partition's node"
                 + " list expanded. Define fewer or smaller partitions");
+        return Result.REFUSED;
       }
       if (outcome instanceof CommitOutcome.Committed<Reply> committed
           && committed.reply() instanceof Reply.Rejected rejected
@@ -403,15 +421,15 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
         LOG.error(
             "slurm.conf was not applied: {}",
             Objects.requireNonNullElse(rejected.text(), rejected.error()));
-        return false;
+        return Result.REFUSED;
       }
-      return outcome instanceof CommitOutcome.Committed<Reply>;
+      return outcome instanceof CommitOutcome.Committed<Reply> ? Result.APPLIED : Result.IN_DOUBT;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return false;
+      return Result.IN_DOUBT;
     } catch (ExecutionException | TimeoutException e) {
       LOG.error("the commit of {} failed or timed out", command.getClass().getSimpleName(), e);
-      return false;
+      return Result.IN_DOUBT;
     }
   }
 

@@ -1,5 +1,6 @@
 package baton.controller.startup;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -40,10 +41,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,6 +146,24 @@ final class ConfiguratorTest {
     start(false, (configurator, log) -> assertEquals(2, nodes(log), "it is a new one"));
     write(3);
     start(true, (configurator, log) -> assertEquals(3, nodes(log), "there is no other"));
+  }
+
+  /** A configless cluster's nodes and clients would fetch it. */
+  @Test
+  void aRefusedSlurmConfDoesNotStayLoaded() throws Exception {
+    write(1);
+    start(
+        false,
+        (configurator, log) -> {
+          String tooLarge =
+              IntStream.range(0, 100)
+                  .mapToObj("PartitionName=p%d Nodes=ALL\n"::formatted)
+                  .collect(joining("", "NodeName=" + "n".repeat(50) + "[1-4000]\n", ""));
+          Files.writeString(directory.resolve("slurm.conf"), tooLarge, StandardOpenOption.APPEND);
+          assertEquals(
+              SlurmError.SLURM_ERROR, configurator.reconfigure().toCompletableFuture().join());
+          assertTrue(configurator.isInForceHere());
+        });
   }
 
   /** Clients ask the first SlurmctldHost, which need not lead. */
