@@ -49,7 +49,8 @@ record PlaceSearch(ClusterState state, Job job, Partition partition, Instant now
   /** Backfill checks a partition's QOS before it searches, and the other access lists after. */
   private boolean byBackfill() {
     return switch (job.reason()) {
-      case RESOURCES, PRIORITY -> !isTriedOnlyOnce() && !lacksNodesWithinWindow();
+      case RESOURCES -> !isTriedOnlyOnce() && !lacksNodesWithinWindow();
+      case PRIORITY -> !isTriedOnlyOnce();
       case NODE_NOT_AVAILABLE ->
           !state.reservations().isEmpty()
               && (isTriedOnlyOnce()
@@ -74,7 +75,10 @@ record PlaceSearch(ClusterState state, Job job, Partition partition, Instant now
     return job.expectedNodes() != null || !has(Behaviour.NO_TRIALS_BEHIND_LONG_RESERVATIONS);
   }
 
-  /** The job's reason names only busy nodes, but reservations would leave it too few anyway. */
+  /**
+   * The job's reason names only busy nodes, but reservations would leave it too few anyway. This
+   * counts reserved nodes, which would cost too much for each job further back in the queue.
+   */
   private boolean lacksNodesWithinWindow() {
     return !state.reservations().isEmpty()
         && !looksBehindReservations()
