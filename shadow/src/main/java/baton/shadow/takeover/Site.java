@@ -100,13 +100,13 @@ public record Site(
     boolean startsHere = ownUnits || start.filter(StartCommand::startsHere).isPresent();
     if (startsHere || exists || (isTaken && !isElsewhere(state))) {
       throw new MigrationRefused(
-          "slurmctld would not start on %s: slurm.conf names %s as StateSaveLocation. Leave out --state%s"
+          "slurmctld would not start on %s: slurm.conf names %s as StateSaveLocation. %s"
               .formatted(
                   state,
                   named,
                   startsHere
-                      ? ""
-                      : ". If slurmctld runs where paths differ, first make %s a link to its directory"
+                      ? "Leave out --state"
+                      : "If slurmctld runs where paths differ, replace %s with a link to its directory. Otherwise leave out --state"
                           .formatted(named)));
     }
   }

@@ -41,7 +41,7 @@ public final class ResumedNodes {
         jobs,
         "slurmctld would end them at any start without -R: slurm.conf sets State=DOWN for "
             + HostList.of(nodes.stream().map(NodeName::value).toList()).ranged(),
-        "remove that state from slurm.conf, or let these jobs finish");
+        "remove that state from slurm.conf, or drain the nodes and let these jobs finish");
   }
 
   private static Stream<NodeName> declaredDown(SlurmConf conf) {

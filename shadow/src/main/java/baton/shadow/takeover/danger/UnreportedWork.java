@@ -6,7 +6,10 @@ import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.report.Samples;
@@ -19,6 +22,8 @@ import baton.controller.rules.node.UnknownWork;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -104,12 +109,9 @@ public final class UnreportedWork {
   /** A timeout only shows that slurmd is gone. Its jobs may still run. */
   private static boolean wentDownUnheard(ClusterFacts facts, Node node) {
     return isUnheardSinceCrash(facts, node)
-        && NodeLifecycle.isDown(node)
+        && isDownSinceCrash(facts, node)
         && !NodeLifecycle.isOff(node)
-        && node.reason() != null
-        && node.reason().contains(Draining.NOT_RESPONDING)
-        && node.reasonTime() != null
-        && !node.reasonTime().isBefore(facts.unsavedAt());
+        && node.reason().contains(Draining.NOT_RESPONDING);
   }
 
   /**
@@ -117,22 +119,52 @@ public final class UnreportedWork {
    * so they count only while a job is held for a start that may have been there.
    */
   private static Optional<Danger> ofHeldJobs(ClusterState state) {
-    List<String> nodes =
+    List<NodeName> unheard =
         state.nodes().values().stream()
             .filter(node -> isUnheardSinceCrash(state.facts(), node) && isDownOrOff(node))
-            .map(node -> node.name().toString())
+            .filter(node -> !wasSetDownByHand(state.facts(), node))
+            .map(Node::name)
             .toList();
-    if (nodes.isEmpty()) {
-      return Optional.empty();
-    }
-    return Danger.ifAny(
+    Set<PartitionName> exposed =
+        state.partitions().values().stream()
+            .map(Partition::name)
+            .filter(partition -> unheard.stream().anyMatch(node -> state.has(partition, node)))
+            .collect(Collectors.toSet());
+    List<Job> jobs =
         state.jobs().values().stream()
             .filter(job -> JobLifecycle.isPending(job) && DoubtfulHolds.isForUnsavedStart(job))
-            .map(job -> job.id().toString())
-            .toList(),
+            .filter(job -> partitionsOf(job).anyMatch(exposed::contains))
+            .toList();
+    Set<PartitionName> used =
+        jobs.stream().flatMap(UnreportedWork::partitionsOf).collect(Collectors.toSet());
+    List<String> nodes =
+        unheard.stream()
+            .filter(node -> used.stream().anyMatch(partition -> state.has(partition, node)))
+            .map(NodeName::toString)
+            .toList();
+    return Danger.ifAny(
+        jobs.stream().map(job -> job.id().toString()).toList(),
         "slurmctld may have started it before it died, and would kill it on a down or powered-down node that has not registered since (%s)"
             .formatted(Samples.withCommas(nodes, MOST_NAMED)),
-        "cancel the job when its output shows that it has ended, or release it if it has not run");
+        "set the node DOWN with a reason of your own if it runs nothing, or cancel the job when its output shows that it has ended");
+  }
+
+  private static Stream<PartitionName> partitionsOf(Job job) {
+    return Stream.concat(Stream.of(job.partition()), job.request().partitions().stream());
+  }
+
+  /** An administrator says in this way that the node runs nothing. */
+  private static boolean wasSetDownByHand(ClusterFacts facts, Node node) {
+    return isDownSinceCrash(facts, node)
+        && !node.reason().contains(Draining.NOT_RESPONDING)
+        && !node.reason().contains(Draining.RESUME_TIMEOUT);
+  }
+
+  private static boolean isDownSinceCrash(ClusterFacts facts, Node node) {
+    return NodeLifecycle.isDown(node)
+        && node.reason() != null
+        && node.reasonTime() != null
+        && !node.reasonTime().isBefore(facts.unsavedAt());
   }
 
   /** A node may have registered between the two events. */

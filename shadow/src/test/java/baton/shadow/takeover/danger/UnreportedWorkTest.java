@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.health.Draining;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
@@ -107,6 +109,23 @@ final class UnreportedWorkTest {
     change(NODE, node -> node.flags(0).baseState(NodeState.DOWN));
     assertEquals(List.of(List.of("1")), endangered());
     cluster.show(state -> state.with(waiting));
+    assertEquals(List.of(), dangers());
+  }
+
+  @Test
+  void aHeldJobIsSafeOutsideThatNodesPartitionsOrOnceAnAdministratorSetsItDown() {
+    Job waiting = cluster.job(cluster.accepted(Fixture.batch()));
+    Job held = waiting.toBuilder().priority(0).stateDescription(DoubtfulHolds.LOGGED).build();
+    crash();
+    change(NODE, node -> node.flags(NodeFlag.POWERED_DOWN.bit()).registration(List.of()));
+    PartitionName other = PartitionName.of("other");
+    JobRequest elsewhere = held.request().toBuilder().partitions(List.of(other)).build();
+    cluster.show(state -> state.with(held.toBuilder().partition(other).request(elsewhere).build()));
+    assertEquals(List.of(), dangers());
+    cluster.show(state -> state.with(held));
+    change(NODE, node -> silentlyDown(node).reason(Draining.RESUME_TIMEOUT));
+    assertEquals(List.of(List.of("1")), endangered());
+    change(NODE, node -> node.reason("runs nothing"));
     assertEquals(List.of(), dangers());
   }
 
