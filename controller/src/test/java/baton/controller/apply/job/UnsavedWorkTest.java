@@ -277,7 +277,7 @@ final class UnsavedWorkTest {
   void suchAScriptIsHeldIfItsBootingNodeLeavesSlurmConf(boolean together) {
     JobId id = startBeforeCrash(together);
     markAsRun(id);
-    cluster.configure(config -> Fixture.withNodes(1).state().config().toBuilder());
+    cluster.configure(config -> Fixture.withNodes(1).state().config().toBuilder().release("23.11"));
     assertFalse(cluster.state().nodes().contains(N2));
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertTrue(DoubtfulHolds.isOn(cluster.job(id)));
