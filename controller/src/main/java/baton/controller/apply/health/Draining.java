@@ -11,9 +11,6 @@ import baton.protocol.type.Uid;
 public final class Draining {
   public static final String NOT_RESPONDING = "Not responding";
 
-  /** The reason of a node that did not boot in time. */
-  public static final String RESUME_TIMEOUT = "ResumeTimeout reached";
-
   private Draining() {}
 
   /** Takes a node out of service for new work; what runs there runs on. */

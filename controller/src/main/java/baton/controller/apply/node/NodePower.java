@@ -240,7 +240,7 @@ public final class NodePower {
             .lastBusy(null)
             .powerTime(null)
             .build());
-    NodeTransitions.down(change, node.name(), Draining.RESUME_TIMEOUT);
+    NodeTransitions.down(change, node.name(), "ResumeTimeout reached");
   }
 
   private static void goDown(Change change, Node node) {

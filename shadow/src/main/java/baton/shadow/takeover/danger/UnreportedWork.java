@@ -122,7 +122,6 @@ public final class UnreportedWork {
     List<NodeName> unheard =
         state.nodes().values().stream()
             .filter(node -> isUnheardSinceCrash(state.facts(), node) && isDownOrOff(node))
-            .filter(node -> !wasSetDownByHand(state.facts(), node))
             .map(Node::name)
             .toList();
     Set<PartitionName> exposed =
@@ -146,18 +145,11 @@ public final class UnreportedWork {
         jobs.stream().map(job -> job.id().toString()).toList(),
         "slurmctld may have started it before it died, and would kill it on a down or powered-down node that has not registered since (%s)"
             .formatted(Samples.withCommas(nodes, MOST_NAMED)),
-        "set the node DOWN with a reason of your own if it runs nothing, or cancel the job when its output shows that it has ended");
+        "cancel the job when its output shows that it has ended, or release it only if it has not run");
   }
 
   private static Stream<PartitionName> partitionsOf(Job job) {
     return Stream.concat(Stream.of(job.partition()), job.request().partitions().stream());
-  }
-
-  /** An administrator says in this way that the node runs nothing. */
-  private static boolean wasSetDownByHand(ClusterFacts facts, Node node) {
-    return isDownSinceCrash(facts, node)
-        && !node.reason().contains(Draining.NOT_RESPONDING)
-        && !node.reason().contains(Draining.RESUME_TIMEOUT);
   }
 
   private static boolean isDownSinceCrash(ClusterFacts facts, Node node) {

@@ -113,7 +113,7 @@ final class UnreportedWorkTest {
   }
 
   @Test
-  void aHeldJobIsSafeOutsideThatNodesPartitionsOrOnceAnAdministratorSetsItDown() {
+  void aHeldJobIsSafeOnlyOutsideThatNodesPartitions() {
     Job waiting = cluster.job(cluster.accepted(Fixture.batch()));
     Job held = waiting.toBuilder().priority(0).stateDescription(DoubtfulHolds.LOGGED).build();
     crash();
@@ -123,10 +123,8 @@ final class UnreportedWorkTest {
     cluster.show(state -> state.with(held.toBuilder().partition(other).request(elsewhere).build()));
     assertEquals(List.of(), dangers());
     cluster.show(state -> state.with(held));
-    change(NODE, node -> silentlyDown(node).reason(Draining.RESUME_TIMEOUT));
-    assertEquals(List.of(List.of("1")), endangered());
-    change(NODE, node -> node.reason("runs nothing"));
-    assertEquals(List.of(), dangers());
+    change(NODE, node -> silentlyDown(node).reason("health check failed"));
+    assertEquals(List.of(List.of("1")), endangered(), "a new reason does not show an empty node");
   }
 
   @Test
