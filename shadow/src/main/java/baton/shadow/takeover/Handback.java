@@ -204,7 +204,6 @@ public final class Handback {
     HandMadePartitions made = HandMadePartitions.of(before, move.site().conf());
     // a slurmctld that serves has loaded the jobs, and their outdated records here never change
     if (!wasUsed || move.slurmctld().answering().isEmpty()) {
-      requireKept(made);
       requireConfigured(before);
     }
     if (!wasUsed) {
@@ -484,6 +483,7 @@ public final class Handback {
 
   /** Refuses jobs that slurmctld would end because of its slurm.conf. */
   private void requireConfigured(ClusterState state) throws MigrationRefused, InterruptedException {
+    requireKept(HandMadePartitions.of(state, move.site().conf()));
     Optional<Danger> resumed = ResumedNodes.of(state, move.site().conf());
     if (resumed.isPresent() && !move.slurmctld().keepsAll()) {
       refuse(resumed);

@@ -680,6 +680,19 @@ final class HandbackTest {
     assertTrue(site.said().contains("slurm.conf does not have partition byhand, with job "));
   }
 
+  @Test
+  void soIsAHandMadePartitionThatGetsAJobDuringTheHandback() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view =
+        state ->
+            site.said().contains("can be handed back")
+                ? PlayedSite.withPartitionByHand(state)
+                : state;
+    String said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("would lose partition byhand"), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+  }
+
   /** Only -R keeps such a node in service. */
   @ParameterizedTest
   @ValueSource(strings = {"DownNodes=n[1-4] State=DOWN\nNodeName=n1", "NodeName=n1 State=DOWN"})
