@@ -149,7 +149,7 @@ public final class UnreportedWork {
   }
 
   private static Stream<PartitionName> partitionsOf(Job job) {
-    return Stream.concat(Stream.of(job.partition()), job.request().partitions().stream());
+    return Stream.concat(Stream.ofNullable(job.partition()), job.request().partitions().stream());
   }
 
   private static boolean isDownSinceCrash(ClusterFacts facts, Node node) {
