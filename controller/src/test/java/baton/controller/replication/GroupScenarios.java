@@ -402,10 +402,13 @@ abstract class GroupScenarios {
     }
   }
 
-  private void startAll() throws IOException {
+  private void startAll() throws IOException, InterruptedException {
     for (String member : MEMBERS) {
       startMember(member, new Notebook(), faults);
     }
+    // The vote of a member with an empty log does not count (ADR 0036). If a test stopped another
+    // member now, the remaining two might never elect a leader.
+    await(() -> group.values().stream().allMatch(one -> one.group().view().applied() >= 0));
   }
 
   private void startMember(
