@@ -2,8 +2,8 @@ package baton.controller.conf;
 
 import baton.controller.conf.node.ConfiguredNode;
 import baton.controller.conf.node.ConfiguredNodeState;
-import baton.controller.conf.node.DownNodesLine;
 import baton.controller.conf.node.GresConf;
+import baton.controller.conf.node.InitialState;
 import baton.controller.conf.node.NodeLine;
 import baton.controller.conf.node.NodeSetLine;
 import baton.controller.conf.node.PartitionLine;
@@ -251,27 +251,23 @@ public final class ClusterConfigs {
   }
 
   private List<NodeDefinition> nodes() {
-    Map<String, DownNodesLine> down = new HashMap<>();
-    for (DownNodesLine line : conf.lines().downNodes()) {
-      line.nodes().forEach(name -> down.put(name, line));
-    }
-    return conf.nodes().stream().map(node -> node(node, down.get(node.name()))).toList();
+    Map<String, InitialState> states = conf.lines().initialStates();
+    return conf.nodes().stream().map(node -> node(node, states.get(node.name()))).toList();
   }
 
-  private NodeDefinition node(ConfiguredNode node, DownNodesLine down) {
+  private NodeDefinition node(ConfiguredNode node, InitialState initial) {
     return definition(
         node,
-        down,
+        initial,
         conf.values().isSet("GresTypes"),
         conf.mayBeOff(node.line()) ? conf.gres() : null);
   }
 
   /**
-   * @param down null if no DownNodes line names the node
    * @param devices null if the node reports its devices before a job needs them
    */
   static NodeDefinition definition(
-      ConfiguredNode node, DownNodesLine down, boolean hasGresTypes, GresConf devices) {
+      ConfiguredNode node, InitialState initial, boolean hasGresTypes, GresConf devices) {
     NodeLine line = node.line();
     return NodeDefinition.builder()
         .name(NodeName.of(node.name()))
@@ -293,8 +289,8 @@ public final class ClusterConfigs {
         .topology(line.topology())
         .features(line.features())
         .gres(hasGresTypes ? line.gres() : null) // else slurmctld has none
-        .reason(down == null ? line.reason() : down.reason())
-        .state(state(down == null ? line.state() : down.state()))
+        .reason(initial.reason())
+        .state(state(initial.state()))
         .cpuBind(cpuBind(line.cpuBind()))
         .restrictedCoresPerGpu(line.restrictedCoresPerGpu())
         .suspendTimeSeconds(line.suspendTimeSeconds())

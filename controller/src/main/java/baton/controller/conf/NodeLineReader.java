@@ -3,6 +3,7 @@ package baton.controller.conf;
 import baton.controller.conf.node.ConfiguredNode;
 import baton.controller.conf.node.ConfiguredNodeState;
 import baton.controller.conf.node.GresConf;
+import baton.controller.conf.node.InitialState;
 import baton.controller.conf.node.NodeLines;
 import baton.controller.conf.text.ConfAssignment;
 import baton.controller.conf.text.ConfEntry;
@@ -64,6 +65,7 @@ public record NodeLineReader(
 
   private NodeDefinition definition(ConfiguredNode node) {
     boolean isCloud = node.line().state() == ConfiguredNodeState.CLOUD;
-    return ClusterConfigs.definition(node, null, hasGresTypes, isCloud ? devices : null);
+    return ClusterConfigs.definition(
+        node, InitialState.of(node.line()), hasGresTypes, isCloud ? devices : null);
   }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.conf.node.ConfiguredNode;
 import baton.controller.conf.node.ConfiguredNodeState;
-import baton.controller.conf.node.DownNodesLine;
 import baton.controller.conf.node.NodeLine;
 import baton.controller.conf.node.PartitionLine;
 import baton.controller.conf.value.MemoryLimit;
@@ -99,13 +98,7 @@ class LinesAgainstSlurmctldTest {
   }
 
   private ConfiguredNodeState state(ConfiguredNode node) {
-    ConfiguredNodeState state = node.line().state();
-    for (DownNodesLine line : conf.lines().downNodes()) {
-      if (line.nodes().contains(node.name())) {
-        state = line.state();
-      }
-    }
-    return state;
+    return conf.lines().initialStates().get(node.name()).state();
   }
 
   @Test

@@ -10,7 +10,9 @@ import baton.protocol.type.Release;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** The lines of slurm.conf that define nodes and partitions, taken together. */
@@ -60,6 +62,16 @@ public record NodesAndPartitions(
         List.copyOf(partitions),
         downNodes(table, problems, names),
         List.copyOf(sets));
+  }
+
+  /** Each node's state by its name, in the order of the nodes. Later DownNodes lines win. */
+  public Map<String, InitialState> initialStates() {
+    Map<String, InitialState> states = new LinkedHashMap<>();
+    nodes.forEach(node -> states.put(node.name(), InitialState.of(node.line())));
+    for (DownNodesLine line : downNodes) {
+      line.nodes().forEach(name -> states.computeIfPresent(name, (_, state) -> state.under(line)));
+    }
+    return states;
   }
 
   private static List<DownNodesLine> downNodes(

@@ -12,6 +12,7 @@ import baton.controller.conf.SlurmConf;
 import baton.protocol.type.MemoryMiB;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -165,5 +166,21 @@ class NodeLinesTest {
             new DownNodesLine(List.of("n1", "n2"), ConfiguredNodeState.DOWN, "Set in slurm.conf"),
             new DownNodesLine(List.of("n3"), ConfiguredNodeState.DRAIN, "bad disk")),
         conf.lines().downNodes());
+  }
+
+  @Test
+  void aDownNodesLineWithAnUnknownStateSetsOnlyTheReason() {
+    SlurmConf conf =
+        loaded(
+            directory,
+            SMALL
+                + """
+                NodeName=spare State=FUTURE
+                DownNodes=n1
+                DownNodes=n1,spare State=UNKNOWN Reason=fan
+                """);
+    Map<String, InitialState> states = conf.lines().initialStates();
+    assertEquals(new InitialState(ConfiguredNodeState.DOWN, "fan"), states.get("n1"));
+    assertEquals(new InitialState(ConfiguredNodeState.FUTURE, "fan"), states.get("spare"));
   }
 }

@@ -8,9 +8,7 @@ import baton.controller.model.NodeName;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -45,14 +43,9 @@ public final class ResumedNodes {
   }
 
   private static Stream<NodeName> declaredDown(SlurmConf conf) {
-    Map<String, ConfiguredNodeState> states = new LinkedHashMap<>();
-    conf.nodes().forEach(node -> states.put(node.name(), node.line().state()));
-    conf.lines()
-        .downNodes()
-        .forEach(line -> line.nodes().forEach(name -> states.replace(name, line.state())));
-    return states.keySet().stream()
-        .filter(name -> states.get(name) == ConfiguredNodeState.DOWN)
-        .map(NodeName::of);
+    return conf.lines().initialStates().entrySet().stream()
+        .filter(node -> node.getValue().state() == ConfiguredNodeState.DOWN)
+        .map(node -> NodeName.of(node.getKey()));
   }
 
   private static Stream<JobId> jobsOn(ClusterState state, NodeName node) {
