@@ -10,12 +10,12 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.report.Samples;
-import baton.controller.rules.job.JobLifecycle;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateSource;
 import baton.importer.state.StateFormats;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import baton.shadow.takeover.danger.JobPartitions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -49,7 +49,7 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
             .collect(Collectors.toSet());
     List<String> jobs =
         state.jobs().values().stream()
-            .filter(job -> partitionsNeeded(job).anyMatch(made::contains))
+            .filter(job -> JobPartitions.of(job).anyMatch(made::contains))
             .map(job -> job.id().toString())
             .toList();
     List<String> reservations =
@@ -65,7 +65,7 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
   static HandMadePartitions ofJobs(Collection<Job> all, SlurmConf conf) {
     Map<JobId, List<String>> named = new TreeMap<>();
     for (Job job : all) {
-      named.put(job.id(), partitionsNeeded(job).map(PartitionName::value).toList());
+      named.put(job.id(), JobPartitions.of(job).map(PartitionName::value).toList());
     }
     return named(named, conf);
   }
@@ -114,12 +114,6 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
 
   private static Set<String> configured(SlurmConf conf) {
     return conf.partitions().stream().map(PartitionLine::name).collect(Collectors.toSet());
-  }
-
-  private static Stream<PartitionName> partitionsNeeded(Job job) {
-    return JobLifecycle.isFinished(job)
-        ? Stream.empty()
-        : Stream.concat(Stream.ofNullable(job.partition()), job.request().partitions().stream());
   }
 
   private static Stream<PartitionName> partitionsOf(Reservation reservation) {

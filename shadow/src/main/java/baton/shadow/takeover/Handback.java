@@ -201,7 +201,6 @@ public final class Handback {
    */
   private void checkAndGive(ClusterState before, boolean wasUsed, boolean dryRun)
       throws IOException, MigrationRefused, InterruptedException {
-    HandMadePartitions made = HandMadePartitions.of(before, move.site().conf());
     // a slurmctld that serves has loaded the jobs, and their outdated records here never change
     if (!wasUsed || move.slurmctld().answering().isEmpty()) {
       requireConfigured(before);
@@ -235,12 +234,7 @@ public final class Handback {
     if (!wasUsed) {
       tellLostReservations(last);
     }
-    if (!made.names().isEmpty() && !HandMadePartitions.areKeptBy(move.site().conf())) {
-      move.say(
-          "slurm.conf does not have %s: update it before slurmctld is restarted or"
-              + " reconfigured, or slurmctld will drop them",
-          made);
-    }
+    tellHandMadePartitions(last);
     if (hasNodes && move.site().start().isPresent()) {
       move.interruption().settle(); // the wait can take minutes, and the host may go down meanwhile
       new MissingScripts(move, last).find();
@@ -337,6 +331,16 @@ public final class Handback {
   private void tellLeft(ClusterState given) {
     new UncertainLaunches(move).tellLeft(given);
     new PendingSuspensions(move).tellLeft(given);
+  }
+
+  private void tellHandMadePartitions(ClusterState given) {
+    HandMadePartitions made = HandMadePartitions.of(given, move.site().conf());
+    if (!made.names().isEmpty() && !HandMadePartitions.areKeptBy(move.site().conf())) {
+      move.say(
+          "slurm.conf does not have %s: update it before slurmctld is restarted or"
+              + " reconfigured, or slurmctld will drop them",
+          made);
+    }
   }
 
   /** A starting slurmctld deletes a reservation that it cannot restore, and only logs that. */

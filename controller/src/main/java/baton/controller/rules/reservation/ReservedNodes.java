@@ -134,7 +134,7 @@ public final class ReservedNodes {
     List<Reservation> lasting =
         during(during(closedTo(state, job), now, now, now.plusSeconds(1)), now, until, Instant.MAX);
     long spare = partition.members().size() - Math.max(1, job.request().minNodes());
-    // the sum spares most jobs a pass over the reserved nodes
+    // The sum is an upper bound. Under small reservations, it saves the pass over their nodes.
     return lasting.stream().mapToLong(one -> one.nodes().size()).sum() > spare
         && lasting.stream()
                 .filter(Reservations::hasWholeNodes)

@@ -109,9 +109,12 @@ public final class UnreportedWork {
   /** A timeout only shows that slurmd is gone. Its jobs may still run. */
   private static boolean wentDownUnheard(ClusterFacts facts, Node node) {
     return isUnheardSinceCrash(facts, node)
-        && isDownSinceCrash(facts, node)
+        && NodeLifecycle.isDown(node)
         && !NodeLifecycle.isOff(node)
-        && node.reason().contains(Draining.NOT_RESPONDING);
+        && node.reason() != null
+        && node.reason().contains(Draining.NOT_RESPONDING)
+        && node.reasonTime() != null
+        && !node.reasonTime().isBefore(facts.unsavedAt());
   }
 
   /**
@@ -124,6 +127,9 @@ public final class UnreportedWork {
             .filter(node -> isUnheardSinceCrash(state.facts(), node) && isDownOrOff(node))
             .map(Node::name)
             .toList();
+    if (unheard.isEmpty()) {
+      return Optional.empty();
+    }
     Set<PartitionName> exposed =
         state.partitions().values().stream()
             .map(Partition::name)
@@ -132,10 +138,9 @@ public final class UnreportedWork {
     List<Job> jobs =
         state.jobs().values().stream()
             .filter(job -> JobLifecycle.isPending(job) && DoubtfulHolds.isForUnsavedStart(job))
-            .filter(job -> partitionsOf(job).anyMatch(exposed::contains))
+            .filter(job -> JobPartitions.of(job).anyMatch(exposed::contains))
             .toList();
-    Set<PartitionName> used =
-        jobs.stream().flatMap(UnreportedWork::partitionsOf).collect(Collectors.toSet());
+    Set<PartitionName> used = jobs.stream().flatMap(JobPartitions::of).collect(Collectors.toSet());
     List<String> nodes =
         unheard.stream()
             .filter(node -> used.stream().anyMatch(partition -> state.has(partition, node)))
@@ -146,17 +151,6 @@ public final class UnreportedWork {
         "slurmctld may have started it before it died, and would kill it on a down or powered-down node that has not registered since (%s)"
             .formatted(Samples.withCommas(nodes, MOST_NAMED)),
         "cancel the job when its output shows that it has ended, or release it only if it has not run");
-  }
-
-  private static Stream<PartitionName> partitionsOf(Job job) {
-    return Stream.concat(Stream.ofNullable(job.partition()), job.request().partitions().stream());
-  }
-
-  private static boolean isDownSinceCrash(ClusterFacts facts, Node node) {
-    return NodeLifecycle.isDown(node)
-        && node.reason() != null
-        && node.reasonTime() != null
-        && !node.reasonTime().isBefore(facts.unsavedAt());
   }
 
   /** A node may have registered between the two events. */
