@@ -8,6 +8,7 @@ import baton.controller.command.RestoreCluster;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -19,6 +20,20 @@ public interface ClusterAccess extends AutoCloseable {
 
   /** The state now, with all that was acknowledged before. */
   ClusterState state() throws IOException;
+
+  /**
+   * The state after the next pause of a wait. Each fetch copies the whole state, so the pauses
+   * double from half a second: 30 seconds take seven fetches.
+   *
+   * @param began when the wait did, by {@link System#nanoTime}
+   */
+  default ClusterState laterState(long began, Duration within)
+      throws IOException, InterruptedException {
+    long waited = System.nanoTime() - began;
+    long pause = Math.max(Duration.ofMillis(500).toNanos(), waited);
+    Thread.sleep(Duration.ofNanos(Math.min(pause, within.toNanos() - waited)));
+    return state();
+  }
 
   /**
    * Carries out an {@link ImportState}, {@link ChangeOwnership}, {@link HoldMove} or {@link

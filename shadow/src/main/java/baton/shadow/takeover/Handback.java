@@ -182,7 +182,7 @@ public final class Handback {
     while (!dryRun
         && UnreportedWork.isAwaited(last)
         && System.nanoTime() - began < reportsWithin.toNanos()) {
-      last = move.laterState(began, reportsWithin);
+      last = move.controllers().laterState(began, reportsWithin);
     }
     return last;
   }

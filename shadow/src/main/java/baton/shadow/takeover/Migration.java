@@ -4,12 +4,10 @@ import baton.controller.access.ClusterAccess;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.conf.SlurmConf;
 import baton.controller.host.StartRefused;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Ownership;
 import baton.controller.startup.LoadedConfiguration;
 import baton.importer.state.Fault;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,7 +17,6 @@ import java.util.function.LongSupplier;
 /** Both sides of a migration, and its progress output. Not thread-safe. */
 public final class Migration {
   private static final long HEAP_MIB = Runtime.getRuntime().maxMemory() >> 20;
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
   private final ClusterAccess controllers;
   private final Site site;
@@ -72,19 +69,6 @@ public final class Migration {
 
   ClusterAccess controllers() {
     return hold == null ? controllers : hold;
-  }
-
-  /**
-   * The controllers' state after the next pause of a wait. Each fetch copies the whole state, so
-   * the pauses double: 30 seconds take seven fetches.
-   *
-   * @param began when the wait did, by {@link System#nanoTime}
-   */
-  ClusterState laterState(long began, Duration within) throws IOException, InterruptedException {
-    long waited = System.nanoTime() - began;
-    long pause = Math.min(Math.max(FIRST_PAUSE.toNanos(), waited), within.toNanos() - waited);
-    Thread.sleep(Duration.ofNanos(pause));
-    return controllers().state();
   }
 
   /** The steps of a move. */

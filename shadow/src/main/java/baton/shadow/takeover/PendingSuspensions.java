@@ -43,7 +43,7 @@ final class PendingSuspensions {
     ClusterState last = state;
     long began = System.nanoTime();
     while (!open.isEmpty() && System.nanoTime() - began < WITHIN.toNanos()) {
-      last = move.laterState(began, WITHIN);
+      last = move.controllers().laterState(began, WITHIN);
       open.retainAll(all(last));
     }
     return new Settled(last, danger(needingResume(last).filter(job -> open.contains(job.id()))));

@@ -46,7 +46,7 @@ final class UncertainLaunches {
     long began = System.nanoTime();
     boolean told = false;
     while (!open.isEmpty() && System.nanoTime() - began < WITHIN.toNanos()) {
-      last = move.laterState(began, WITHIN);
+      last = move.controllers().laterState(began, WITHIN);
       open.retainAll(of(last));
       if (!open.isEmpty() && !told) {
         say("waiting for confirmation that %s started", sending(last, open));

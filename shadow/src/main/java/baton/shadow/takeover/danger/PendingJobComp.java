@@ -21,8 +21,6 @@ public final class PendingJobComp {
   /** Clients wait meanwhile. */
   private static final Duration WHILE_CLOSED = Duration.ofSeconds(3);
 
-  private static final long LOOK_MILLIS = 500;
-
   private final ClusterAccess controllers;
   private final Duration patience;
 
@@ -52,8 +50,7 @@ public final class PendingJobComp {
     ClusterState latest = state;
     long since = System.nanoTime();
     while (left > 0 && System.nanoTime() - since < patience.toNanos()) {
-      Thread.sleep(LOOK_MILLIS);
-      latest = controllers.state();
+      latest = controllers.laterState(since, patience);
       long before = left;
       left = waiting(latest, last);
       if (left < before && !force) {
@@ -68,10 +65,13 @@ public final class PendingJobComp {
   /** Waits for the jobs that ended just before the ports were closed. */
   public void awaitLast(ClusterState earlier) throws IOException, InterruptedException {
     long since = System.nanoTime();
-    while (cannotBeHandedBack(earlier)
-        && !controllers.state().jobCompRecords().isEmpty()
+    if (!cannotBeHandedBack(earlier)) {
+      return;
+    }
+    ClusterState latest = controllers.state();
+    while (!latest.jobCompRecords().isEmpty()
         && System.nanoTime() - since < WHILE_CLOSED.toNanos()) {
-      Thread.sleep(LOOK_MILLIS);
+      latest = controllers.laterState(since, WHILE_CLOSED);
     }
   }
 
