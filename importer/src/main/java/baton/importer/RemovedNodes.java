@@ -1,6 +1,8 @@
 package baton.importer;
 
 import baton.controller.apply.StateMachine;
+import baton.controller.apply.change.Outcome;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -44,7 +46,12 @@ record RemovedNodes(ClusterState state, List<Fault> changes) {
     }
     Configure removal =
         Configure.builder().time(Instant.ofEpochSecond(savedAt)).config(taken.config()).build();
-    ClusterState judged = StateMachine.apply(owned(taken), removal).next();
+    Outcome outcome = StateMachine.apply(owned(taken), removal);
+    if (outcome.reply() instanceof Reply.Rejected refusal) {
+      // The jobs would go on holding nodes that the state lacks.
+      throw new IllegalStateException("cannot remove the nodes that slurm.conf lacks: " + refusal);
+    }
+    ClusterState judged = outcome.next();
     SortedTable<JobId, Job> jobs = taken.jobs();
     SortedTable<StepKey, Step> steps = taken.steps();
     List<Fault> changes = new ArrayList<>();
