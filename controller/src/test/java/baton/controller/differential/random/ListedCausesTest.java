@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -2671,19 +2673,25 @@ final class ListedCausesTest {
   }
 
   private record Results(String release, String theirs, String ours) {
+    /** Parsing the table takes a hundred times as long as a comparison. */
+    private static final Map<String, AcceptedDifferences> ROWS = new HashMap<>();
+
+    private AcceptedDifferences rows() throws IOException {
+      if (!ROWS.containsKey(release)) {
+        Path manual = Path.of("../docs/reference/differences.md");
+        ROWS.put(release, AcceptedDifferences.readForRandomSessions(manual, release));
+      }
+      return ROWS.get(release);
+    }
+
     boolean passAfter(String steps) throws IOException {
       return passAfter(steps, "");
     }
 
     boolean passAfter(String steps, String queue) throws IOException {
-      Path manual = Path.of("../docs/reference/differences.md");
       Session session = withNotes(List.of(steps.split(";")));
       return new Comparison(
-              AcceptedDifferences.readForRandomSessions(manual, release),
-              session,
-              session,
-              List.of(theirs.split(";")),
-              List.of(queue.split(";")))
+              rows(), session, session, List.of(theirs.split(";")), List.of(queue.split(";")))
           .of(List.of(theirs.split(";")), List.of(ours.split(";")))
           .finding()
           .isEmpty();
