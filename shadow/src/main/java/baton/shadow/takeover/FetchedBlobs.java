@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +19,19 @@ import org.slf4j.LoggerFactory;
 final class FetchedBlobs implements Contents, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FetchedBlobs.class);
 
-  private final Contents controllers;
-  private final Path directory;
+  private static final int FETCHES_PER_MESSAGE = 2000;
 
-  FetchedBlobs(Contents controllers) throws IOException {
+  private final Contents controllers;
+  private final Consumer<String> progress;
+  private final Path directory;
+  private int fetched;
+
+  /**
+   * @param progress gets a line now and then: a large queue takes minutes
+   */
+  FetchedBlobs(Contents controllers, Consumer<String> progress) throws IOException {
     this.controllers = new ClusterContents(controllers);
+    this.progress = progress;
     this.directory = Files.createTempDirectory("baton-handback-");
   }
 
@@ -35,6 +44,9 @@ final class FetchedBlobs implements Contents, AutoCloseable {
     Optional<byte[]> content = controllers.read(id);
     if (content.isPresent()) {
       keep(file, content.get());
+      if (++fetched % FETCHES_PER_MESSAGE == 0) {
+        progress.accept("copied " + fetched + " files from the controllers");
+      }
     }
     return content;
   }

@@ -271,7 +271,7 @@ public final class Handback {
   private ClusterState exportAndGive(ClusterState before)
       throws IOException, MigrationRefused, InterruptedException {
     StateSwap ahead = move.site().swap();
-    try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
+    try (FetchedBlobs blobs = blobs()) {
       ClusterState settled = hasNodes ? settled(before) : before;
       move.say("copying the jobs and their scripts");
       Set<Fault> told = tellAhead(export(settled, blobs, ahead));
@@ -417,7 +417,7 @@ public final class Handback {
   }
 
   private void checkUsage(ClusterState state) throws IOException, MigrationRefused {
-    try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
+    try (FetchedBlobs blobs = blobs()) {
       SavedFiles kept = new SavedFiles(state.facts().savedFiles(), blobs);
       Danger loss = NewerAccounts.of(state, kept, move.site().release()).orElse(null);
       if (loss != null && state.facts().ownership() != Ownership.ACTIVE) {
@@ -522,11 +522,15 @@ public final class Handback {
   /** Only looks what slurmctld could be given. */
   private void exportAhead(ClusterState state) throws IOException, MigrationRefused {
     StateSwap ahead = move.site().preview();
-    try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
+    try (FetchedBlobs blobs = blobs()) {
       tellAhead(export(state, blobs, ahead));
     } finally {
       abandon(ahead);
     }
+  }
+
+  private FetchedBlobs blobs() throws IOException {
+    return new FetchedBlobs(move.controllers()::blob, line -> move.say("%s", line));
   }
 
   /** A directory that is left over keeps nobody from running the cluster. */
