@@ -140,6 +140,65 @@ class GresTest {
         List.of(socket), cores.indices().map(core -> core / 4).distinct().boxed().toList());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "24.11, 1, 1, 0, gres:gpu:2, 0",
+    "23.02, 1, 1, 0, gres:gpu:2, 2",
+    "24.11, 1, 2, 2, , 2",
+    "24.11, 1, 2, 0, , 0",
+    "24.11, 3, 1, 0, , 0-2",
+    "23.02, 2, 1, 0, gres:gpu:3, 0-1"
+  })
+  void aBoundJobKeepsToTheLastSocketIfThatHoldsIt(
+      String release, int gpus, int tasks, int perSocket, String cpusPerGpu, String given) {
+    cluster.configure(config -> config.release(release));
+    Job job =
+        started(
+            bound(gpus)
+                .taskCount(tasks)
+                .minCpus(tasks)
+                .tasksPerSocket(perSocket == 0 ? NoVal.INFINITE16 : perSocket)
+                .cpusPerTres(cpusPerGpu));
+    assertEquals(List.of(given), indices(job));
+  }
+
+  @Test
+  void defaultCpusOfGpusDoNotLeadABoundJobOffTheLastSocket() {
+    cluster.configure(config ->
+        config.release("24.11").parameters(Fixture.parameters("GresTypes=gpu", "DefCPUPerGPU=2")));
+    assertEquals(List.of("2"), indices(started(bound(1))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05", "25.05"})
+  void aBoundJobGetsOneSocketOfEachNode(String release) {
+    NodeName second = NodeName.of("n2");
+    NodeDefinition first = cluster.state().config().nodes().getFirst();
+    cluster.configure(config ->
+        config
+            .release(release)
+            .partitions(Fixture.config(2).partitions())
+            .nodes(List.of(first, first.toBuilder().name(second).build())));
+    List<GresLine> lines = List.of(gpus("a100", "0-3"), gpus("v100", "4-7"));
+    cluster.register(
+        second, told -> told.cpus(8).sockets(2).coresPerSocket(4).realMemoryMiB(4000).gres(lines));
+    assertEquals(List.of("2-3", "2-3"), indices(started(bound(4).minNodes(2).minCpus(2))));
+  }
+
+  private static JobRequest.Builder bound(int gpus) {
+    return Fixture.batch()
+        .tresPerJob("gres:gpu:" + gpus)
+        .bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit());
+  }
+
+  /** The job's devices on each node. */
+  private static List<String> indices(Job job) {
+    return job.allocation().getFirst().nodes().stream()
+        .map(node -> node.gres().stream().map(held -> held.devices()))
+        .map(devices -> devices.reduce(BitString.EMPTY, BitString::or).ranges())
+        .toList();
+  }
+
   @Test
   void aWholeNodeBringsTheMemoryOfAllItsExplicitGpus() {
     List<GresLine> lines =

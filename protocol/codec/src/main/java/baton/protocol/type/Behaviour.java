@@ -887,8 +887,10 @@ public enum Behaviour {
   SHARES_OF_HELD_GPUS_ARE_DASHES(V26_05),
   /** For their devices, tasks count as spread over all the job's cores (gres_select_filter.c). */
   TASKS_SPREAD_OVER_SPARE_CORES(V24_11),
-  /** Bound --gpus with one CPU per node get the last socket with most GPUs (gres_sock_list.c). */
+  /** Bound --gpus that seem to need few sockets get those with most GPUs (gres_sock_list.c). */
   BOUND_CPUS_TAKE_THE_RICHEST_SOCKET(V22_05, V25_05),
+  /** --cpus-per-gpu counts in that estimate of the sockets (cons_tres/job_test.c). */
+  CPUS_OF_GRES_NEED_SOCKETS(V23_11, V25_05),
   /** Those without a type are shown as of the type (null). */
   UNTYPED_GRES_ARE_NULL(V22_05, V25_11),
   /** Devices go to sockets by the cores that a job has there; before, one to each first. */

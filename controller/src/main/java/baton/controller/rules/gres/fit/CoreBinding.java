@@ -281,7 +281,7 @@ final class CoreBinding {
     long leastHere = (least + perCore - 1) / perCore;
     long count = gres.anywhere;
     boolean enough = false;
-    for (int s : socketOrder(gres)) {
+    for (int s : socketOrder()) {
       long here = gres.bySocket[s];
       if ((bound || near) && cpusEach > 0) {
         here = Math.min(here, (long) coresOf(s) * perCore / cpusEach);
@@ -309,24 +309,12 @@ final class CoreBinding {
     return count;
   }
 
-  /**
-   * The sockets with most cores first. Where slurmctld confines the job to the one with most
-   * devices, Baton only prefers it, so that a job that needs two sockets still runs.
-   */
-  private List<Integer> socketOrder(SocketGres gres) {
-    boolean byDevices =
-        bound
-            && gres.need.perJob() > 0
-            && gres.need.perSocket() == 0
-            && gres.anywhere == 0
-            && NodeCapacity.cpusAsked(request) < 2 * Math.max(1, request.minNodes())
-            && gres.cpusEach(cpusPerTask) <= 1
-            && rules.follow(Behaviour.BOUND_CPUS_TAKE_THE_RICHEST_SOCKET);
-    Comparator<Integer> order =
-        byDevices
-            ? Comparator.<Integer>comparingLong(s -> -gres.bySocket[s]).thenComparingInt(s -> -s)
-            : Comparator.comparingInt(s -> -coresOf(s));
-    return IntStream.range(0, sockets).boxed().sorted(order).toList();
+  /** The sockets with most cores first. */
+  private List<Integer> socketOrder() {
+    return IntStream.range(0, sockets)
+        .boxed()
+        .sorted(Comparator.comparingInt(s -> -coresOf(s)))
+        .toList();
   }
 
   /** No more tasks than the devices serve; then no more devices than they need. */

@@ -189,7 +189,10 @@ public final class GresOffer {
    */
   public Share share(JobRequest request, int cpus, BitSet cores, boolean near) {
     CoreBinding.Bound bound =
-        CoreBinding.of(request, node, rules, cpus, cores, parts, near, isWhole);
+        new RichestSockets(request, node, rules).bind(cpus, cores, parts, near, isWhole);
+    if (bound == null) {
+      bound = CoreBinding.of(request, node, rules, cpus, cores, parts, near, isWhole);
+    }
     if (bound == null) {
       return null;
     }

@@ -6,6 +6,7 @@ import baton.controller.model.NodeGres;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.gres.GresNeed;
 import baton.protocol.type.BitString;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
 
@@ -165,6 +166,14 @@ final class SocketGres {
       far += none ? bySocket[s] : 0;
     }
     return far;
+  }
+
+  /** A copy without what is far from these cores. Memory may have lowered the total already. */
+  SocketGres beside(BitSet cores, int coresPerSocket) {
+    SocketGres near = copy();
+    near.dropFarFrom(cores, coresPerSocket);
+    near.total = Math.min(total, anywhere + Arrays.stream(near.bySocket).sum());
+    return near;
   }
 
   void dropFarFrom(BitSet cores, int coresPerSocket) {
