@@ -33,16 +33,11 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.model.machine.ConfSource;
 import baton.controller.model.topology.NodeLookup;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
-import baton.controller.rules.partition.MissingInUse;
 import baton.protocol.error.SlurmError;
-import baton.protocol.type.Behaviour;
-import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -135,34 +130,8 @@ final class Configuration {
         && !asked.config().nodes().stream().allMatch(Configuration::hasKnownState)) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_STATE);
     }
-    List<NodeName> busy = busyNodesToKeep(change, asked);
-    if (!busy.isEmpty()) {
-      return new Reply.Rejected(
-          SlurmError.SLURM_ERROR,
-          "jobs run on nodes that it lacks ("
-              + HostList.of(busy.stream().map(NodeName::value).toList()).sorted().ranged()
-              + "). Correct the file, or set those nodes DOWN first");
-    }
-    return null;
-  }
-
-  /**
-   * Sites with an older release know that a mistyped NodeName line costs no job: they correct it,
-   * and start slurmctld again. Agents write no such line, and omit only machines that were removed.
-   */
-  private static List<NodeName> busyNodesToKeep(Change change, Configure command) {
-    boolean keeps =
-        !command.start()
-            && change.follows(NodeRule.RECONFIGURATIONS_MAY_KEEP_BUSY_NODES)
-            && change.before().machines().settings().source() != ConfSource.GROUP
-            && !Behaviour.RECONFIGURATIONS_REMOVE_NODES.in(EmulatedRelease.of(command.config()));
-    if (!keeps) {
-      return List.of();
-    }
-    // an import removes saved nodes that no configuration of this cluster has had
-    return MissingInUse.of(change.before(), command.config()).nodes().stream()
-        .filter(node -> change.before().order().indexOf(node) >= 0)
-        .toList();
+    String needed = NodesToKeep.objection(change, asked);
+    return needed == null ? null : new Reply.Rejected(SlurmError.SLURM_ERROR, needed);
   }
 
   /** Clients were pinged only as often as the old limit needed, or never. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
+import baton.controller.command.ReservationChanges;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectKind;
 import baton.controller.model.JobState;
@@ -15,6 +16,8 @@ import baton.controller.model.flag.JobFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes that are no longer in slurm.conf while jobs have them. */
 class GoneNodesTest {
@@ -47,6 +50,25 @@ class GoneNodesTest {
         "the first job had cleaned up on its last node");
     assertEquals(0, cluster.job(ending).stateFlags() & JobFlag.COMPLETING.bit());
     assertEquals(JobState.PENDING, cluster.job(running).state(), "its script's node is there");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, n[1-2], true", "23.02, n4, true", "23.11, n4, false", "22.05, ALL, false"})
+  void anOlderReleaseKeepsTheNodesThatAReservationWouldLoseForGood(
+      String release, String nodes, boolean refused) {
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("course")
+            .users("root")
+            .nodes(nodes)
+            .start(cluster.now().plusSeconds(3600))
+            .durationMinutes(60)
+            .build());
+    ClusterConfig fewer = Fixture.config(1).toBuilder().release(release).build();
+    Reply reply =
+        cluster.apply(Configure.builder().time(cluster.now()).config(fewer).build()).reply();
+    assertEquals(refused, reply instanceof Reply.Rejected no && no.text().contains("course"));
+    assertEquals(refused ? 4 : 1, cluster.state().nodes().size());
   }
 
   @Test

@@ -225,7 +225,7 @@ public enum NodeRule implements FormatRule {
   /** A State that has changed in slurm.conf also applies to a node that exists already. */
   NEW_STATES_IN_THE_FILE_APPLY(Format.V5),
 
-  /** Before 23.11, a reconfiguration that lacks a node with running jobs is refused. */
+  /** Before 23.11, a reconfiguration that lacks a busy or reserved node is refused. */
   RECONFIGURATIONS_MAY_KEEP_BUSY_NODES(Format.V5);
 
   private final Format since;
