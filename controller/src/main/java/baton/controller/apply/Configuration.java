@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import baton.controller.apply.accounting.DerivedTimeLimits;
+import baton.controller.apply.accounting.MovedLicenses;
 import baton.controller.apply.accounting.UsageRounding;
 import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.Change;
@@ -106,6 +107,7 @@ final class Configuration {
     NodePowerUp.reconfigured(change);
     SuspendExclusionUpdates.reconfigured(change, before, keepsManualChanges(command));
     RemovedLicenses.holdJobs(change);
+    MovedLicenses.follow(change);
     AgeAccrual.reconfigured(change);
     Priorities.configured(change, before, command.start());
     if (command.byAgent() && !config.nodes().equals(before.nodes())) {

@@ -19,6 +19,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.RemoteLicense;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.scheduler.ImmediateStart;
 import baton.controller.scheduler.WillRun;
 import baton.protocol.error.SlurmError;
@@ -334,6 +335,48 @@ class LicenseTest {
     cluster.schedule();
     assertEquals("b@one:1", cluster.job(id).request().licenses());
     assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void runningJobsAndReservationsFollowTheirLicenseIntoTheDatabase(boolean databaseFirst) {
+    configureLicenses("a,b:4");
+    JobId running = accepted("a,b:2").id();
+    JobId other = accepted(null).id();
+    cluster.schedule();
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("r")
+            .users("root")
+            .flags(ReservationFlag.ANY_NODES.bit())
+            .start(cluster.now())
+            .durationMinutes(60)
+            .licenses("b")
+            .build());
+    List<RemoteLicense> remote =
+        List.of(RemoteLicense.builder().name("b@one").total(4).lastConsumed(2).build());
+    if (databaseFirst) {
+      tell(remote);
+    }
+    configureLicenses("a");
+    tell(remote);
+
+    assertEquals("a:1;b@one:2", cluster.job(running).request().licenses());
+    assertNull(cluster.job(other).request().licenses());
+    assertEquals(List.of(0L, 2L), List.of(held("b"), held("b@one")));
+    assertEquals(0, cluster.state().facts().remoteLicenses().getFirst().deficit());
+    assertEquals("b@one:1", cluster.state().reservations().values().iterator().next().licenses());
+    JobId waiting = accepted("b:2").id();
+    cluster.schedule();
+    assertEquals(JobReason.LICENSES, cluster.job(waiting).reason());
+  }
+
+  private void configureLicenses(String licenses) {
+    cluster.configure(config ->
+        config
+            .release("26.05")
+            .parameters(
+                Fixture.parameters("Licenses=" + licenses, "LicenseParameters=RemoteFuzzyMatch")));
   }
 
   private void tell(List<RemoteLicense> licenses) {

@@ -82,6 +82,7 @@ public final class AccountingLists {
           change.facts().toBuilder()
               .remoteLicenses(
                   command.licenses().stream().map(one -> withDeficit(change, one)).toList()));
+      MovedLicenses.follow(change);
     }
     if (command.clusterNumber() != 0) {
       change.put(change.facts().toBuilder().clusterNumber(command.clusterNumber()));

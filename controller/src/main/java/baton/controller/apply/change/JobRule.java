@@ -44,6 +44,9 @@ public enum JobRule implements FormatRule {
   /** A configuration that lacks a pending job's licenses holds the job, where slurmctld does. */
   REMOVED_LICENSES_HOLD_JOBS(Format.V5),
 
+  /** Under RemoteFuzzyMatch, all jobs and reservations follow a license to slurmdbd. */
+  MOVED_LICENSES_ARE_RENAMED(Format.V5),
+
   /** Jobs may ask for GPUs and other generic resources, which were always refused. */
   GRES_ARE_COUNTED(Format.V2),
 

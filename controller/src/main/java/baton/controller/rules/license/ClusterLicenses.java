@@ -54,6 +54,14 @@ public final class ClusterLicenses {
     return new Licenses(full, asked.anyOne()).text();
   }
 
+  /** As {@link #withServers}, but the text stays as it was written unless a name changes. */
+  public static String moved(ClusterState state, String text) {
+    boolean changes =
+        Licenses.parse(text).orElse(Licenses.NONE).counts().keySet().stream()
+            .anyMatch(name -> !withServer(state, name).equals(name));
+    return changes ? withServers(state, text) : text;
+  }
+
   private static String withServer(ClusterState state, String name) {
     if (name.contains("@") || configured(state).counts().containsKey(name)) {
       return name;
