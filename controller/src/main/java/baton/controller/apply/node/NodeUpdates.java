@@ -121,7 +121,7 @@ public final class NodeUpdates {
         && NodeExtra.parse(command.extra()).isEmpty();
   }
 
-  /** Nodes that are drained before they have booted, or powered down by force. */
+  /** Nodes that are drained while they boot for a running job, or powered down by force. */
   private static List<NodeName> losingTheirJobs(Change change, UpdateNodes command) {
     long wanted = command.state();
     boolean drains = wanted == NodeFlag.DRAIN.bit() || wanted == NodeFlag.FAIL.bit();
@@ -133,7 +133,9 @@ public final class NodeUpdates {
         .map(change::node)
         .filter(node ->
             drains
-                ? NodeLifecycle.isOff(node) && isAnother(wanted, node)
+                ? NodeLifecycle.isOff(node)
+                    && isAnother(wanted, node)
+                    && Resuming.isAllocated(change, node)
                 : forces && !NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
         .map(Node::name)
         .toList();

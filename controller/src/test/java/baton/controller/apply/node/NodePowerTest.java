@@ -594,6 +594,20 @@ class NodePowerTest {
     assertEquals(expected, fixture.job(id).state());
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, SUSPENDED", "true, NODE_FAIL"})
+  void aDrainEndsASuspendedJobOnlyIfAnotherRunsOnItsBootingNode(boolean another, JobState state) {
+    powerDown();
+    JobId id = fixture.accepted(batch().requiredNodes("n1").requeue(false));
+    if (another) {
+      fixture.accepted(batch().requiredNodes("n1"));
+    }
+    fixture.schedule();
+    fixture.suspend(id);
+    update(NodeFlag.DRAIN.bit());
+    assertEquals(state, fixture.job(id).state());
+  }
+
   @Test
   void aJobThatHasBegunKeepsItsNoRequeue() {
     set("SchedulerParameters=requeue_on_resume_failure");
