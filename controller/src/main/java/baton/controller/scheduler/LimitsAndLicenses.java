@@ -208,9 +208,10 @@ final class LimitsAndLicenses {
     }
   }
 
-  /** The licenses that keep a job from starting; none if it can have what it needs. */
-  Set<String> lackingLicenses(Job job, Partition partition) {
+  /** The licenses that a job lacks and may preempt for; none if any one of several would do. */
+  Set<String> reclaimableLicenses(Job job, Partition partition) {
     return grant(job, partition) != null
+            || Licenses.parse(job.request().licenses()).filter(Licenses::anyOne).isPresent()
         ? Set.of()
         : licenses.lacking(job, now.plus(RequestShape.time(job, partition)));
   }

@@ -15,6 +15,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Licenses;
 import baton.controller.model.topology.UnitIndex;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.job.JobLifecycle;
@@ -146,7 +147,9 @@ final class PlannedPreemptions {
 
   /** True if preemption may remove this obstacle. */
   boolean mayLift(JobReason limit) {
-    return limit == JobReason.LICENSES && PreemptSettings.RECLAIM_LICENSES.in(snapshot.config());
+    return limit == JobReason.LICENSES
+        && PreemptSettings.RECLAIM_LICENSES.in(snapshot.config())
+        && !SelectPlugin.isLinear(snapshot.config());
   }
 
   boolean hasClaim(Job job) {

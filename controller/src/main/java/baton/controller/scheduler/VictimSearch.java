@@ -84,7 +84,7 @@ final class VictimSearch {
     this.job = job;
     this.partition = partition;
     this.promising = promising;
-    this.lacking = limits.lackingLicenses(job, partition);
+    this.lacking = limits.reclaimableLicenses(job, partition);
   }
 
   /** Null if the job does not fit even without all of these. */

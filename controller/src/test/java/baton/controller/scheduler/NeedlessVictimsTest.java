@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.FeatureHelpers;
 import baton.controller.model.Job;
@@ -15,6 +16,9 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.PriorityConfig;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.KillFlag;
@@ -27,6 +31,7 @@ import baton.controller.rpc.job.StartNow;
 import baton.controller.rules.preemption.PreemptMode;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -336,6 +341,103 @@ class NeedlessVictimsTest {
     site.planned(
         job("high", 4).warnFlags(KillFlag.RESERVATION.bit()).warnSignal(10).warnTimeSeconds(30));
     assertEquals(List.of(), site.victims());
+  }
+
+  private static JobRequest.Builder yielding() {
+    return job("low", 4).warnFlags(KillFlag.RESERVATION.bit()).warnSignal(10).warnTimeSeconds(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.05, SUSPENDED", "24.11, PREEMPTED"})
+  void aJobThatYieldsToReservationsKeepsTheModeSuspendBefore2411(String release, JobState state) {
+    site(1);
+    cluster.configure(config ->
+        config.release(release).preemptMode(PreemptFlag.GANG.bit() | PreemptMode.SUSPEND.bit()));
+    JobId low = site.planned(yielding().memoryMiB(1));
+    site.planned(job("high", 4).memoryMiB(1));
+    assertEquals(state, cluster.job(low).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, OFF, OFF, RUNNING",
+    "24.05, OFF, OFF, RUNNING",
+    "24.05, CANCEL, OFF, RUNNING",
+    "24.05, CANCEL, CANCEL, PREEMPTED",
+    "24.11, CANCEL, OFF, PREEMPTED"
+  })
+  void aBorrowerKeepsTheModeOffBefore2411(
+      String release, PreemptMode ofCluster, PreemptMode ofPartition, JobState state) {
+    site(1);
+    cluster.configure(config -> config.release(release).preemptMode(ofCluster.bit()));
+    site.change("low", partition -> partition.preemptMode(ofPartition.bit()));
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("r")
+            .nodes("n1")
+            .accounts("lab")
+            .start(cluster.now())
+            .durationMinutes(600)
+            .maxStartDelaySeconds(60)
+            .build());
+    JobId borrower = site.planned(yielding());
+    assertEquals(JobState.RUNNING, cluster.job(borrower).state());
+    site.planned(job("low", 4).account("lab").reservation("r"));
+    assertEquals(state, cluster.job(borrower).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"select/cons_tres, a, 1", "select/cons_tres, a|b, 0", "select/linear, a, 0"})
+  void onlyConsTresReclaimsLicensesAndNeverForAChoice(String plugin, String asked, int victims) {
+    site(2, "Licenses=a:1,b:1", RECLAIM);
+    cluster.configure(config -> config.selectType(plugin));
+    site.planned(job("low", 4).licenses("a,b"));
+    site.planned(job("high", 4).licenses(asked));
+    assertEquals(victims, site.victims().size());
+  }
+
+  /** The victim's priority lies between those that the preemptor has in its two partitions. */
+  @ParameterizedTest
+  @CsvSource({"100, 1, 0", "1, 100, 1"})
+  void aJobPreemptsWithItsPriorityInEachPartition(int firstFactor, int ownFactor, int victims) {
+    site(2);
+    Partition.Builder first =
+        Partition.builder().name(PartitionName.of("first")).members(nodes("n2")).priorityTier(3);
+    List<Partition> partitions = new ArrayList<>(cluster.state().config().partitions());
+    partitions.add(first.priorityJobFactor(firstFactor).build());
+    cluster.configure(config ->
+        config
+            .partitions(partitions)
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightPartition(1000).build())
+            .preemptMode(PreemptFlag.PRIORITY.bit() | PreemptMode.CANCEL.bit()));
+    site.change("high", partition -> partition.priorityJobFactor(ownFactor));
+    site.change("low", partition -> partition.priorityJobFactor(10));
+    site.planned(job("first", 4));
+    site.planned(job("low", 4));
+    site.planned(
+        job("first", 4).partitions(List.of(PartitionName.of("first"), PartitionName.of("high"))));
+    assertEquals(victims, site.victims().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, TIMEOUT", "100, PENDING"})
+  void onlyItsOwnGraceTimeRequeuesAScriptThatEnds(int graceSeconds, JobState state) {
+    site(2);
+    cluster.configure(config -> config.preemptMode(PreemptMode.REQUEUE.bit()));
+    List<Partition> partitions = new ArrayList<>(cluster.state().config().partitions());
+    Partition.Builder slow = partitions.getFirst().toBuilder().name(PartitionName.of("slow"));
+    partitions.add(slow.graceTimeSeconds(600).build());
+    cluster.configure(config -> config.partitions(partitions));
+    site.change("low", partition -> partition.graceTimeSeconds(graceSeconds));
+    JobId leader = cluster.acceptedTogether(job("low", 4), job("slow", 4));
+    cluster.schedule();
+    cluster.sendLaunch(leader);
+    site.planned(job("high", 4));
+    assertEquals(2, site.victims().size());
+    cluster.pass(10);
+    cluster.end(leader, 0);
+    assertEquals(state, cluster.job(leader).state());
   }
 
   /** slurmctld gives a PreemptTime to the jobs that it suspends, and a takeover keeps it. */

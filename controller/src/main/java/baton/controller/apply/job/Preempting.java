@@ -125,9 +125,9 @@ public final class Preempting {
 
   /** True if a job that ends by itself now counts as preempted. */
   static boolean coversExit(Change change, Job job) {
-    return job.preemptTime() != null
+    return PreemptionPolicy.isInGraceTime(change.state(), job)
         && Behaviour.EXITS_IN_GRACE_TIME_ARE_PREEMPTIONS.in(EmulatedRelease.of(change.config()))
-        && PreemptionPolicy.of(change.state()).modeOf(job).endsRun();
+        && PreemptionPolicy.of(change.state()).hasOwnGraceTime(job);
   }
 
   /** Ends a job whose script or client has exited in the grace time. */

@@ -15,10 +15,13 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.PreemptType;
+import baton.controller.rules.PriorityPlugin;
+import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.QosOrder;
+import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.Borrowing;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.PreemptSettings;
@@ -34,7 +37,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The preemption rules of one state. Immutable, and cheap to create.
+ * The preemption rules of one state. Cheap to create, and for one thread.
  *
  * <p>A heterogeneous job is preempted as a whole, so any component stands for all of them.
  *
@@ -49,6 +52,9 @@ public final class PreemptionPolicy {
 
   private final ClusterState state;
   private final PreemptType type;
+
+  // made when first needed, because few sites compare priorities
+  private Multifactor factors;
 
   private PreemptionPolicy(ClusterState state) {
     this.state = state;
@@ -143,14 +149,15 @@ public final class PreemptionPolicy {
   }
 
   private PreemptMode ownMode(Job job) {
+    if (!isEnabled()) {
+      return PreemptMode.OFF;
+    }
     int bits = ownBits(partitionOf(job), job.qosId());
-    PreemptMode mode =
-        isEnabled()
-            ? PreemptMode.of(bits == NoVal.NO_VAL16 ? state.config().preemptMode() : bits)
-            : PreemptMode.OFF;
-    return mode != PreemptMode.REQUEUE && Borrowing.yieldsToReservations(state, job)
-        ? PreemptMode.CANCEL
-        : mode;
+    PreemptMode mode = PreemptMode.of(bits == NoVal.NO_VAL16 ? state.config().preemptMode() : bits);
+    boolean mustEnd =
+        Borrowing.yieldsToReservations(state, job)
+            && Behaviour.YIELDING_JOBS_ARE_ALWAYS_ENDED.in(EmulatedRelease.of(state.config()));
+    return mustEnd && !mode.endsRun() ? PreemptMode.CANCEL : mode;
   }
 
   /** The PreemptMode of a partition or QOS; NO_VAL16 if it has none. A QOS cannot say OFF. */
@@ -188,8 +195,10 @@ public final class PreemptionPolicy {
 
   /** The part of {@link #mayPreempt} that compares the two jobs. */
   public boolean prevails(Job preemptor, Partition partition, Job victim) {
+    long priority = comparedPriority(preemptor, partition);
     for (Job component : HetGroups.withOthers(state, victim)) {
-      if (!(outranks(preemptor, partition, component) || borrowsFrom(component, preemptor))
+      if (!(outranks(preemptor, priority, partition, component)
+              || borrowsFrom(component, preemptor))
           || wouldBorrowFrom(preemptor, component)
           || component.id().equals(preemptor.expands())) {
         return false;
@@ -204,16 +213,33 @@ public final class PreemptionPolicy {
 
   public Rank rankOf(Job preemptor, Partition partition) {
     boolean byQos = type == PreemptType.QOS;
-    boolean byPriority =
-        has(PreemptFlag.PRIORITY, partition, preemptor.qosId())
-            || has(PreemptFlag.WITHIN, partition, preemptor.qosId());
     return new Rank(
         byQos ? 0 : partition.priorityTier(),
         byQos ? preemptor.qosId() : QosId.NONE,
-        byPriority ? preemptor.priority() : 0,
+        comparedPriority(preemptor, partition),
         preemptor.request().reservation(),
         Borrowing.yieldsToReservations(state, preemptor),
         preemptor.expands());
+  }
+
+  /**
+   * The priority with which a job preempts in a partition; 0 if its mode compares none. The stored
+   * priority holds for only one pair of partition and QOS.
+   */
+  private long comparedPriority(Job job, Partition partition) {
+    if (!has(PreemptFlag.PRIORITY, partition, job.qosId())
+        && !has(PreemptFlag.WITHIN, partition, job.qosId())) {
+      return 0;
+    }
+    boolean chooses = job.request().partitions().size() > 1 || JobQos.isList(job.request().qos());
+    if (!chooses || !Multifactor.weighs(job) || !PriorityPlugin.isMultifactor(state.config())) {
+      return job.priority();
+    }
+    if (factors == null) {
+      factors = Multifactor.of(state);
+    }
+    Instant computed = Objects.requireNonNullElse(state.facts().prioritiesAt(), job.submitTime());
+    return factors.priority(job, partition, computed);
   }
 
   /** False if a job can preempt nobody, whatever runs. */
@@ -244,8 +270,12 @@ public final class PreemptionPolicy {
             .plusSeconds((long) config.killWaitSeconds() + config.messageTimeoutSeconds());
   }
 
-  /** True if PreemptType ranks a job above another, regardless of exemptions. */
+  /** True if PreemptType ranks a job above another by their stored priorities, even if exempt. */
   public boolean outranks(Job preemptor, Partition partition, Job victim) {
+    return outranks(preemptor, preemptor.priority(), partition, victim);
+  }
+
+  private boolean outranks(Job preemptor, long priority, Partition partition, Job victim) {
     boolean byPriority = has(PreemptFlag.PRIORITY, partition, preemptor.qosId());
     return switch (type) {
       case NONE -> false;
@@ -254,11 +284,11 @@ public final class PreemptionPolicy {
         yield lower != null
             && lower.priorityTier() < partition.priorityTier()
             && lower.preemptMode() != PreemptMode.OFF.bit()
-            && (!byPriority || preemptor.priority() >= victim.priority());
+            && (!byPriority || priority >= victim.priority());
       }
       case QOS -> {
         Qos own = qos(preemptor.qosId()).orElse(null);
-        boolean isHigher = preemptor.priority() > victim.priority();
+        boolean isHigher = priority > victim.priority();
         if (own != null && own.id().equals(victim.qosId())) {
           yield isHigher && has(PreemptFlag.WITHIN, partition, own.id());
         }
@@ -305,9 +335,17 @@ public final class PreemptionPolicy {
 
   /** How long a victim may still run. */
   public Duration graceTime(Job victim, Job preemptor) {
-    if (borrowsFrom(victim, preemptor)) {
-      return Duration.ofSeconds(victim.request().warnTimeSeconds());
-    }
+    return borrowsFrom(victim, preemptor)
+        ? Duration.ofSeconds(victim.request().warnTimeSeconds())
+        : configuredGraceTime(victim);
+  }
+
+  /** False for a preempted component that got no signal, and only awaits the others' grace time. */
+  public boolean hasOwnGraceTime(Job victim) {
+    return victim.endTime().isAfter(victim.preemptTime()) || !configuredGraceTime(victim).isZero();
+  }
+
+  private Duration configuredGraceTime(Job victim) {
     Optional<Long> seconds =
         type == PreemptType.QOS
             ? qos(victim.qosId()).map(Qos::graceSeconds)

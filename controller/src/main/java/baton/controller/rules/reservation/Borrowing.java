@@ -5,21 +5,15 @@ import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.KillFlag;
-import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.PreemptType;
-import baton.protocol.type.Behaviour;
 
 /** MaxStartDelay: which jobs may use a reservation's nodes until its own jobs need them. */
 public final class Borrowing {
   private Borrowing() {}
 
-  /** True for a job with {@code --signal=R:} in a cluster that can preempt it. */
+  /** True for a job with {@code --signal=R:}, whether or not its mode lets it be preempted. */
   public static boolean yieldsToReservations(ClusterState state, Job job) {
     return KillFlag.RESERVATION.isIn(job.request().warnFlags())
-        && state.facts().format().atLeast(Format.V5)
-        && (PreemptType.of(state) != PreemptType.NONE
-            || Behaviour.RESERVATIONS_PREEMPT_WITHOUT_PLUGIN.in(
-                EmulatedRelease.of(state.config())));
+        && state.facts().format().atLeast(Format.V5);
   }
 
   /** True if a job that has not named a reservation may run on its nodes. */

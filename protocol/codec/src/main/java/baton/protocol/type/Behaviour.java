@@ -307,8 +307,8 @@ public enum Behaviour {
   LOST_SCRIPTS_NAME_THEIR_NODE(V23_11),
   /** A job that makes way for reservations (--signal=R:) wants a PreemptMode (job_mgr.c). */
   YIELDING_JOBS_WANT_PREEMPTION(V24_11),
-  /** A reservation's job preempts one with --signal=R: even under preempt/none. */
-  RESERVATIONS_PREEMPT_WITHOUT_PLUGIN(V22_05, V23_02),
+  /** Such a job has the mode CANCEL instead of OFF or SUSPEND (preempt.c). */
+  YIELDING_JOBS_ARE_ALWAYS_ENDED(V24_11),
   /** A job that exits in its grace time is PREEMPTED, and requeued if its mode says so. */
   EXITS_IN_GRACE_TIME_ARE_PREEMPTIONS(V24_05),
   /** Killing a heterogeneous job's step cancels the job: a bug until 26.05.3 (job_mgr.c). */
