@@ -8,9 +8,9 @@ import baton.controller.command.JobWait;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.rules.attempt.TrialCpus;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.EligibleTime;
-import baton.controller.rules.priority.TrialCpus;
 
 /** Stores why a plan leaves a job waiting, and since when the job is eligible. */
 final class JobWaits {

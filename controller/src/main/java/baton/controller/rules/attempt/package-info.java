@@ -1,2 +1,2 @@
-/** The first attempt to place a job, at its submission. Start at {@code FirstAttempt}. */
+/** Trial placements of a job. For the one at its submission, start at {@code FirstAttempt}. */
 package baton.controller.rules.attempt;

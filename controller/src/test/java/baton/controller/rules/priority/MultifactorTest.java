@@ -30,6 +30,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.attempt.TrialCpus;
 import baton.controller.scheduler.reservation.PartSearch;
 import baton.protocol.type.BasicTres;
 import baton.protocol.type.JobId;

@@ -1,4 +1,4 @@
-package baton.controller.rules.priority;
+package baton.controller.rules.attempt;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -8,7 +8,6 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
-import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.EligibleTime;
 import baton.controller.rules.job.JobLifecycle;

@@ -1,4 +1,4 @@
-package baton.controller.rules.priority;
+package baton.controller.rules.attempt;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
