@@ -21,6 +21,9 @@ final class ListedCausesTest {
   private static final String GRANTED = "salloc: Granted job allocation {a};exit code 0";
   private static final String BEYOND_LIMIT =
       "salloc: error: Job submit/allocate failed: Job violates accounting/QOS policy;exit code 1";
+  private static final String PARTITION_REFUSES =
+      "salloc: error: Job submit/allocate failed: Requested partition configuration not available"
+          + " now;exit code 1";
   private static final String NEVER_FITS =
       "salloc: error: Job submit/allocate failed: Requested node configuration is not available;"
           + "exit code 1";
@@ -2644,6 +2647,70 @@ final class ListedCausesTest {
     assertFalse(nodes.passAfter(steps.replace("sbatch x", "sbatch --time=20 x")));
     assertFalse(nodes.passAfter(steps.replace("TimeLimit+=5", "Comment=one")));
     assertFalse(nodes.passAfter(steps.replace("scontrol requeue", "scontrol release")));
+  }
+
+  @Test
+  void onlyGroupsSetDuringAnOutageExcuseAnImmediateStart() throws IOException {
+    Results start =
+        new Results(
+            "24.11",
+            PARTITION_REFUSES,
+            "salloc: Granted job allocation {a};salloc: Nodes n1 are ready for job;exit code 0");
+    String steps =
+        "event user alice missing;root scontrol update PartitionName=main AllowGroups=alice;"
+            + "event user alice back;a = alice salloc --no-shell --immediate";
+    assertTrue(start.passAfter(steps));
+    assertFalse(start.passAfter(steps.replace("alice missing", "alice back")));
+    assertFalse(start.passAfter(steps.replace("a = alice", "a = bob")));
+    assertFalse(start.passAfter(steps + " --time=90"));
+  }
+
+  @Test
+  void aRestartExcusesTheCpusOfASuspendedJobOnlyAfterItsRelease() throws IOException {
+    String node = "NODELIST|STATE|CPUS(A/I/O/T);n1|";
+    Results cpus = new Results("24.11", node + "allocated|4/0/0/4", node + "mixed|3/1/0/4");
+    String steps = "a = alice sbatch x;root scontrol suspend {a};%s;%s;root sinfo";
+    String release = "root scontrol release {a}";
+    String restart = "event restart controller";
+    String suspended = STATES + "SUSPENDED|n1|None";
+    assertTrue(cpus.passAfter(steps.formatted(release, restart), suspended));
+    assertTrue(cpus.passAfter(steps.formatted(release, "event reconfigure"), suspended));
+    assertFalse(cpus.passAfter(steps.formatted(restart, release), suspended));
+    assertFalse(cpus.passAfter(steps.formatted(release, restart), STATES + "RUNNING|n1|None"));
+  }
+
+  @Test
+  void onlyASplitTaskThatNeverRanMayLackItsRequeuedRecord() throws IOException {
+    String header = "JobID|State|AllocTRES|NodeList;";
+    String pending = "{a}_1|PENDING||None assigned";
+    String steps =
+        "a = alice sbatch --array=1,3 --bb=one x;root scancel {a};alice scontrol requeue {a};"
+            + "root sacct -P -D -X";
+    Results unstarted =
+        new Results("24.11", header + pending, header + "{a}_1|REQUEUED||None assigned;" + pending);
+    assertTrue(unstarted.passAfter(steps));
+    assertFalse(unstarted.passAfter(steps.replace(" --bb=one", "")));
+    assertFalse(unstarted.passAfter(steps.replace("root scancel {a};", "")));
+    assertFalse(
+        new Results("24.11", header + pending, header + "{a}_1|REQUEUED|cpu=1|n1;" + pending)
+            .passAfter(steps));
+  }
+
+  @Test
+  void onlyUnequalCoresExcuseAnotherRefusalBehindAnUpdatedJob() throws IOException {
+    String behind =
+        "salloc: error: Unable to allocate resources: Immediate execution impossible,"
+            + " insufficient priority;exit code 1";
+    Results refusals = new Results("26.05", PARTITION_REFUSES, behind);
+    String steps =
+        "conf PriorityWeightJobSize=1000;conf NodeName=n1 ThreadsPerCore=1 Weight=1;"
+            + "conf NodeName=n2 ThreadsPerCore=2 Weight=1;a = bob sbatch --nodes=2 x;"
+            + "root scontrol update JobId={a} Comment=one;b = bob salloc --immediate";
+    String pending = STATES + "PENDING||Resources";
+    assertTrue(refusals.passAfter(steps, pending));
+    assertFalse(refusals.passAfter(steps, STATES + "RUNNING|n1|None"));
+    assertFalse(refusals.passAfter(steps.replace("PerCore=2", "PerCore=1"), pending));
+    assertFalse(refusals.passAfter(steps.replace("scontrol update", "scontrol show"), pending));
   }
 
   private static String refused(String field, String error) {
