@@ -2713,6 +2713,37 @@ final class ListedCausesTest {
     assertFalse(refusals.passAfter(steps.replace("scontrol update", "scontrol show"), pending));
   }
 
+  @Test
+  void onlyAnotherPartitionExcusesAJobThatWaitsDespiteItsExcludedQos() throws IOException {
+    Results waits =
+        reasons(
+            "Job's QOS not permitted to use this partition (main denies low including low)",
+            "Resources");
+    String steps = "root scontrol update PartitionName=main DenyQos=low;a = bob sbatch %s x";
+    String plugin = "conf JobSubmitPlugins=all_partitions;";
+    String running = STATES + "RUNNING|n1|None";
+    assertTrue(waits.passAfter(plugin + steps.formatted("--qos=low"), running));
+    assertTrue(waits.passAfter(steps.formatted("--partition=long,main"), running));
+    assertFalse(waits.passAfter(steps.formatted("--partition=long,main")));
+    assertFalse(waits.passAfter(steps.formatted("--qos=low"), running));
+    assertFalse(waits.passAfter(plugin + steps.formatted("--partition=main"), running));
+  }
+
+  @Test
+  void onlyAGraceTimeExcusesMissingNodesBehindAPreemptor() throws IOException {
+    String missing = "Nodes required for job are DOWN";
+    String steps =
+        "conf JobSubmitPlugins=all_partitions;conf PreemptType=preempt/partition_prio;"
+            + "conf PartitionName=main Nodes=ALL GraceTime=60;"
+            + "c = bob sbatch x;b = bob sbatch x;a = bob sbatch x";
+    String running = STATES + "PENDING||Priority;{c}|RUNNING|n1|None";
+    String preempting = running + ";{b}|PENDING||" + missing;
+    Results behind = reasons("Priority", missing);
+    assertTrue(behind.passAfter(steps, preempting));
+    assertFalse(behind.passAfter(steps, running));
+    assertFalse(behind.passAfter(steps.replace(" GraceTime=60", ""), preempting));
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
