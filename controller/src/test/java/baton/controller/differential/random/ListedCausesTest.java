@@ -2744,6 +2744,19 @@ final class ListedCausesTest {
     assertFalse(behind.passAfter(steps.replace(" GraceTime=60", ""), preempting));
   }
 
+  @Test
+  void fullNodesExcuseALargerCountOnlyAtALimitOnTres() throws IOException {
+    String job = "JobId={a} JobName=x;   JobState=PENDING Reason=%s;   NumNodes=%s";
+    String steps = "conf AccountingStorageEnforce=limits;a = bob sbatch --nodes=2-3 x";
+    String running = STATES + "RUNNING|n1|None";
+    for (String reason : List.of("AssocMaxCpuMinutesPerJobLimit", "AssocMaxJobsLimit")) {
+      Results count =
+          new Results("24.11", job.formatted(reason, "2-3"), job.formatted(reason, "3-3"));
+      assertEquals(reason.contains("Cpu"), count.passAfter(steps, running));
+      assertFalse(count.passAfter(steps));
+    }
+  }
+
   private static String refused(String field, String error) {
     Step update = new Step("bob scontrol update JobId={a} " + field);
     return "a = bob sbatch x;" + update.refusedWith(List.of("stderr: " + error)).text();
