@@ -15,13 +15,10 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.PreemptType;
-import baton.controller.rules.PriorityPlugin;
-import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.QosOrder;
-import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.Borrowing;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.PreemptSettings;
@@ -54,7 +51,7 @@ public final class PreemptionPolicy {
   private final PreemptType type;
 
   // made when first needed, because few sites compare priorities
-  private Multifactor factors;
+  private PreemptorPriorities priorities;
 
   private PreemptionPolicy(ClusterState state) {
     this.state = state;
@@ -222,24 +219,16 @@ public final class PreemptionPolicy {
         preemptor.expands());
   }
 
-  /**
-   * The priority with which a job preempts in a partition; 0 if its mode compares none. The stored
-   * priority holds for only one pair of partition and QOS.
-   */
-  private long comparedPriority(Job job, Partition partition) {
-    if (!has(PreemptFlag.PRIORITY, partition, job.qosId())
-        && !has(PreemptFlag.WITHIN, partition, job.qosId())) {
+  /** The priority with which a job preempts in a partition; 0 if its mode compares none. */
+  public long comparedPriority(Job job, Partition partition) {
+    boolean within = has(PreemptFlag.WITHIN, partition, job.qosId());
+    if (!within && !has(PreemptFlag.PRIORITY, partition, job.qosId())) {
       return 0;
     }
-    boolean chooses = job.request().partitions().size() > 1 || JobQos.isList(job.request().qos());
-    if (!chooses || !Multifactor.weighs(job) || !PriorityPlugin.isMultifactor(state.config())) {
-      return job.priority();
+    if (priorities == null) {
+      priorities = new PreemptorPriorities(state);
     }
-    if (factors == null) {
-      factors = Multifactor.of(state);
-    }
-    Instant computed = Objects.requireNonNullElse(state.facts().prioritiesAt(), job.submitTime());
-    return factors.priority(job, partition, computed);
+    return priorities.of(job, partition, within && type == PreemptType.QOS);
   }
 
   /** False if a job can preempt nobody, whatever runs. */
@@ -270,12 +259,12 @@ public final class PreemptionPolicy {
             .plusSeconds((long) config.killWaitSeconds() + config.messageTimeoutSeconds());
   }
 
-  /** True if PreemptType ranks a job above another by their stored priorities, even if exempt. */
-  public boolean outranks(Job preemptor, Partition partition, Job victim) {
-    return outranks(preemptor, preemptor.priority(), partition, victim);
-  }
-
-  private boolean outranks(Job preemptor, long priority, Partition partition, Job victim) {
+  /**
+   * True if PreemptType ranks a job above another, regardless of exemptions.
+   *
+   * @param priority the preemptor's {@link #comparedPriority}
+   */
+  public boolean outranks(Job preemptor, long priority, Partition partition, Job victim) {
     boolean byPriority = has(PreemptFlag.PRIORITY, partition, preemptor.qosId());
     return switch (type) {
       case NONE -> false;

@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.rules.PreemptType;
 import baton.controller.rules.job.ExpeditedRequeue;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.scheduler.queue.JobQueue.Entry;
 import java.time.Instant;
@@ -31,8 +32,10 @@ final class PreemptorsFirst {
   private final List<Entry> queue;
   private final Predicate<Job> overtakes;
 
-  /** Positions of the preemptors seen so far, by QOS or partition, with rising job priority. */
-  private final Map<Object, List<Integer>> preemptors = new HashMap<>();
+  /** The preemptors seen so far, by QOS or partition, with rising priority. */
+  private final Map<Object, List<Preemptor>> preemptors = new HashMap<>();
+
+  private record Preemptor(int position, Entry turn, long priority) {}
 
   private PreemptorsFirst(PreemptionPolicy policy, List<Entry> queue, Predicate<Job> overtakes) {
     this.policy = policy;
@@ -97,41 +100,59 @@ final class PreemptorsFirst {
 
   private void note(Entry entry, int position) {
     Object rank = policy.type() == PreemptType.QOS ? entry.job().qosId() : entry.name();
-    List<Integer> known = preemptors.computeIfAbsent(rank, _ -> new ArrayList<>());
-    if (known.isEmpty() || entry.job().priority() > queue.get(known.getLast()).job().priority()) {
-      known.add(position);
+    List<Preemptor> known = preemptors.computeIfAbsent(rank, _ -> new ArrayList<>());
+    long priority = policy.comparedPriority(entry.job(), entry.partition());
+    if (known.isEmpty() || priority > known.getLast().priority()) {
+      known.add(new Preemptor(position, entry, priority));
     }
   }
 
   /** A position, or -1. A higher job priority never preempts less, which allows bisection. */
   private int lastPreemptorOf(Entry entry) {
-    Job job = entry.job();
-    Job victim =
-        entry.name().equals(job.partition())
-            ? job
-            : job.toBuilder().partition(entry.name()).build();
+    Job victim = asStarted(entry);
     int last = -1;
-    for (List<Integer> positions : preemptors.values()) {
+    for (List<Preemptor> rising : preemptors.values()) {
       int low = 0;
-      int high = positions.size() - 1;
-      if (!outranks(positions.get(high), victim)) {
+      int high = rising.size() - 1;
+      if (!outranks(rising.get(high), victim)) {
         continue;
       }
       while (low < high) {
         int middle = (low + high) / 2;
-        if (outranks(positions.get(middle), victim)) {
+        if (outranks(rising.get(middle), victim)) {
           high = middle;
         } else {
           low = middle + 1;
         }
       }
-      last = Math.max(last, positions.get(high));
+      while (high < rising.size() && isOtherPartitionOf(rising.get(high).turn(), entry)) {
+        high++;
+      }
+      if (high < rising.size()) {
+        last = Math.max(last, rising.get(high).position());
+      }
     }
     return last;
   }
 
-  private boolean outranks(int position, Job victim) {
-    Entry entry = queue.get(position);
-    return policy.outranks(entry.job(), entry.partition(), victim);
+  /** The job as it would run after this turn. A component's turn has the rank of its whole job. */
+  private static Job asStarted(Entry entry) {
+    Job job = entry.job();
+    long priority = HetGroups.isComponent(job) ? job.priority() : entry.priority();
+    return entry.name().equals(job.partition()) && priority == job.priority()
+        ? job
+        : job.toBuilder().partition(entry.name()).priority(priority).build();
+  }
+
+  /** A job's own priority in a lower tier must not change the order of its partitions. */
+  private static boolean isOtherPartitionOf(Entry one, Entry other) {
+    return one.job().id().equals(other.job().id())
+        && one.job().qosId().equals(other.job().qosId())
+        && !one.name().equals(other.name());
+  }
+
+  private boolean outranks(Preemptor preemptor, Job victim) {
+    Entry turn = preemptor.turn();
+    return policy.outranks(turn.job(), preemptor.priority(), turn.partition(), victim);
   }
 }

@@ -1,0 +1,163 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.EpilogCompleted;
+import baton.controller.command.TimePassed;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.PriorityConfig;
+import baton.controller.model.flag.PreemptFlag;
+import baton.controller.rules.limit.LimitedCluster;
+import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Jobs of one QOS and one node preempt each other by the priorities that partitions give them. */
+class PreemptionWithinQosTest {
+  private final Fixture cluster = new LimitedCluster().cluster;
+
+  @Test
+  void aJobTakesTheRoomThatItsBestPartitionHasCleared() {
+    configure(
+        partition("low", 1, 1, "n1"), partition("mid", 1, 5, "n1"), partition("top", 1, 10, "n1"));
+    JobId first = submit("mid");
+    submit("mid");
+    submit("mid");
+    JobId preemptor = submit("low", "top");
+    settle();
+    assertEquals(List.of(first), requeued());
+    assertRuns(preemptor, "top");
+  }
+
+  /** Each would preempt with the priority of top, and then run with that of low. */
+  @Test
+  void twinsDoNotRequeueEachOtherForEver() {
+    configure(partition("low", 2, 1, "n1"), partition("top", 1, 10, "n1"));
+    JobId first = submit("low", "top");
+    submit("low", "top");
+    settle();
+    assertEquals(List.of(), requeued());
+    assertRuns(first, "low");
+  }
+
+  @Test
+  void aHigherTierOnOtherNodesDoesNotWeakenAJob() {
+    configure(
+        partition("low", 2, 1, "n2"), partition("mid", 1, 5, "n1"), partition("top", 1, 10, "n1"));
+    submit("low");
+    JobId victim = submit("mid");
+    JobId preemptor = submit("low", "top");
+    settle();
+    assertEquals(List.of(victim), requeued());
+    assertRuns(preemptor, "top");
+  }
+
+  @Test
+  void aJobStillPrefersItsHigherTier() {
+    configure(partition("low", 2, 1, "n2"), partition("top", 1, 10, "n1"));
+    assertRuns(submit("top", "low"), "low");
+  }
+
+  static LongStream seeds() {
+    return LongStream.range(0, 40);
+  }
+
+  /** No job ends and no priority changes, so a preemption after so long is part of a loop. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void randomQueuesComeToRest(long seed) {
+    Random random = new Random(seed);
+    List<String> names = new ArrayList<>(List.of("a", "b", "c", "d"));
+    List<String> nodes = List.of("n1", "n2", "n1,n2");
+    configure(
+        names.stream()
+            .map(name ->
+                partition(
+                    name,
+                    1 + random.nextInt(3),
+                    1 + random.nextInt(9),
+                    nodes.get(random.nextInt(3))))
+            .toArray(Partition[]::new));
+    for (int job = 0; job < 5; job++) {
+      Collections.shuffle(names, random);
+      submit(names.subList(0, 1 + random.nextInt(3)).toArray(String[]::new));
+    }
+    settle();
+    settle();
+    long before = restarts();
+    settle();
+    assertEquals(before, restarts());
+  }
+
+  private long restarts() {
+    return cluster.state().jobs().values().stream().mapToLong(Job::restartCount).sum();
+  }
+
+  private static Partition partition(String name, int tier, int factor, String nodes) {
+    return Partition.builder()
+        .name(PartitionName.of(name))
+        .members(Stream.of(nodes.split(",")).map(NodeName::of).toList())
+        .priorityTier(tier)
+        .priorityJobFactor(factor)
+        .build();
+  }
+
+  private void configure(Partition... partitions) {
+    Parameter byQos = Parameter.builder().name("PreemptType").value("preempt/qos").build();
+    cluster.configure(config ->
+        config
+            .release("26.05")
+            .partitions(List.of(partitions))
+            .priorityType("priority/multifactor")
+            .priority(PriorityConfig.builder().weightPartition(1000).build())
+            .preemptMode(PreemptFlag.WITHIN.bit() | PreemptMode.REQUEUE.bit())
+            .parameters(List.of(Fixture.SLURMDBD, byQos)));
+  }
+
+  private JobId submit(String... partitions) {
+    List<PartitionName> names = Stream.of(partitions).map(PartitionName::of).toList();
+    JobId id = cluster.accepted(TieredCluster.job(partitions[0], 4).partitions(names));
+    cluster.schedule();
+    return id;
+  }
+
+  private void settle() {
+    for (int minute = 0; minute < 10; minute++) {
+      cluster.pass(60);
+      cluster.apply(TimePassed.builder().time(cluster.now()).build());
+      for (Job job : cluster.state().jobs().values()) {
+        for (NodeName node : job.completingNodes()) {
+          cluster.apply(
+              EpilogCompleted.builder().time(cluster.now()).jobId(job.id()).node(node).build());
+        }
+      }
+      cluster.schedule();
+    }
+  }
+
+  private List<JobId> requeued() {
+    return cluster.state().jobs().values().stream()
+        .filter(job -> job.restartCount() > 0)
+        .map(Job::id)
+        .toList();
+  }
+
+  private void assertRuns(JobId id, String partition) {
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    assertEquals(PartitionName.of(partition), cluster.job(id).partition());
+  }
+}
