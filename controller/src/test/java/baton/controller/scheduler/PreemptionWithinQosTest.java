@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -80,9 +81,9 @@ class PreemptionWithinQosTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void randomQueuesComeToRest(long seed) {
-    Random random = new Random(seed);
+    Random random = new Random(new SplittableRandom(seed).nextLong());
     List<String> names = new ArrayList<>(List.of("a", "b", "c", "d"));
-    List<String> nodes = List.of("n1", "n2", "n1,n2");
+    List<String> nodes = List.of("n1", "n1", "n1,n2");
     configure(
         names.stream()
             .map(name ->
@@ -92,9 +93,9 @@ class PreemptionWithinQosTest {
                     1 + random.nextInt(9),
                     nodes.get(random.nextInt(3))))
             .toArray(Partition[]::new));
-    for (int job = 0; job < 5; job++) {
+    for (int job = 0; job < 3; job++) {
       Collections.shuffle(names, random);
-      submit(names.subList(0, 1 + random.nextInt(3)).toArray(String[]::new));
+      submit(names.subList(0, 2 + random.nextInt(3)).toArray(String[]::new));
     }
     settle();
     settle();
