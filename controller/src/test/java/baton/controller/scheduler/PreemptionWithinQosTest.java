@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.TimePassed;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
+import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.rules.preemption.PreemptMode;
@@ -73,6 +76,46 @@ class PreemptionWithinQosTest {
     assertRuns(submit("top", "low"), "low");
   }
 
+  @Test
+  void waitingTwinsKeepTheirOrderInTheHigherTier() {
+    configure(partition("low", 2, 1, "n2"), partition("top", 1, 10, "n1"));
+    submit("top");
+    JobId older = accepted("top", "low");
+    accepted("top", "low");
+    cluster.schedule();
+    assertRuns(older, "low");
+  }
+
+  @Test
+  void heterogeneousTwinsKeepTheirOrder() {
+    configure(partition("top", 2, 10, "n1,n2"), partition("low", 1, 1, "n1,n2"));
+    List<JobId> jobs = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      jobs.add(cluster.acceptedTogether(job("low", "top"), job("low", "top")));
+    }
+    cluster.show(state -> {
+      ClusterState next = state;
+      for (Job job : state.jobs().values()) {
+        // as after a plan that tried low last
+        next = next.with(job.toBuilder().partition(PartitionName.of("low")).priority(100).build());
+      }
+      return next;
+    });
+    cluster.schedule();
+    assertRuns(jobs.getFirst(), "top");
+  }
+
+  @Test
+  void aHigherTierThatIsDownDoesNotWeakenAJob() {
+    Partition down =
+        partition("low", 2, 1, "n1").toBuilder().stateUp(PartitionStateFlag.SUBMIT.bit()).build();
+    configure(down, partition("mid", 1, 5, "n1"), partition("top", 1, 10, "n1"));
+    submit("mid");
+    JobId preemptor = submit("low", "top");
+    settle();
+    assertRuns(preemptor, "top");
+  }
+
   static LongStream seeds() {
     return LongStream.range(0, 40);
   }
@@ -129,9 +172,17 @@ class PreemptionWithinQosTest {
             .parameters(List.of(Fixture.SLURMDBD, byQos)));
   }
 
-  private JobId submit(String... partitions) {
+  private static JobRequest.Builder job(String... partitions) {
     List<PartitionName> names = Stream.of(partitions).map(PartitionName::of).toList();
-    JobId id = cluster.accepted(TieredCluster.job(partitions[0], 4).partitions(names));
+    return TieredCluster.job(partitions[0], 4).partitions(names);
+  }
+
+  private JobId accepted(String... partitions) {
+    return cluster.accepted(job(partitions));
+  }
+
+  private JobId submit(String... partitions) {
+    JobId id = accepted(partitions);
     cluster.schedule();
     return id;
   }

@@ -6,6 +6,8 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.priority.Multifactor;
 import java.time.Instant;
 import java.util.Objects;
@@ -56,11 +58,20 @@ final class PreemptorPriorities {
       Partition other = state.partitions().get(name).orElse(null);
       if (other != null
           && other.priorityTier() > partition.priorityTier()
-          && state.overlap(name, partition.name())) {
+          && state.overlap(name, partition.name())
+          && admits(other, job)) {
         lowest = Math.min(lowest, in(job, other));
       }
     }
     return lowest;
+  }
+
+  private boolean admits(Partition partition, Job job) {
+    return new PartitionAdmission(state)
+            .denial(
+                PartitionAdmission.Candidate.of(state, job),
+                JobsPartition.of(state, job, partition))
+        == null;
   }
 
   private long in(Job job, Partition partition) {

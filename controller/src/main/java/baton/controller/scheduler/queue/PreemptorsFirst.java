@@ -1,8 +1,9 @@
 package baton.controller.scheduler.queue;
 
-import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.QosId;
 import baton.controller.rules.PreemptType;
 import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
@@ -28,16 +29,26 @@ final class PreemptorsFirst {
   /** Each pass orders one more link of a chain of QOS. */
   private static final int MAX_PASSES = 8;
 
+  private final ClusterState snapshot;
   private final PreemptionPolicy policy;
   private final List<Entry> queue;
   private final Predicate<Job> overtakes;
 
-  /** The preemptors seen so far, by QOS or partition, with rising priority. */
-  private final Map<Object, List<Preemptor>> preemptors = new HashMap<>();
+  /** The preemptors seen so far, each group with rising priority. */
+  private final Map<Group, List<Preemptor>> preemptors = new HashMap<>();
+
+  /**
+   * Preemptors that differ only in their priority.
+   *
+   * @param partition null if the QOS alone decides
+   */
+  private record Group(QosId qos, PartitionName partition) {}
 
   private record Preemptor(int position, Entry turn, long priority) {}
 
-  private PreemptorsFirst(PreemptionPolicy policy, List<Entry> queue, Predicate<Job> overtakes) {
+  private PreemptorsFirst(
+      ClusterState snapshot, PreemptionPolicy policy, List<Entry> queue, Predicate<Job> overtakes) {
+    this.snapshot = snapshot;
     this.policy = policy;
     this.queue = queue;
     this.overtakes = overtakes;
@@ -58,7 +69,7 @@ final class PreemptorsFirst {
     List<Entry> queue = sorted;
     for (int pass = 0; pass < MAX_PASSES; pass++) {
       Optional<List<Entry>> next =
-          new PreemptorsFirst(policy, queue, overtakes).reordered(snapshot.config(), now);
+          new PreemptorsFirst(snapshot, policy, queue, overtakes).reordered(now);
       if (next.isEmpty()) {
         break;
       }
@@ -68,12 +79,13 @@ final class PreemptorsFirst {
   }
 
   /** Walks the queue from its end. Empty if no job has to move. */
-  private Optional<List<Entry>> reordered(ClusterConfig config, Instant now) {
+  private Optional<List<Entry>> reordered(Instant now) {
     Map<Integer, Deque<Entry>> behind = new HashMap<>();
     BitSet moved = new BitSet();
     for (int i = queue.size() - 1; i >= 0; i--) {
       Entry entry = queue.get(i);
-      if (entry.partition() == null || Eligibility.reason(config, entry.job(), now) != null) {
+      if (entry.partition() == null
+          || Eligibility.reason(snapshot.config(), entry.job(), now) != null) {
         continue;
       }
       int last = lastPreemptorOf(entry);
@@ -99,9 +111,12 @@ final class PreemptorsFirst {
   }
 
   private void note(Entry entry, int position) {
-    Object rank = policy.type() == PreemptType.QOS ? entry.job().qosId() : entry.name();
-    List<Preemptor> known = preemptors.computeIfAbsent(rank, _ -> new ArrayList<>());
     long priority = policy.comparedPriority(entry.job(), entry.partition());
+    boolean byQos = policy.type() == PreemptType.QOS;
+    Group group =
+        new Group(
+            byQos ? entry.job().qosId() : QosId.NONE, byQos && priority == 0 ? null : entry.name());
+    List<Preemptor> known = preemptors.computeIfAbsent(group, _ -> new ArrayList<>());
     if (known.isEmpty() || priority > known.getLast().priority()) {
       known.add(new Preemptor(position, entry, priority));
     }
@@ -114,7 +129,7 @@ final class PreemptorsFirst {
     for (List<Preemptor> rising : preemptors.values()) {
       int low = 0;
       int high = rising.size() - 1;
-      if (!outranks(rising.get(high), victim)) {
+      if (!outranks(rising.get(high), victim) || isElsewhere(rising.get(high), entry)) {
         continue;
       }
       while (low < high) {
@@ -125,30 +140,28 @@ final class PreemptorsFirst {
           low = middle + 1;
         }
       }
-      while (high < rising.size() && isOtherPartitionOf(rising.get(high).turn(), entry)) {
-        high++;
-      }
-      if (high < rising.size()) {
-        last = Math.max(last, rising.get(high).position());
-      }
+      last = Math.max(last, rising.get(high).position());
     }
     return last;
   }
 
   /** The job as it would run after this turn. A component's turn has the rank of its whole job. */
-  private static Job asStarted(Entry entry) {
+  private Job asStarted(Entry entry) {
     Job job = entry.job();
-    long priority = HetGroups.isComponent(job) ? job.priority() : entry.priority();
+    long priority =
+        HetGroups.isComponent(job)
+            ? Math.max(job.priority(), policy.comparedPriority(job, entry.partition()))
+            : entry.priority();
     return entry.name().equals(job.partition()) && priority == job.priority()
         ? job
         : job.toBuilder().partition(entry.name()).priority(priority).build();
   }
 
-  /** A job's own priority in a lower tier must not change the order of its partitions. */
-  private static boolean isOtherPartitionOf(Entry one, Entry other) {
-    return one.job().id().equals(other.job().id())
-        && one.job().qosId().equals(other.job().qosId())
-        && !one.name().equals(other.name());
+  /** A higher priority on other nodes must not change the order of a job's partitions. */
+  private boolean isElsewhere(Preemptor preemptor, Entry entry) {
+    return preemptor.priority() != 0
+        && entry.job().request().partitions().size() > 1
+        && !snapshot.overlap(preemptor.turn().name(), entry.name());
   }
 
   private boolean outranks(Preemptor preemptor, Job victim) {
