@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.TimePassed;
+import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -18,6 +19,8 @@ import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.rules.preemption.PreemptMode;
+import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.scheduler.queue.JobQueue;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,14 +96,7 @@ class PreemptionWithinQosTest {
     for (int i = 0; i < 3; i++) {
       jobs.add(cluster.acceptedTogether(job("low", "top"), job("low", "top")));
     }
-    cluster.show(state -> {
-      ClusterState next = state;
-      for (Job job : state.jobs().values()) {
-        // as after a plan that tried low last
-        next = next.with(job.toBuilder().partition(PartitionName.of("low")).priority(100).build());
-      }
-      return next;
-    });
+    asIfTriedLast("low", 100);
     cluster.schedule();
     assertRuns(jobs.getFirst(), "top");
   }
@@ -114,6 +110,70 @@ class PreemptionWithinQosTest {
     JobId preemptor = submit("low", "top");
     settle();
     assertRuns(preemptor, "top");
+  }
+
+  @Test
+  void aReclaimedLicenseGoesToThePreemptor() {
+    configure(
+        partition("a", 2, 1, "n2"), partition("b", 2, 1, "n2"), partition("top", 1, 10, "n1"));
+    JobId first = cluster.accepted(job("a", "b").licenses("a"));
+    cluster.accepted(job("a", "b").licenses("a"));
+    cluster.schedule();
+    JobId preemptor = cluster.accepted(job("top").licenses("a"));
+    settle();
+    assertEquals(List.of(first), requeued());
+    assertRuns(preemptor, "top");
+  }
+
+  /** Its turn names only its first partition. */
+  @Test
+  void aHeterogeneousJobDoesNotTakeTheRoomInItsLaterPartition() {
+    configure(
+        partition("busy", 2, 1, "n2"),
+        partition("owner", 2, 10, "n2"),
+        partition("low", 1, 1, "n1"),
+        partition("top", 1, 10, "n1"));
+    submit("owner");
+    JobId victim = submit("low");
+    cluster.acceptedTogether(half("busy", "low"), half("busy", "low"));
+    JobId preemptor = submit("top");
+    settle();
+    assertEquals(List.of(victim), requeued());
+    assertRuns(preemptor, "top");
+  }
+
+  @Test
+  void aHigherTierCountsIfOnlyTheMinimumTimeFitsIt() {
+    configure(
+        partition("low", 2, 1, "n1").toBuilder().maxTimeMinutes(40).build(),
+        partition("top", 1, 10, "n1").toBuilder().maxTimeMinutes(40).build());
+    JobId id = cluster.accepted(job("low", "top").timeMinMinutes(30));
+    Partition top = cluster.state().partitions().require(PartitionName.of("top"));
+    assertEquals(100, PreemptionPolicy.of(cluster.state()).comparedPriority(cluster.job(id), top));
+  }
+
+  @Test
+  void aComponentsPriorityInALowerTierDoesNotShieldIt() {
+    configure(
+        partition("low", 2, 1, "n1"), partition("mid", 1, 5, "n1"), partition("top", 1, 10, "n1"));
+    cluster.acceptedTogether(half("low", "top"), half("low", "top"));
+    asIfTriedLast("top", 1000);
+    JobId preemptor = accepted("mid");
+    ClusterState state = cluster.state();
+    List<JobQueue.Entry> queue =
+        JobQueue.of(state, state.jobs().values(), cluster.now(), new Failures());
+    assertEquals(preemptor, queue.getFirst().job().id());
+  }
+
+  @Test
+  void aPreemptorOnOtherNodesReordersNobody() {
+    configure(
+        partition("a", 2, 5, "n2"), partition("b", 2, 4, "n2"), partition("top", 1, 10, "n1"));
+    submit("top");
+    accepted("top");
+    JobId older = accepted("a");
+    submit("a", "b");
+    assertRuns(older, "a");
   }
 
   static LongStream seeds() {
@@ -161,7 +221,11 @@ class PreemptionWithinQosTest {
   }
 
   private void configure(Partition... partitions) {
-    Parameter byQos = Parameter.builder().name("PreemptType").value("preempt/qos").build();
+    List<Parameter> parameters = new ArrayList<>(List.of(Fixture.SLURMDBD));
+    parameters.addAll(
+        Fixture.parameters(
+            Stream.of(
+                "PreemptType=preempt/qos", "PreemptParameters=reclaim_licenses", "Licenses=a:1")));
     cluster.configure(config ->
         config
             .release("26.05")
@@ -169,12 +233,24 @@ class PreemptionWithinQosTest {
             .priorityType("priority/multifactor")
             .priority(PriorityConfig.builder().weightPartition(1000).build())
             .preemptMode(PreemptFlag.WITHIN.bit() | PreemptMode.REQUEUE.bit())
-            .parameters(List.of(Fixture.SLURMDBD, byQos)));
+            .parameters(parameters));
   }
 
   private static JobRequest.Builder job(String... partitions) {
     List<PartitionName> names = Stream.of(partitions).map(PartitionName::of).toList();
     return TieredCluster.job(partitions[0], 4).partitions(names);
+  }
+
+  private static JobRequest.Builder half(String... partitions) {
+    return job(partitions).minCpus(2).taskCount(2).memoryMiB(1);
+  }
+
+  /** Gives all jobs what a plan stores for those that wait. */
+  private void asIfTriedLast(String partition, long priority) {
+    for (Job job : List.copyOf(cluster.state().jobs().values())) {
+      Job tried = job.toBuilder().partition(PartitionName.of(partition)).priority(priority).build();
+      cluster.show(state -> state.with(tried));
+    }
   }
 
   private JobId accepted(String... partitions) {

@@ -67,11 +67,11 @@ final class PreemptorPriorities {
   }
 
   private boolean admits(Partition partition, Job job) {
-    return new PartitionAdmission(state)
-            .denial(
-                PartitionAdmission.Candidate.of(state, job),
-                JobsPartition.of(state, job, partition))
-        == null;
+    Partition its = JobsPartition.of(state, job, partition);
+    PartitionAdmission.Candidate candidate =
+        PartitionAdmission.Candidate.of(state, job)
+            .withTimeLimit(JobsPartition.timeLimitMinutes(job, its));
+    return new PartitionAdmission(state).denial(candidate, its) == null;
   }
 
   private long in(Job job, Partition partition) {

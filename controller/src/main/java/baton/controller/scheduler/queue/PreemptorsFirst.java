@@ -8,6 +8,7 @@ import baton.controller.rules.PreemptType;
 import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.setting.PreemptSettings;
 import baton.controller.scheduler.queue.JobQueue.Entry;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -42,7 +43,7 @@ final class PreemptorsFirst {
    *
    * @param partition null if the QOS alone decides
    */
-  private record Group(QosId qos, PartitionName partition) {}
+  private record Group(QosId qos, PartitionName partition, boolean components) {}
 
   private record Preemptor(int position, Entry turn, long priority) {}
 
@@ -115,7 +116,9 @@ final class PreemptorsFirst {
     boolean byQos = policy.type() == PreemptType.QOS;
     Group group =
         new Group(
-            byQos ? entry.job().qosId() : QosId.NONE, byQos && priority == 0 ? null : entry.name());
+            byQos ? entry.job().qosId() : QosId.NONE,
+            byQos && priority == 0 ? null : entry.name(),
+            HetGroups.isComponent(entry.job()));
     List<Preemptor> known = preemptors.computeIfAbsent(group, _ -> new ArrayList<>());
     if (known.isEmpty() || priority > known.getLast().priority()) {
       known.add(new Preemptor(position, entry, priority));
@@ -148,19 +151,27 @@ final class PreemptorsFirst {
   /** The job as it would run after this turn. A component's turn has the rank of its whole job. */
   private Job asStarted(Entry entry) {
     Job job = entry.job();
-    long priority =
-        HetGroups.isComponent(job)
-            ? Math.max(job.priority(), policy.comparedPriority(job, entry.partition()))
-            : entry.priority();
+    long priority = entry.priority();
+    if (HetGroups.isComponent(job)) {
+      long compared = policy.comparedPriority(job, entry.partition());
+      priority = compared == 0 ? job.priority() : compared;
+    }
     return entry.name().equals(job.partition()) && priority == job.priority()
         ? job
         : job.toBuilder().partition(entry.name()).priority(priority).build();
   }
 
-  /** A higher priority on other nodes must not change the order of a job's partitions. */
+  /**
+   * True if a job cannot take what a group of preemptors clears. Their priority must then not
+   * change the order of its partitions. A component may start in other partitions than that of its
+   * turn.
+   */
   private boolean isElsewhere(Preemptor preemptor, Entry entry) {
     return preemptor.priority() != 0
-        && entry.job().request().partitions().size() > 1
+        && !HetGroups.isComponent(entry.job())
+        && !HetGroups.isComponent(preemptor.turn().job())
+        && !(entry.job().request().licenses() != null
+            && PreemptSettings.RECLAIM_LICENSES.in(snapshot.config()))
         && !snapshot.overlap(preemptor.turn().name(), entry.name());
   }
 
