@@ -50,7 +50,6 @@ import baton.controller.rules.limit.SpentLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.type.Behaviour;
-import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,7 +170,8 @@ public final class Deadlines {
     }
     ClusterConfig config = state.config();
     Partition partition = state.partitions().get(job.partition()).orElse(null);
-    return ((isTimedOut(config, partition, job, now) || WarningSignal.isDue(state, job, now))
+    return ((OverTimeLimit.hasPassed(config, partition, job, now)
+                || WarningSignal.isDue(state, job, now))
             && !LaunchLifecycle.awaitsNodes(state, job))
         || isInactive(state, partition, job, now)
         || ClientNotices.isWarningDue(job, now)
@@ -227,7 +227,7 @@ public final class Deadlines {
   private static void timeOutOrAsk(Change change, Partition partition, Job job) {
     if (change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
         && UnseenScript.defersTimeLimit(change.state(), job)
-        && !isTimedOut(
+        && !OverTimeLimit.hasPassed(
             change.config(), partition, job, change.now().minus(UnseenScript.ASKED_FOR))) {
       change.put(change.node(job.batchHost()).toBuilder().registrationOwed(true).build());
     } else if (change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
@@ -260,7 +260,7 @@ public final class Deadlines {
     boolean waits =
         change.follows(JobRule.TIME_WAITS_FOR_NODES)
             && LaunchLifecycle.awaitsNodes(change.state(), job);
-    if (!waits && isTimedOut(change.config(), partition, job, now)) {
+    if (!waits && OverTimeLimit.hasPassed(change.config(), partition, job, now)) {
       timeOutOrAsk(change, partition, job);
     } else if (MissedDeadline.isDue(change.state(), job, now)) {
       change.put(
@@ -281,14 +281,6 @@ public final class Deadlines {
         WarningSignal.beforeTimeLimit(change, change.job(job.id()));
       }
     }
-  }
-
-  private static boolean isTimedOut(
-      ClusterConfig config, Partition partition, Job job, Instant now) {
-    return JobLifecycle.isRunning(job)
-        && job.timeLimitMinutes() != NoVal.INFINITE
-        && job.endTime() != null
-        && !job.endTime().plusSeconds(OverTimeLimit.seconds(config, partition)).isAfter(now);
   }
 
   private static boolean isInactive(ClusterState state, Partition partition, Job job, Instant now) {

@@ -26,6 +26,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.OverdueJobs;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.HashSet;
@@ -43,6 +44,9 @@ final class ReportedWork {
 
   /** How long a node that has just gone on needs until it shows a script that it had taken. */
   private static final int SECONDS_TO_COME = 10;
+
+  /** Longer than a new leader waits before it ends overdue jobs. */
+  private static final int SECONDS_TO_TIME_OUT = 60;
 
   private ReportedWork() {}
 
@@ -148,10 +152,12 @@ final class ReportedWork {
    * up.
    */
   private static boolean mayComeYet(Change change, Job job, NodeRegistration said, Instant seen) {
+    // It may have completed during an outage, and its report be lost. It must time out, not rerun.
+    boolean isOverdue = !job.unseen() && OverdueJobs.isOverdue(change.state(), job, change.now());
+    int seconds = isOverdue ? SECONDS_TO_TIME_OUT : SECONDS_TO_COME;
     return change.follows(JobRule.SCRIPTS_ARE_MISSED_TWICE)
-        && !isNewer(change, said, job)
-        && (job.missedTime() == null
-            || seen.isBefore(job.missedTime().plusSeconds(SECONDS_TO_COME)));
+        && (isOverdue || !isNewer(change, said, job))
+        && (job.missedTime() == null || seen.isBefore(job.missedTime().plusSeconds(seconds)));
   }
 
   private static boolean isInDoubt(Change change, Job job, NodeRegistration said, Instant seen) {

@@ -1,8 +1,10 @@
 package baton.controller.rules.job;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.protocol.type.NoVal;
+import java.time.Instant;
 
 /**
  * How long a job may go on after its time limit: its partition's OverTimeLimit, or the cluster's.
@@ -11,6 +13,18 @@ public final class OverTimeLimit {
   private static final long YEAR_SECONDS = 365L * 24 * 60 * 60;
 
   private OverTimeLimit() {}
+
+  /**
+   * True if a running job has used up its time limit, and this time too.
+   *
+   * @param partition null if it is gone
+   */
+  public static boolean hasPassed(ClusterConfig config, Partition partition, Job job, Instant now) {
+    return JobLifecycle.isRunning(job)
+        && job.timeLimitMinutes() != NoVal.INFINITE
+        && job.endTime() != null
+        && !job.endTime().plusSeconds(seconds(config, partition)).isAfter(now);
+  }
 
   /**
    * In seconds; a year for UNLIMITED.
