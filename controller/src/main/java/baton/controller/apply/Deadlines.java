@@ -75,7 +75,10 @@ public final class Deadlines {
     if (!command.namesJobs()) {
       part(change, "steps", Deadlines::steps);
     }
-    part(change, "reservations", ReservationTimes::timePassed);
+    part(
+        change,
+        "reservations",
+        same -> ReservationTimes.timePassed(change, command.listeningSince()));
     part(change, "triggers", Triggers::timePassed);
     part(change, "power saving", same -> NodePower.timePassed(change, command.listeningSince()));
     part(change, "nodes to reboot", same -> Reboots.timePassed(change, command.listeningSince()));

@@ -30,7 +30,6 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.MinutesWatch;
 import baton.controller.rules.node.NodeLifecycle;
-import baton.controller.rules.reservation.OverdueJobs;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.share.UsagePeriod;
 import baton.protocol.type.JobId;
@@ -59,9 +58,6 @@ public final class TimerWorker implements Worker {
 
   /** For nodes and clients to answer again, once this controller can ask them. */
   private static final long ANSWERS_NANOS = Duration.ofSeconds(15).toNanos();
-
-  /** slurmstepd repeats a script's end every 15 s. slurmctld also checks no limit for so long. */
-  private static final long REPORTS_NANOS = Duration.ofSeconds(30).toNanos();
 
   /** A round that is so late shows a stall, which has also delayed the power programs. */
   private static final long STALL_NANOS = Duration.ofSeconds(5).toNanos();
@@ -148,10 +144,7 @@ public final class TimerWorker implements Worker {
     if (leading && (!led || cutOff || recovering)) {
       listeningSince = log.now();
     }
-    if (leading && !led && hasOverdueJobs(log.state())) {
-      heldUntilNanos = now + REPORTS_NANOS;
-    } else if ((cutOff || (leading && !led && mustAskFirst(log.state())))
-        && now + ANSWERS_NANOS - heldUntilNanos > 0) {
+    if (cutOff || (leading && !led && mustAskFirst(log.state()))) {
       heldUntilNanos = now + ANSWERS_NANOS;
     }
     if (!leading || underWay > 0 || now - roundNanos < 0) {
@@ -197,19 +190,6 @@ public final class TimerWorker implements Worker {
   private boolean mustAskFirst(ClusterState state) {
     return state.config().inactiveLimitSeconds() != 0
         || isNodeDue(state, log.now().plusNanos(ANSWERS_NANOS));
-  }
-
-  /**
-   * Whether a job's time ran out during an outage. The job may have ended by itself, and must not
-   * time out before its node can say so. A failover is too short to count.
-   */
-  private boolean hasOverdueJobs(ClusterState state) {
-    Instant before = log.now().minusNanos(ANSWERS_NANOS);
-    return isAny(
-        "job",
-        state.index().subsets().timed().values(),
-        Job::id,
-        job -> job.request().batch() && OverdueJobs.isOverdue(state, job, before));
   }
 
   /** One kind of thing that time brings; the others are looked at whatever becomes of it. */

@@ -13,7 +13,6 @@ import baton.controller.command.NodeRegistered;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.RebootNodes;
-import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.dispatch.HandTime;
@@ -37,7 +36,6 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
-import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,8 +44,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Time goes on for all, whatever is wrong with one. */
 final class TimerWorkerTest {
@@ -120,31 +116,6 @@ final class TimerWorkerTest {
             .build());
     assertFalse(after(10).stream().anyMatch(TimePassed.class::isInstance));
     assertTrue(after(10).stream().anyMatch(TimePassed.class::isInstance));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"5, false, false", "7200, false, true", "7200, true, true"})
-  void afterAnOutageNodesReportBeforeJobsTimeOut(int overdue, boolean reserved, boolean waits) {
-    Fixture cluster = Fixture.withNodes(1);
-    if (reserved) {
-      cluster.createReservation(
-          ReservationChanges.builder()
-              .name("r")
-              .nodes("n1")
-              .accounts("lab")
-              .start(cluster.now())
-              .durationMinutes(60)
-              .build());
-    }
-    cluster.accepted(
-        reserved
-            ? Fixture.batch().timeLimitMinutes(NoVal.INFINITE).account("lab").reservation("r")
-            : Fixture.batch().timeLimitMinutes(60));
-    assertEquals(1, cluster.schedule().starts().size());
-    time.pass(Duration.between(time.now(), cluster.now()).plusSeconds(3600 + overdue));
-    log.show(state -> cluster.state());
-    assertEquals(waits, after(29).stream().noneMatch(TimePassed.class::isInstance));
-    assertTrue(after(3).stream().anyMatch(TimePassed.class::isInstance));
   }
 
   @Test

@@ -23,6 +23,7 @@ import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.reservation.OverdueJobs;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.Settings;
@@ -214,15 +215,15 @@ public final class ReservationTimes {
     return false;
   }
 
-  public static void timePassed(Change change) {
+  public static void timePassed(Change change, Instant listeningSince) {
     change.each(
         "checking the timers of reservation",
         change.reservations().values(),
         Reservation::name,
-        one -> timePassed(change, one));
+        one -> timePassed(change, one, listeningSince));
   }
 
-  private static void timePassed(Change change, Reservation one) {
+  private static void timePassed(Change change, Reservation one, Instant listeningSince) {
     Instant now = change.now();
     Reservation next = ReservationScripts.queueDue(change, idleSince(change.state(), one, now));
     next = begins(one, now) ? next.toBuilder().begun(true).build() : next;
@@ -232,6 +233,7 @@ public final class ReservationTimes {
     }
     if (Reservations.isOver(next, now)
         && ends(change.state(), next, now)
+        && !OverdueJobs.mayHaveCompleted(change.state(), next, now, listeningSince)
         && endJobs(change, next)) {
       change.attempt("removing reservation", next, Reservation::name, over -> remove(change, over));
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchLaunchAnswered;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
@@ -106,6 +107,25 @@ final class MissingScriptTest {
     }
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(JobState.TIMEOUT, state(id));
+  }
+
+  /** The reservation has ended while the controllers were down. */
+  @ParameterizedTest
+  @CsvSource({"600, 29, RUNNING", "600, 30, TIMEOUT", "50, 0, TIMEOUT"})
+  void onlyAJobWithinItsTimeLimitAwaitsItsNodesReport(int limit, int heard, JobState expected) {
+    cluster.createReservation(
+        ReservationChanges.builder()
+            .name("r")
+            .nodes("n[1-2]")
+            .accounts("lab")
+            .start(cluster.now())
+            .durationMinutes(60)
+            .build());
+    JobId id = launched(Fixture.batch().timeLimitMinutes(limit).account("lab").reservation("r"));
+    cluster.pass(3 * 3600);
+    Instant since = cluster.now().minusSeconds(heard);
+    cluster.apply(TimePassed.builder().time(cluster.now()).listeningSince(since).build());
+    assertEquals(expected, state(id));
   }
 
   @ParameterizedTest
