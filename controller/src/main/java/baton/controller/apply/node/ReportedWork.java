@@ -45,7 +45,7 @@ final class ReportedWork {
   /** How long a node that has just gone on needs until it shows a script that it had taken. */
   private static final int SECONDS_TO_COME = 10;
 
-  /** Longer than a new leader may wait before it ends overdue jobs. */
+  /** Longer than a new leader waits before it ends overdue jobs, unless it stalls again. */
   private static final int SECONDS_TO_TIME_OUT = 60;
 
   private ReportedWork() {}

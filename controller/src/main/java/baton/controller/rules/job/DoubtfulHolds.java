@@ -13,7 +13,7 @@ public final class DoubtfulHolds {
       "slurmctld may have run it before it ended; release it if it has not";
 
   public static final String INTERRUPTED =
-      "it may have run before its node failed or restarted; release it if it has not";
+      "it may have run while its node was out of contact; release it if it has not";
 
   private static final Set<String> ALL =
       Set.of(BEGUN, LOGGED, UNSENT, INTERRUPTED, BackedUpRuns.IN_DOUBT);

@@ -4,6 +4,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.OverTimeLimit;
 import java.time.Instant;
@@ -19,14 +20,16 @@ public final class OverdueJobs {
 
   /**
    * True while the nodes may still report that the jobs of a reservation, which ended without a
-   * leader, have completed. Time limits do not wait: their jobs could be requeued meanwhile.
+   * leader, have completed. A reboot may requeue such a job meanwhile, so this needs a reservation
+   * whose end holds it.
    *
    * @param listeningSince since when nodes could reach this leader; null if unknown
    */
   public static boolean mayHaveCompleted(
       ClusterState state, Reservation over, Instant now, Instant listeningSince) {
     return listeningSince != null
-        && over.end().isBefore(listeningSince)
+        && Reservations.isClosed(over, listeningSince)
+        && !Reservations.has(over, ReservationFlag.NO_HOLD_JOBS)
         && now.isBefore(listeningSince.plusSeconds(REPORTED_WITHIN_SECONDS))
         && !state.index().reserved().running(over.name()).isEmpty();
   }

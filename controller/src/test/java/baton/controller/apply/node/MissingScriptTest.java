@@ -15,6 +15,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.RunningStep;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.message.DbdJobComplete;
 import baton.protocol.net.frame.PersistentMessage;
@@ -111,8 +112,25 @@ final class MissingScriptTest {
 
   /** The reservation has ended while the controllers were down. */
   @ParameterizedTest
-  @CsvSource({"600, 29, RUNNING", "600, 30, TIMEOUT", "50, 0, TIMEOUT"})
-  void onlyAJobWithinItsTimeLimitAwaitsItsNodesReport(int limit, int heard, JobState expected) {
+  @CsvSource({
+    "600, 29, , RUNNING",
+    "600, 30, , TIMEOUT",
+    "50, 0, , TIMEOUT",
+    "600, 0, NO_HOLD_JOBS, TIMEOUT"
+  })
+  void aJobAwaitsItsNodesReportOnlyIfNoRequeueCouldRunItAgain(
+      int limit, int heard, ReservationFlag flag, JobState expected) {
+    assertEquals(expected, state(afterOutage(limit, heard, flag)));
+  }
+
+  /** It ends no job, and would go on starting others. */
+  @Test
+  void aFlexibleReservationAwaitsNoReport() {
+    assertEquals(JobState.RUNNING, state(afterOutage(600, 0, ReservationFlag.FLEXIBLE)));
+    assertEquals(0, cluster.state().reservations().size());
+  }
+
+  private JobId afterOutage(int limit, int heard, ReservationFlag flag) {
     cluster.createReservation(
         ReservationChanges.builder()
             .name("r")
@@ -120,12 +138,13 @@ final class MissingScriptTest {
             .accounts("lab")
             .start(cluster.now())
             .durationMinutes(60)
+            .flags(flag == null ? 0 : flag.bit())
             .build());
     JobId id = launched(Fixture.batch().timeLimitMinutes(limit).account("lab").reservation("r"));
     cluster.pass(3 * 3600);
     Instant since = cluster.now().minusSeconds(heard);
     cluster.apply(TimePassed.builder().time(cluster.now()).listeningSince(since).build());
-    assertEquals(expected, state(id));
+    return id;
   }
 
   @ParameterizedTest
