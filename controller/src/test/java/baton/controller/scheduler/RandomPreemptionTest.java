@@ -105,7 +105,8 @@ class RandomPreemptionTest {
             "ResumeTimeout=3600");
     cluster = site.cluster;
     if (features.contains(Feature.LINEAR)) {
-      features.removeAll(List.of(Feature.TREE, Feature.BLOCKS));
+      // It reclaims no licenses. A job that waits for one may rightly preempt later, or never.
+      features.removeAll(List.of(Feature.TREE, Feature.BLOCKS, Feature.LICENSES));
     }
     features.forEach(this::enable);
     registerNodes();
