@@ -15,7 +15,6 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Licenses;
 import baton.controller.model.topology.UnitIndex;
-import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.job.JobLifecycle;
@@ -26,7 +25,6 @@ import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.preemption.PreemptionPolicy.Rank;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.ReservedNodes;
-import baton.controller.rules.setting.PreemptSettings;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.CycleContext.Held;
 import baton.controller.scheduler.PreemptableJobs.Candidate;
@@ -147,9 +145,7 @@ final class PlannedPreemptions {
 
   /** True if preemption may remove this obstacle. */
   boolean mayLift(JobReason limit) {
-    return limit == JobReason.LICENSES
-        && PreemptSettings.RECLAIM_LICENSES.in(snapshot.config())
-        && !SelectPlugin.isLinear(snapshot.config());
+    return limit == JobReason.LICENSES && PreemptionPolicy.reclaimsLicenses(snapshot.config());
   }
 
   boolean hasClaim(Job job) {

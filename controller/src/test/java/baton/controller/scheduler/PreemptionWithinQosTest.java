@@ -3,8 +3,6 @@ package baton.controller.scheduler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
-import baton.controller.command.EpilogCompleted;
-import baton.controller.command.TimePassed;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -265,15 +263,7 @@ class PreemptionWithinQosTest {
 
   private void settle() {
     for (int minute = 0; minute < 10; minute++) {
-      cluster.pass(60);
-      cluster.apply(TimePassed.builder().time(cluster.now()).build());
-      for (Job job : cluster.state().jobs().values()) {
-        for (NodeName node : job.completingNodes()) {
-          cluster.apply(
-              EpilogCompleted.builder().time(cluster.now()).jobId(job.id()).node(node).build());
-        }
-      }
-      cluster.schedule();
+      TieredCluster.passMinute(cluster);
     }
   }
 

@@ -74,6 +74,10 @@ final class TieredCluster {
 
   /** Lets a minute pass, which allows another wave of victims. Ended jobs clean up. */
   void passMinute() {
+    passMinute(cluster);
+  }
+
+  static void passMinute(Fixture cluster) {
     cluster.pass(60);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     for (Job job : cluster.state().jobs().values()) {

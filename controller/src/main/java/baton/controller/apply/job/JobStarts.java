@@ -37,7 +37,6 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.node.NodeLifecycle;
-import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.reservation.ReservedNodes;
@@ -253,11 +252,7 @@ public final class JobStarts {
   /** The partition may have changed since the plan began. */
   private static boolean isAdmitted(Change change, Job job, JobStart start) {
     ClusterState state = change.state();
-    Partition partition = JobsPartition.of(state, job, change.partition(start.partition()));
-    PartitionAdmission.Candidate candidate =
-        PartitionAdmission.Candidate.of(state, job)
-            .withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
-    return new PartitionAdmission(state).denial(candidate, partition) == null
+    return new PartitionAdmission(state).admits(job, change.partition(start.partition()))
         && start.allocation().nodes().stream()
             .allMatch(share -> state.has(start.partition(), share.node()));
   }

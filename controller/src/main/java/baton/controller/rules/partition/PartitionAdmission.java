@@ -137,6 +137,14 @@ public final class PartitionAdmission {
             && denial.error() == SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP);
   }
 
+  /** Whether a waiting job may start in a partition, with the time limit that it gets there. */
+  public boolean admits(Job job, Partition partition) {
+    Partition its = JobsPartition.of(state, job, partition);
+    Candidate candidate =
+        Candidate.of(state, job).withTimeLimit(JobsPartition.timeLimitMinutes(job, its));
+    return denial(candidate, its) == null;
+  }
+
   /**
    * The first thing that keeps a job out; null if it may use the partition.
    *

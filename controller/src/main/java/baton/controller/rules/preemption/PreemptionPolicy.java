@@ -15,6 +15,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.PreemptType;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -60,6 +61,11 @@ public final class PreemptionPolicy {
 
   public static PreemptionPolicy of(ClusterState state) {
     return new PreemptionPolicy(state);
+  }
+
+  /** Whether a job may preempt for licenses. select/linear ignores the setting. */
+  public static boolean reclaimsLicenses(ClusterConfig config) {
+    return PreemptSettings.RECLAIM_LICENSES.in(config) && !SelectPlugin.isLinear(config);
   }
 
   public PreemptType type() {

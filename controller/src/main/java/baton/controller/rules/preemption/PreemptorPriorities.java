@@ -4,10 +4,8 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.rules.PriorityPlugin;
-import baton.controller.rules.accounting.JobQos;
-import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.priority.ChoicePriorities;
 import baton.controller.rules.priority.Multifactor;
 import java.time.Instant;
 import java.util.Objects;
@@ -18,9 +16,7 @@ import java.util.Objects;
  */
 final class PreemptorPriorities {
   private final ClusterState state;
-
-  // made when first needed, because most jobs have one partition and QOS
-  private Multifactor factors;
+  private final ChoicePriorities choices;
 
   // a search asks the same for each possible victim
   private Job lastJob;
@@ -29,6 +25,7 @@ final class PreemptorPriorities {
 
   PreemptorPriorities(ClusterState state) {
     this.state = state;
+    this.choices = new ChoicePriorities(state);
   }
 
   /**
@@ -36,8 +33,7 @@ final class PreemptorPriorities {
    */
   @SuppressWarnings("ReferenceEquality") // comparing two jobs' fields costs more than it saves
   long of(Job job, Partition partition, boolean within) {
-    boolean chooses = job.request().partitions().size() > 1 || JobQos.isList(job.request().qos());
-    if (!chooses || !Multifactor.weighs(job) || !PriorityPlugin.isMultifactor(state.config())) {
+    if (!Multifactor.hasChoices(job.request()) || !choices.areWeighed(job)) {
       return job.priority();
     }
     if (job != lastJob || partition != lastPartition) {
@@ -59,26 +55,15 @@ final class PreemptorPriorities {
       if (other != null
           && other.priorityTier() > partition.priorityTier()
           && state.overlap(name, partition.name())
-          && admits(other, job)) {
+          && new PartitionAdmission(state).admits(job, other)) {
         lowest = Math.min(lowest, in(job, other));
       }
     }
     return lowest;
   }
 
-  private boolean admits(Partition partition, Job job) {
-    Partition its = JobsPartition.of(state, job, partition);
-    PartitionAdmission.Candidate candidate =
-        PartitionAdmission.Candidate.of(state, job)
-            .withTimeLimit(JobsPartition.timeLimitMinutes(job, its));
-    return new PartitionAdmission(state).denial(candidate, its) == null;
-  }
-
   private long in(Job job, Partition partition) {
-    if (factors == null) {
-      factors = Multifactor.of(state);
-    }
     Instant computed = Objects.requireNonNullElse(state.facts().prioritiesAt(), job.submitTime());
-    return factors.priority(job, partition, computed);
+    return choices.in(job, partition, computed);
   }
 }

@@ -295,12 +295,15 @@ public final class Multifactor {
    */
   public long priority(Job job, Partition partition, Instant now) {
     Factors factors = last(job, partition, now);
-    JobRequest request = job.request();
-    boolean chooses = request.partitions().size() > 1 || JobQos.isList(request.qos());
     // PriorityRule.CHOICES_ADD_THE_PARTITION_LAST
-    return chooses && state.facts().format().atLeast(Format.V5)
+    return hasChoices(job.request()) && state.facts().format().atLeast(Format.V5)
         ? factors.priorityOfChoice()
         : factors.priority();
+  }
+
+  /** Whether a job names several partitions or QOS. */
+  public static boolean hasChoices(JobRequest request) {
+    return request.partitions().size() > 1 || JobQos.isList(request.qos());
   }
 
   /**

@@ -8,7 +8,6 @@ import baton.controller.rules.PreemptType;
 import baton.controller.rules.job.ExpeditedRequeue;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.preemption.PreemptionPolicy;
-import baton.controller.rules.setting.PreemptSettings;
 import baton.controller.scheduler.queue.JobQueue.Entry;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -171,7 +170,7 @@ final class PreemptorsFirst {
         && !HetGroups.isComponent(entry.job())
         && !HetGroups.isComponent(preemptor.turn().job())
         && !(entry.job().request().licenses() != null
-            && PreemptSettings.RECLAIM_LICENSES.in(snapshot.config()))
+            && PreemptionPolicy.reclaimsLicenses(snapshot.config()))
         && !snapshot.overlap(preemptor.turn().name(), entry.name());
   }
 

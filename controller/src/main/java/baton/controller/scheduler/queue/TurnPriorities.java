@@ -5,9 +5,8 @@ import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
-import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.partition.TierOrder;
-import baton.controller.rules.priority.Multifactor;
+import baton.controller.rules.priority.ChoicePriorities;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.Comparator;
@@ -19,30 +18,22 @@ import java.util.Map;
 public final class TurnPriorities {
   private final ClusterState snapshot;
   private final Instant now;
-  private final boolean isMultifactor;
+  private final ChoicePriorities choices;
   private final Map<Turn, Long> known = new HashMap<>();
-
-  // made when first needed, because most jobs have one turn
-  private Multifactor factors;
 
   private record Turn(JobId job, QosId qos, PartitionName partition) {}
 
   public TurnPriorities(ClusterState snapshot, Instant now) {
     this.snapshot = snapshot;
     this.now = now;
-    this.isMultifactor = PriorityPlugin.isMultifactor(snapshot.config());
+    this.choices = new ChoicePriorities(snapshot);
   }
 
   /** The stored priority holds for only one pair of partition and QOS. */
   long in(Job job, Partition partition, int qosChoices) {
-    boolean differ = job.request().partitions().size() * qosChoices > 1 && isMultifactor;
-    if (!differ || !Multifactor.weighs(job)) {
-      return job.priority();
-    }
-    if (factors == null) {
-      factors = Multifactor.of(snapshot);
-    }
-    return factors.priority(job, partition, now);
+    return job.request().partitions().size() * qosChoices > 1 && choices.areWeighed(job)
+        ? choices.in(job, partition, now)
+        : job.priority();
   }
 
   /** The priority in a partition, with the job's present QOS. Components ask for it many times. */
