@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.job.Dependents;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
@@ -24,6 +25,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.RemoteLicense;
 import baton.controller.model.TriggerId;
 import baton.controller.query.Requester;
 import baton.controller.query.StepAnswers;
@@ -61,6 +63,7 @@ final class AmongManyJobs {
         timeLimitReached(),
         planAmongEndedJobs(),
         nodeGetsFeature(),
+        remoteLicenseRecounted(),
         crontabRemoved(),
         stepsQueried(),
         commonDependencyEnds(),
@@ -400,6 +403,26 @@ final class AmongManyJobs {
                   .reason("power")
                   .build());
         });
+  }
+
+  private static Event remoteLicenseRecounted() {
+    return Event.ofOne(
+        "slurmdbd reports another count of a license, under RemoteFuzzyMatch",
+        size -> {
+          Fixture cluster = waiting(size);
+          List<Parameter> fuzzy = Fixture.parameters("LicenseParameters=RemoteFuzzyMatch");
+          cluster.configure(config -> config.release("26.05").parameters(fuzzy));
+          cluster.apply(remoteLicenses(cluster, 4));
+          return Events.command(cluster, remoteLicenses(cluster, 5));
+        });
+  }
+
+  private static AccountingChanged remoteLicenses(Fixture cluster, int count) {
+    return AccountingChanged.builder()
+        .time(cluster.now())
+        .licensesTold(true)
+        .licenses(List.of(RemoteLicense.builder().name("b@one").total(count).build()))
+        .build();
   }
 
   private static Event backfillBeforeWideJob() {
