@@ -16,6 +16,11 @@ public enum LaunchRule implements FormatRule {
   /** The same if its node goes down. It ended as a node failure, though it may never have run. */
   UNANSWERED_LAUNCHES_OUTLIVE_THEIR_NODE(Format.V5),
 
+  /**
+   * A job is held if its script may have completed during an hour without contact. It ran again.
+   */
+  COMPLETIONS_MAY_BE_LOST(Format.V5),
+
   /** A slurmd's start never moves forward, so that a step of a clock does not make it new. */
   SLURMD_STARTS_ARE_DATED_ONCE(Format.V5),
 

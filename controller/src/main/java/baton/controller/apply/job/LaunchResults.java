@@ -7,6 +7,7 @@ import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
+import baton.controller.apply.outage.LostCompletions;
 import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.KillRepeated;
 import baton.controller.command.LaunchDoubted;
@@ -100,7 +101,10 @@ public final class LaunchResults {
   public static Reply lost(Change change, LaunchLost command) {
     Effect effect = change.effect(command.effectId());
     Job job = isUnmarked(change, effect) ? change.job(effect.jobId()) : inDoubt(change, effect);
-    if (job == null || UnsavedWork.holdIfUnsent(change, job)) {
+    if (job == null
+        || UnsavedWork.holdIfUnsent(change, job)
+        || Requeueing.holdIfItMayHaveCompleted(
+            change, LostCompletions.markedIfUnheard(change, job))) {
       return Reply.ACCEPTED;
     }
     Job again = NextRun.counted(change, abandon(change, job)).build();

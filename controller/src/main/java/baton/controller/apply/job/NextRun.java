@@ -120,6 +120,7 @@ public final class NextRun {
         .missedTime(null)
         .unseen(false)
         .mayBeUnsent(false)
+        .completionInDoubt(false)
         .prologOrderTime(null)
         .prologDropped(false)
         .prologFailureTime(null)

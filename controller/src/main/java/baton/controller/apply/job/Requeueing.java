@@ -22,6 +22,7 @@ import baton.controller.model.job.LaunchState;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.DoubtfulHolds;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
@@ -198,11 +199,41 @@ public final class Requeueing {
   public static void lost(Change change, Job missed) {
     Job job = withFailedNode(change, missed);
     if (UnsavedWork.runsAgain(change, job)) {
-      afterScriptFault(change, job.toBuilder().exitCode(1).build());
+      if (!holdIfItMayHaveCompleted(change, job)) {
+        afterScriptFault(change, job.toBuilder().exitCode(1).build());
+      }
     } else if (!UnsavedWork.holdIfUnsent(change, job)) {
       Job failed = job.toBuilder().exitCode(1).launchState(LaunchState.ENDED).build();
       JobEnd.end(change, failed, JobState.NODE_FAIL, EffectKind.TERMINATE_JOB);
     }
+  }
+
+  /** Holds a job whose script is missing. False if its node would have reported a completion. */
+  static boolean holdIfItMayHaveCompleted(Change change, Job job) {
+    if (job.completionInDoubt()) {
+      holdInDoubt(change, job, DoubtfulHolds.UNREPORTED);
+    }
+    return job.completionInDoubt();
+  }
+
+  /**
+   * Ends a run and holds the job, so that its user decides whether it runs again.
+   *
+   * @param doubt one of {@link DoubtfulHolds}
+   */
+  static void holdInDoubt(Change change, Job job, String doubt) {
+    Job.Builder held =
+        NextRun.again(change, job)
+            .priority(0)
+            .reason(JobReason.HELD_BY_USER)
+            .stateDescription(doubt)
+            .accrueTime(null);
+    JobEnd.requeue(change, held.build(), JobState.NODE_FAIL);
+    // the leader's hold keeps them all waiting
+    failComponents(
+        change,
+        job,
+        one -> JobEnd.requeue(change, NextRun.again(change, one).build(), JobState.NODE_FAIL));
   }
 
   /**

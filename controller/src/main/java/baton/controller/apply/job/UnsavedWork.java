@@ -4,8 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Job;
-import baton.controller.model.JobReason;
-import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
@@ -273,18 +271,8 @@ public final class UnsavedWork {
     if (!isOpen || !job.mayBeUnsent() || Cron.isOf(job)) {
       return false;
     }
-    Job.Builder held =
-        NextRun.again(change, job)
-            .priority(0)
-            .reason(JobReason.HELD_BY_USER)
-            .stateDescription(job.unseen() ? DoubtfulHolds.UNSENT : DoubtfulHolds.INTERRUPTED)
-            .accrueTime(null);
-    JobEnd.requeue(change, held.build(), JobState.NODE_FAIL);
-    // the leader's hold keeps them all waiting
-    Requeueing.failComponents(
-        change,
-        job,
-        one -> JobEnd.requeue(change, NextRun.again(change, one).build(), JobState.NODE_FAIL));
+    Requeueing.holdInDoubt(
+        change, job, job.unseen() ? DoubtfulHolds.UNSENT : DoubtfulHolds.INTERRUPTED);
     return true;
   }
 

@@ -5,20 +5,16 @@ import baton.controller.apply.change.LaunchRule;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
-import java.time.Duration;
 import java.time.Instant;
 
 /** Unconfirmed launches of --no-requeue scripts that may have died with their node (ADR 0002). */
 final class InterruptedLaunches {
-  /** Before 24.05, slurmstepd reports a script's end for so long, and then exits. */
-  private static final Duration END_IS_REPORTED_FOR = Duration.ofHours(1);
-
   private InterruptedLaunches() {}
 
   /**
    * A missing script normally proves that its launch never arrived. It does not if the script may
-   * have died with its node, or ended over an hour ago. Other steps of the job prove nothing: a
-   * repeated prolog starts a new external step.
+   * have died with its node. Other steps of the job prove nothing: a repeated prolog starts a new
+   * external step.
    *
    * @param rawBoot as computed from the uptime, before {@link BootTimes} has corrected it
    */
@@ -39,8 +35,7 @@ final class InterruptedLaunches {
           boolean isImported = job.launchAnswerTime() != null;
           Instant launch = isImported ? job.launchAnswerTime() : job.launchTime();
           if (hasRestarted(change, before, said, launch)
-              || ReportedWork.isAfter(
-                  isImported ? rawBoot : change.now().minus(END_IS_REPORTED_FOR), launch)) {
+              || (isImported && ReportedWork.isAfter(rawBoot, launch))) {
             change.put(job.toBuilder().unseen(job.unseen() || isImported).mayBeUnsent(true));
           }
         });

@@ -9,6 +9,7 @@ import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.UnsavedWork;
+import baton.controller.apply.outage.LostCompletions;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesResponded;
@@ -59,6 +60,7 @@ public final class NodeHealth {
   private static void heard(Change change, Node node, NodeResponse response) {
     Node.Builder next = node.toBuilder().lastResponse(change.now());
     if (response.cpuLoad() != NoVal.NO_VAL) {
+      LostCompletions.beforeContact(change, node);
       next.cpuLoad(response.cpuLoad()).memoryLoadTime(change.now());
     }
     if (response.freeMemoryMiB() != NoVal.NO_VAL64) {

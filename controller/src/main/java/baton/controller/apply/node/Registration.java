@@ -12,6 +12,7 @@ import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.job.RestoredJobs;
 import baton.controller.apply.job.UnsavedWork;
+import baton.controller.apply.outage.LostCompletions;
 import baton.controller.command.NodeRegistered;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
@@ -68,6 +69,7 @@ public final class Registration {
     }
     node = FeatureReboots.end(change, node);
     String misplaced = TopologyUpdates.registered(change, node, command);
+    LostCompletions.beforeContact(change, node);
     boolean askedAgain =
         ReportedWork.compare(change, node, said, received.registration().bootTime());
     Node.Builder next =
@@ -100,7 +102,7 @@ public final class Registration {
         wasUp
             && rebootedUnexpectedly(change.config(), node, said.bootTime())
             && !mayBeRebooted(change, node);
-    boolean isLateNews = rebooted && ReportedWork.tookJobSinceBoot(change, said);
+    boolean isLateNews = rebooted && UnannouncedReboot.tookJobSinceBoot(change, said);
     if (NodeLifecycle.isOff(node)
         || (node.lastBusy() == null && change.follows(NodeRule.UNUSED_NODES_ARE_IDLE))) {
       next.lastBusy(change.now());

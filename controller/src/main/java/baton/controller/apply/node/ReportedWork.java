@@ -9,6 +9,8 @@ import baton.controller.apply.job.FailedLaunch;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.RestoredJobs;
 import baton.controller.apply.job.UnsavedWork;
+import baton.controller.apply.outage.LostCompletions;
+import baton.controller.apply.outage.OverdueJobs;
 import baton.controller.apply.step.Steps;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Effect;
@@ -26,7 +28,6 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.node.NodeLifecycle;
-import baton.controller.rules.reservation.OverdueJobs;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.HashSet;
@@ -89,6 +90,14 @@ final class ReportedWork {
             if (leftOver || !RestoredJobs.mayRunUnknown(change, step.jobId(), node.name())) {
               abort(change, node.name(), step.jobId());
             }
+          }
+        });
+    checkJobsOn(
+        change,
+        node.name(),
+        job -> {
+          if (scripts.contains(job.id())) {
+            LostCompletions.ruleOut(change, job);
           }
         });
     InterruptedLaunches.doubt(change, node, said, rawBoot);
@@ -245,9 +254,12 @@ final class ReportedWork {
 
   /** A slurmctld that died may have heard of an unseen script's end. Only a reboot requeues it. */
   private static void lose(Change change, NodeRegistration said, Job job) {
-    boolean rebooted = change.facts().unsavedAt() != null && bootedSinceLaunch(change, said, job);
-    // what ran there before is lost, and did not end
-    Requeueing.lost(change, rebooted ? job.toBuilder().unseen(false).build() : job);
+    Job.Builder lost = job.toBuilder();
+    if (bootedSinceLaunch(change, said, job)) {
+      // what ran there before is lost, and did not end
+      lost.completionInDoubt(false).unseen(job.unseen() && change.facts().unsavedAt() == null);
+    }
+    Requeueing.lost(change, lost.build());
   }
 
   /** slurmctld may have launched the job in the second of a boot that Baton computes as later. */
@@ -255,30 +267,6 @@ final class ReportedWork {
     Instant boot = said.bootTime();
     boolean lenient = boot != null && change.follows(NodeRule.ONLY_REBOOTS_ADVANCE_BOOT_TIMES);
     return isAfter(lenient ? boot.minus(NodeLifecycle.BOOT_DRIFT) : boot, job.launchAnswerTime());
-  }
-
-  /**
-   * Whether a job has begun on the node since its boot. A failover may delay the registration that
-   * tells of the boot. slurmctld then counts the launch as an answer, and sees no reboot.
-   */
-  static boolean tookJobSinceBoot(Change change, NodeRegistration said) {
-    return change.follows(NodeRule.LATE_NEWS_OF_A_BOOT_ENDS_NO_JOB)
-        && change.holdingsOn(said.node()).stream()
-            .map(holding -> change.job(holding.jobId()))
-            .anyMatch(job -> isLaunchedSinceBoot(change, said, job) || isNewAndShown(said, job));
-  }
-
-  /** The job itself may be older: its launch has then waited for the node. */
-  static boolean isLaunchedSinceBoot(Change change, NodeRegistration said, Job job) {
-    return change.follows(NodeRule.LATE_NEWS_OF_A_BOOT_ENDS_NO_JOB)
-        && isLaunchedOn(job, said.node())
-        && isAfter(job.launchAnswerTime(), said.bootTime());
-  }
-
-  private static boolean isNewAndShown(NodeRegistration said, Job job) {
-    return JobLifecycle.isActive(job)
-        && isAfter(job.startTime(), said.bootTime())
-        && shows(said, job);
   }
 
   static boolean shows(NodeRegistration said, Job job) {
@@ -324,7 +312,7 @@ final class ReportedWork {
     return isLaunchedOn(job, node) && job.launchAnswerTime().plusSeconds(grace).isBefore(seen);
   }
 
-  private static boolean isLaunchedOn(Job job, NodeName node) {
+  static boolean isLaunchedOn(Job job, NodeName node) {
     return job.request().batch()
         && JobLifecycle.isActive(job)
         && !JobLifecycle.isConfiguring(job)

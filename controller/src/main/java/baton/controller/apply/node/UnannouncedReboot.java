@@ -1,6 +1,7 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Resizing;
 import baton.controller.apply.step.Steps;
@@ -35,7 +36,7 @@ final class UnannouncedReboot {
         job -> {
           if (JobLifecycle.isActive(job)
               && !ReportedWork.shows(said, job)
-              && !ReportedWork.isLaunchedSinceBoot(change, said, job)) {
+              && !isLaunchedSinceBoot(change, said, job)) {
             recover(change, job, said);
           }
         });
@@ -71,5 +72,29 @@ final class UnannouncedReboot {
         && !job.restored()
         && ReportedWork.isAfter(said.bootTime(), job.startTime())
         && !JobLaunch.owesProlog(change, job, said.node());
+  }
+
+  /**
+   * Whether a job has begun on the node since its boot. A failover may delay the registration that
+   * tells of the boot. slurmctld then counts the launch as an answer, and sees no reboot.
+   */
+  static boolean tookJobSinceBoot(Change change, NodeRegistration said) {
+    return change.follows(NodeRule.LATE_NEWS_OF_A_BOOT_ENDS_NO_JOB)
+        && change.holdingsOn(said.node()).stream()
+            .map(holding -> change.job(holding.jobId()))
+            .anyMatch(job -> isLaunchedSinceBoot(change, said, job) || isNewAndShown(said, job));
+  }
+
+  /** The job itself may be older: its launch has then waited for the node. */
+  private static boolean isLaunchedSinceBoot(Change change, NodeRegistration said, Job job) {
+    return change.follows(NodeRule.LATE_NEWS_OF_A_BOOT_ENDS_NO_JOB)
+        && ReportedWork.isLaunchedOn(job, said.node())
+        && ReportedWork.isAfter(job.launchAnswerTime(), said.bootTime());
+  }
+
+  private static boolean isNewAndShown(NodeRegistration said, Job job) {
+    return JobLifecycle.isActive(job)
+        && ReportedWork.isAfter(job.startTime(), said.bootTime())
+        && ReportedWork.shows(said, job);
   }
 }

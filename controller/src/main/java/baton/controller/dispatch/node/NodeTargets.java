@@ -8,6 +8,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.Address;
@@ -100,9 +101,8 @@ public final class NodeTargets {
     return state
         .nodes()
         .get(name)
-        .flatMap(node -> Release.of(NodeLifecycle.protocolVersion(node).orElse(0)))
-        .or(() -> Release.ofLabel(state.config().release()))
-        .orElse(Release.OLDEST);
+        .map(node -> NodeLifecycle.release(state.config(), node))
+        .orElseGet(() -> EmulatedRelease.of(state.config()));
   }
 
   /** One message goes to all: what differs by release is told in the lowest of them. */

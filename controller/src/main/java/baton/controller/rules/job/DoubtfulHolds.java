@@ -15,8 +15,11 @@ public final class DoubtfulHolds {
   public static final String INTERRUPTED =
       "it may have run while its node was out of contact; release it if it has not";
 
+  public static final String UNREPORTED =
+      "it may have completed while its node was out of contact; release it if it has not";
+
   private static final Set<String> ALL =
-      Set.of(BEGUN, LOGGED, UNSENT, INTERRUPTED, BackedUpRuns.IN_DOUBT);
+      Set.of(BEGUN, LOGGED, UNSENT, INTERRUPTED, UNREPORTED, BackedUpRuns.IN_DOUBT);
 
   private DoubtfulHolds() {}
 

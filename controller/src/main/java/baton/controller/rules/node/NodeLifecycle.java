@@ -1,11 +1,14 @@
 package baton.controller.rules.node;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.protocol.type.Release;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -131,5 +134,10 @@ public final class NodeLifecycle {
     }
     int imported = node.importedProtocolVersion();
     return imported == 0 ? OptionalInt.empty() : OptionalInt.of(imported);
+  }
+
+  /** The release of its slurmd; the emulated one if nobody has heard it yet. */
+  public static Release release(ClusterConfig config, Node node) {
+    return Release.of(protocolVersion(node).orElse(0)).orElseGet(() -> EmulatedRelease.of(config));
   }
 }

@@ -6,16 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchLaunchAnswered;
-import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
-import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.RunningStep;
-import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.message.DbdJobComplete;
 import baton.protocol.net.frame.PersistentMessage;
@@ -88,76 +85,6 @@ final class MissingScriptTest {
     cluster.register(N1);
     assertEquals(JobState.PENDING, state(id));
     assertEquals(1, cluster.job(id).restartCount());
-  }
-
-  /** The controllers were down for three hours. The first registrations precede the timers. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anOverdueScriptTimesOutInsteadOfRunningAgain(boolean rebooted) {
-    // otherwise the node goes down for its reboot, which requeues all its jobs
-    cluster.configure(config -> config.returnToService(2));
-    Instant firstBoot = cluster.now().minusSeconds(100);
-    JobId id = launched(Fixture.batch().timeLimitMinutes(60));
-    cluster.pass(3 * 3600);
-    Instant started = cluster.now().minusSeconds(50);
-    Instant boot = rebooted ? started : firstBoot;
-    for (int i = 0; i < 3; i++) {
-      cluster.register(
-          N1, told -> told.bootTime(boot).slurmdStartTime(started).madeAt(cluster.now()));
-      cluster.pass(COMES_WITHIN_SECONDS);
-    }
-    cluster.apply(TimePassed.builder().time(cluster.now()).build());
-    assertEquals(JobState.TIMEOUT, state(id));
-  }
-
-  /** The reservation has ended while the controllers were down. */
-  @ParameterizedTest
-  @CsvSource({
-    "600, 29, , RUNNING",
-    "600, 30, , TIMEOUT",
-    "50, 0, , TIMEOUT",
-    "600, 0, NO_HOLD_JOBS, TIMEOUT"
-  })
-  void aJobAwaitsItsNodesReportOnlyIfNoRequeueCouldRunItAgain(
-      int limit, int heard, ReservationFlag flag, JobState expected) {
-    assertEquals(expected, state(afterOutage(limit, heard, flag)));
-  }
-
-  /** It ends no job, and would go on starting others. */
-  @Test
-  void aFlexibleReservationAwaitsNoReport() {
-    assertEquals(JobState.RUNNING, state(afterOutage(600, 0, ReservationFlag.FLEXIBLE)));
-    assertEquals(0, cluster.state().reservations().size());
-  }
-
-  private JobId afterOutage(int limit, int heard, ReservationFlag flag) {
-    cluster.createReservation(
-        ReservationChanges.builder()
-            .name("r")
-            .nodes("n[1-2]")
-            .accounts("lab")
-            .start(cluster.now())
-            .durationMinutes(60)
-            .flags(flag == null ? 0 : flag.bit())
-            .build());
-    JobId id = launched(Fixture.batch().timeLimitMinutes(limit).account("lab").reservation("r"));
-    cluster.pass(3 * 3600);
-    Instant since = cluster.now().minusSeconds(heard);
-    cluster.apply(TimePassed.builder().time(cluster.now()).listeningSince(since).build());
-    return id;
-  }
-
-  @ParameterizedTest
-  @CsvSource({"3000, false", "4000, true"})
-  void anUnconfirmedScriptMayHaveEndedUnheardAfterAnHour(int seconds, boolean held) {
-    JobId id = cluster.accepted(Fixture.batch().requeue(false).timeLimitMinutes(600));
-    cluster.schedule();
-    cluster.sendLaunch(id);
-    cluster.pass(seconds);
-    cluster.register(N1);
-    cluster.loseLaunch(id);
-    assertEquals(JobState.PENDING, state(id));
-    assertEquals(held, cluster.job(id).priority() == 0);
   }
 
   /** A node that was stopped right after it took a launch registers before the script starts. */

@@ -30,6 +30,8 @@ public enum Behaviour {
   FORWARDING_TREES_TELL_THEIR_DEPTH(V24_11),
   /** slurmd waits for the answer to MESSAGE_EPILOG_COMPLETE (slurmd_common.c). */
   EPILOGS_AWAIT_AN_ANSWER(V24_05),
+  /** slurmstepd stops reporting a script's end after an hour without a controller (mgr.c). */
+  COMPLETIONS_ARE_GIVEN_UP(V22_05, V23_11),
   /** When slurmd has a job ended, a flag tells it from clients. In 23.02 it does from 23.02.6. */
   KILLS_BY_NODES_ARE_MARKED(V23_11),
   /** slurmd decides whether a failed launch holds its job, and marks only a requeue that does. */

@@ -1,4 +1,4 @@
-package baton.controller.rules.reservation;
+package baton.controller.apply.outage;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -7,6 +7,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.OverTimeLimit;
+import baton.controller.rules.reservation.Reservations;
 import java.time.Instant;
 
 /**

@@ -1,0 +1,80 @@
+package baton.controller.apply.outage;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.LaunchRule;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.Node;
+import baton.controller.model.job.LaunchState;
+import baton.controller.rules.Instants;
+import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.protocol.type.Behaviour;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Scripts that may have completed while their node reached no controller. An older slurmstepd gives
+ * up its report after an hour, and the script then looks like one that died. slurmctld runs it
+ * again. Baton holds it (ADR 0002).
+ */
+public final class LostCompletions {
+  private static final Duration REPORTED_FOR = Duration.ofHours(1);
+
+  private LostCompletions() {}
+
+  /** Marks the scripts of a node that is about to be recorded as in contact. */
+  public static void beforeContact(Change change, Node node) {
+    if (!isLongAgo(change, lastContact(node))) {
+      return;
+    }
+    change.each(
+        "doubting the completion of job",
+        List.copyOf(change.holdingsOn(node.name())),
+        Holding::jobId,
+        holding -> {
+          Job job = change.job(holding.jobId());
+          if (node.name().equals(job.batchHost()) && mayHaveGivenUp(change, job, node)) {
+            change.put(job.toBuilder().completionInDoubt(true));
+          }
+        });
+  }
+
+  /** The job's node has shown its script. */
+  public static void ruleOut(Change change, Job job) {
+    if (job.completionInDoubt()) {
+      change.put(job.toBuilder().completionInDoubt(false));
+    }
+  }
+
+  /** The job, marked if its node is still out of contact, as when a launch is given up early. */
+  public static Job markedIfUnheard(Change change, Job job) {
+    Node host = change.node(job.batchHost());
+    return host != null && mayHaveGivenUp(change, job, host)
+        ? job.toBuilder().completionInDoubt(true).build()
+        : job;
+  }
+
+  private static boolean mayHaveGivenUp(Change change, Job job, Node host) {
+    return change.follows(LaunchRule.COMPLETIONS_MAY_BE_LOST)
+        && JobLifecycle.isActive(job)
+        && !Cron.isOf(job) // nobody could release it, and it waits for its next time anyway
+        && (job.launchState() == LaunchState.SENDING || job.launchState() == LaunchState.ACCEPTED)
+        && isLongAgo(change, Instants.later(job.startTime(), lastContact(host)))
+        && Behaviour.COMPLETIONS_ARE_GIVEN_UP.in(NodeLifecycle.release(change.config(), host));
+  }
+
+  /**
+   * The node's last ping or registration; null after a takeover. Its lastResponse would hide an
+   * outage, because a controller's start renews that.
+   */
+  private static Instant lastContact(Node node) {
+    return node.memoryLoadTime();
+  }
+
+  private static boolean isLongAgo(Change change, Instant time) {
+    return time == null || !time.plus(REPORTED_FOR).isAfter(change.now());
+  }
+}

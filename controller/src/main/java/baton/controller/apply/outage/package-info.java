@@ -1,0 +1,2 @@
+/** Jobs that may have ended, or become overdue, while their nodes reached no controller. */
+package baton.controller.apply.outage;
