@@ -120,7 +120,7 @@ public final class NextRun {
         .missedTime(null)
         .unseen(false)
         .mayBeUnsent(false)
-        .completionInDoubt(false)
+        .completionDoubtTime(null)
         .prologOrderTime(null)
         .prologDropped(false)
         .prologFailureTime(null)

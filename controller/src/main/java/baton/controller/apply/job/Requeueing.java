@@ -210,10 +210,11 @@ public final class Requeueing {
 
   /** Holds a job whose script is missing. False if its node would have reported a completion. */
   static boolean holdIfItMayHaveCompleted(Change change, Job job) {
-    if (job.completionInDoubt()) {
-      holdInDoubt(change, job, DoubtfulHolds.UNREPORTED);
+    if (job.completionDoubtTime() == null) {
+      return false;
     }
-    return job.completionInDoubt();
+    holdInDoubt(change, job, DoubtfulHolds.UNREPORTED);
+    return true;
   }
 
   /**

@@ -60,7 +60,9 @@ public final class NodeHealth {
   private static void heard(Change change, Node node, NodeResponse response) {
     Node.Builder next = node.toBuilder().lastResponse(change.now());
     if (response.cpuLoad() != NoVal.NO_VAL) {
-      LostCompletions.beforeContact(change, node);
+      if (LostCompletions.beforeContact(change, node)) {
+        next.registrationOwed(true);
+      }
       next.cpuLoad(response.cpuLoad()).memoryLoadTime(change.now());
     }
     if (response.freeMemoryMiB() != NoVal.NO_VAL64) {

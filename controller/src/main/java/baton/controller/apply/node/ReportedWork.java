@@ -97,7 +97,7 @@ final class ReportedWork {
         node.name(),
         job -> {
           if (scripts.contains(job.id())) {
-            LostCompletions.ruleOut(change, job);
+            LostCompletions.shown(change, job, seen);
           }
         });
     InterruptedLaunches.doubt(change, node, said, rawBoot);
@@ -105,9 +105,12 @@ final class ReportedWork {
         change,
         node.name(),
         job -> {
-          // its external step may be there, and its script never have been sent
+          // its external step may be there, and its script never have been sent, or have ended
           boolean isToShow = job.unseen() && node.name().equals(job.batchHost());
-          if ((isToShow ? scripts : alive).contains(job.id())) {
+          boolean needsScript =
+              isToShow
+                  || (job.completionDoubtTime() != null && node.name().equals(job.batchHost()));
+          if ((needsScript ? scripts : alive).contains(job.id())) {
             endDoubts(change, job, isToShow);
           } else if (FailedLaunch.isConfirmed(change, job, said, seen)) {
             FailedLaunch.confirmed(change, job, said);
@@ -257,7 +260,7 @@ final class ReportedWork {
     Job.Builder lost = job.toBuilder();
     if (bootedSinceLaunch(change, said, job)) {
       // what ran there before is lost, and did not end
-      lost.completionInDoubt(false).unseen(job.unseen() && change.facts().unsavedAt() == null);
+      lost.completionDoubtTime(null).unseen(job.unseen() && change.facts().unsavedAt() == null);
     }
     Requeueing.lost(change, lost.build());
   }

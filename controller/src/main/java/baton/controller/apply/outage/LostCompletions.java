@@ -2,7 +2,6 @@ package baton.controller.apply.outage;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.LaunchRule;
-import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.job.LaunchState;
@@ -17,35 +16,44 @@ import java.util.List;
 
 /**
  * Scripts that may have completed while their node reached no controller. An older slurmstepd gives
- * up its report after an hour, and the script then looks like one that died. slurmctld runs it
- * again. Baton holds it (ADR 0002).
+ * up its report after an hour or more, and the script then looks like one that died. slurmctld runs
+ * it again. Baton holds it (ADR 0002).
  */
 public final class LostCompletions {
   private static final Duration REPORTED_FOR = Duration.ofHours(1);
 
+  /** slurmstepd stays for 15 s after its last attempt, and its node lists it meanwhile. */
+  private static final Duration LINGERS_FOR = Duration.ofMinutes(1);
+
   private LostCompletions() {}
 
-  /** Marks the scripts of a node that is about to be recorded as in contact. */
-  public static void beforeContact(Change change, Node node) {
+  /**
+   * Marks the scripts of a node that is about to be recorded as in contact.
+   *
+   * @return whether it has marked any
+   */
+  public static boolean beforeContact(Change change, Node node) {
     if (!isLongAgo(change, lastContact(node))) {
-      return;
+      return false;
     }
+    List<Job> doubted =
+        change.holdingsOn(node.name()).stream()
+            .map(holding -> change.job(holding.jobId()))
+            .filter(job -> node.name().equals(job.batchHost()) && mayHaveGivenUp(change, job, node))
+            .toList();
     change.each(
         "doubting the completion of job",
-        List.copyOf(change.holdingsOn(node.name())),
-        Holding::jobId,
-        holding -> {
-          Job job = change.job(holding.jobId());
-          if (node.name().equals(job.batchHost()) && mayHaveGivenUp(change, job, node)) {
-            change.put(job.toBuilder().completionInDoubt(true));
-          }
-        });
+        doubted,
+        Job::id,
+        job -> change.put(job.toBuilder().completionDoubtTime(change.now())));
+    return !doubted.isEmpty();
   }
 
-  /** The job's node has shown its script. */
-  public static void ruleOut(Change change, Job job) {
-    if (job.completionInDoubt()) {
-      change.put(job.toBuilder().completionInDoubt(false));
+  /** The job's node has listed its script at the time {@code seen}. */
+  public static void shown(Change change, Job job, Instant seen) {
+    Instant doubted = job.completionDoubtTime();
+    if (doubted != null && !seen.isBefore(doubted.plus(LINGERS_FOR))) {
+      change.put(job.toBuilder().completionDoubtTime(null));
     }
   }
 
@@ -53,7 +61,7 @@ public final class LostCompletions {
   public static Job markedIfUnheard(Change change, Job job) {
     Node host = change.node(job.batchHost());
     return host != null && mayHaveGivenUp(change, job, host)
-        ? job.toBuilder().completionInDoubt(true).build()
+        ? job.toBuilder().completionDoubtTime(change.now()).build()
         : job;
   }
 

@@ -1,6 +1,7 @@
 package baton.controller.apply.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchLaunchAnswered;
@@ -148,13 +149,13 @@ final class ControllerOutageTest {
     assertWaits(id, held);
   }
 
-  /** After a lost quorum, the next registration may be half an hour away. */
+  /** After a lost quorum, a new leader only pings the nodes. */
   @Test
   void pingsAfterTheOutageDoNotHideIt() {
     JobId id = launchedForADay();
     cluster.pass(2 * HOUR);
     ping();
-    cluster.pass(600);
+    assertTrue(cluster.state().nodes().require(N1).registrationOwed());
     missTwice();
     assertWaits(id, true);
     assertEquals(DoubtfulHolds.UNREPORTED, cluster.job(id).stateDescription());
@@ -172,17 +173,33 @@ final class ControllerOutageTest {
     assertWaits(id, false);
   }
 
+  /** A slurmstepd that has just given up is still listed. */
   @ParameterizedTest
-  @CsvSource({"true, false", "false, true"})
-  void onlyTheScriptItselfEndsTheDoubt(boolean scriptRuns, boolean held) {
+  @CsvSource({"15, true", "60, false"})
+  void onlyAScriptThatOutlivesTheOutageEndsTheDoubt(int shownUntil, boolean held) {
     JobId id = launchedForADay();
+    RunningStep script = RunningStep.builder().jobId(id).stepId(StepId.BATCH.value()).build();
     cluster.pass(2 * HOUR);
-    long step = scriptRuns ? StepId.BATCH.value() : 0;
-    cluster.register(N1, RunningStep.builder().jobId(id).stepId(step).build());
+    cluster.register(N1, script);
+    cluster.pass(shownUntil);
+    cluster.register(N1, script);
     assertEquals(JobState.RUNNING, state(id));
     cluster.pass(600);
     missTwice();
     assertWaits(id, held);
+  }
+
+  /** Under PrologFlags=Contain, it lasts until the controller ends the job. */
+  @Test
+  void anExternalStepDoesNotStandInForTheScript() {
+    JobId id = launchedForADay();
+    RunningStep external = RunningStep.builder().jobId(id).stepId(StepId.EXTERN.value()).build();
+    cluster.pass(2 * HOUR);
+    cluster.register(N1, external);
+    assertEquals(JobState.RUNNING, state(id));
+    cluster.pass(COMES_WITHIN_SECONDS);
+    cluster.register(N1, external);
+    assertWaits(id, true);
   }
 
   /** A site that has lost power expects its jobs to start again. */

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 /**
  * Work that may have started after a crashed slurmctld's last save, or after a backup, and that no
  * node has reported yet (ADR 0061). Baton spares it when a node shows it. slurmctld kills it.
+ * Likewise scripts that may have ended during a long outage.
  */
 public final class UnreportedWork {
   private static final int MOST_NAMED = 10;
@@ -37,7 +38,7 @@ public final class UnreportedWork {
 
   /** The jobs first, because their nodes are often the silent ones. */
   public static List<Danger> of(ClusterState state) {
-    return Stream.of(ofScripts(state), ofNodes(state), ofHeldJobs(state))
+    return Stream.of(ofScripts(state), ofCompletions(state), ofNodes(state), ofHeldJobs(state))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -45,6 +46,7 @@ public final class UnreportedWork {
   /** Whether a wait may settle some of it. Nodes that are down or off are not asked to register. */
   public static boolean isAwaited(ClusterState state) {
     return ofScripts(state).isPresent()
+        || ofCompletions(state).isPresent()
         || state.nodes().values().stream().anyMatch(node -> isAwaited(state, node));
   }
 
@@ -63,6 +65,21 @@ public final class UnreportedWork {
         jobs,
         "slurmctld may have launched the script just before it died, and could now kill it or run it again",
         "wait until the job's nodes have registered and it is no longer CONFIGURING, or cancel it");
+  }
+
+  /** Baton would hold these jobs within seconds if their scripts are gone (ADR 0002). */
+  private static Optional<Danger> ofCompletions(ClusterState state) {
+    List<String> jobs =
+        state.jobs().values().stream()
+            .filter(job -> job.completionDoubtTime() != null && JobLifecycle.isActive(job))
+            .filter(job ->
+                state.nodes().get(job.batchHost()).filter(Node::registrationOwed).isPresent())
+            .map(job -> job.id().toString())
+            .toList();
+    return Danger.ifAny(
+        jobs,
+        "the script may have completed while its node was out of contact, and slurmctld could run it again",
+        "wait until the job's node has registered, or cancel it");
   }
 
   /** Such a job is exported as pending. A registration proves nothing if a prolog may hide it. */

@@ -13,11 +13,13 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.PartitionName;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.rules.job.DoubtfulHolds;
 import baton.protocol.type.JobId;
+import baton.protocol.type.StepId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -37,6 +39,20 @@ final class UnreportedWorkTest {
     crash();
     assertEquals(List.of(List.of("1")), endangered());
     cluster.show(state -> state.with(host));
+    assertEquals(List.of(), dangers());
+  }
+
+  @Test
+  void aScriptThatMayHaveCompletedIsInDangerUntilItsNodeShowsIt() {
+    Job job = started(cluster.accepted(Fixture.batch().timeLimitMinutes(600)));
+    cluster.sendLaunch(job.id());
+    RunningStep script = RunningStep.builder().jobId(job.id()).stepId(StepId.BATCH.value()).build();
+    cluster.register(job.batchHost(), script);
+    cluster.pass(2 * 3600);
+    cluster.register(job.batchHost());
+    assertEquals(List.of(List.of("1")), endangered());
+    assertTrue(UnreportedWork.isAwaited(cluster.state()));
+    cluster.register(job.batchHost(), script);
     assertEquals(List.of(), dangers());
   }
 
