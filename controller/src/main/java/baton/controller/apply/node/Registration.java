@@ -295,6 +295,7 @@ public final class Registration {
       if (RestoredJobs.mayRunUnknown(change, step.jobId(), said.node())
           && !UnsavedWork.isLeftOver(change, before, said, step.jobId())) {
         String reason = UnknownWork.reason(change.facts(), step.jobId());
+        dropOutdatedReason(change, change.node(said.node()));
         Draining.drain(change, said.node(), reason);
         if (change.follows(NodeRule.UNKNOWN_WORK_IS_ALWAYS_NAMED)
             && !(NodeLifecycle.has(before, NodeFlag.DRAIN)
@@ -302,6 +303,15 @@ public final class Registration {
           nameFirst(change, change.node(said.node()), reason);
         }
       }
+    }
+  }
+
+  /** It would name a job that may have ended. */
+  private static void dropOutdatedReason(Change change, Node node) {
+    if (change.follows(NodeRule.UNKNOWN_WORK_IS_ALWAYS_NAMED)
+        && UnknownWork.isReasonOf(node)
+        && !NodeLifecycle.has(node, NodeFlag.DRAIN)) {
+      change.put(node.toBuilder().reason(null).build());
     }
   }
 

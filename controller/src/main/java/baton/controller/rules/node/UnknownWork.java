@@ -31,9 +31,12 @@ public final class UnknownWork {
 
   /** Whether a node is drained for that. */
   public static boolean isOn(Node node) {
-    return NodeLifecycle.has(node, NodeFlag.DRAIN)
-        && node.reason() != null
-        && node.reason().startsWith(RUNS);
+    return NodeLifecycle.has(node, NodeFlag.DRAIN) && isReasonOf(node);
+  }
+
+  /** In some releases, a node keeps that reason after it is resumed. */
+  public static boolean isReasonOf(Node node) {
+    return node.reason() != null && node.reason().startsWith(RUNS);
   }
 
   /** Whether its last registration shows such a job. A new reason hides it until the next one. */

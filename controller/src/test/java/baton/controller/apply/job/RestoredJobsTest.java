@@ -311,6 +311,23 @@ final class RestoredJobsTest {
         "runs job 7, which is not in the restored backup; before that: bad disk", node().reason());
   }
 
+  /** Without accounting, 24.11 keeps the reason of a resumed node. */
+  @Test
+  void aNodeThatWasResumedTooEarlyNamesTheJobThatStillRuns() {
+    cluster.configure(config -> config.release("24.11"));
+    restore();
+    cluster.register(N1, script(JobId.of(7)), script(JobId.of(8)));
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(N1))
+            .state(NodeFlag.RESUME.bit())
+            .build());
+    cluster.register(N1, script(JobId.of(8)));
+    assertEquals("runs job 8, which is not in the restored backup", node().reason());
+  }
+
   @Test
   void aRebootWaitsForIt() {
     restore();
