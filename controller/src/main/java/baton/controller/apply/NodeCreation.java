@@ -3,6 +3,7 @@ package baton.controller.apply;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.BadConstraintsHold;
+import baton.controller.apply.job.RestoredJobs;
 import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.Registration;
 import baton.controller.apply.node.TopologyUpdates;
@@ -108,6 +109,7 @@ final class NodeCreation {
       }
     }
     Reply reply = Registration.registered(change, command);
+    RestoredJobs.confirmComponents(change, command.registration());
     if (mayOfferMore(known, change.node(name))) {
       BadConstraintsHold.releaseFitting(change);
     }

@@ -12,6 +12,8 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.LaunchState;
 import baton.controller.model.machine.Machines;
@@ -162,6 +164,24 @@ public final class RestoredJobs {
       next.launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now());
     }
     change.put(next);
+  }
+
+  /**
+   * Nodes report a heterogeneous component only while it has a step, so a registration that
+   * confirms the leader confirms all. Else slurmdbd would not learn of their cancellation.
+   */
+  public static void confirmComponents(Change change, NodeRegistration said) {
+    if (change.facts().restoredAt() == null) {
+      return;
+    }
+    for (RunningStep step : said.runningSteps()) {
+      Job job = change.job(step.jobId());
+      if (job != null && HetGroups.isLeader(job) && JobLifecycle.isActive(job) && !job.restored()) {
+        HetGroups.components(change.state(), job).stream()
+            .filter(component -> component.restored() && JobLifecycle.isActive(component))
+            .forEach(component -> change.put(component.toBuilder().restored(false)));
+      }
+    }
   }
 
   /**

@@ -123,6 +123,27 @@ final class RestoredJobsTest {
     assertEquals(BackedUpRuns.IN_DOUBT, cluster.job(id).stateDescription());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theScriptOfAHeterogeneousJobConfirmsAllComponents(boolean stillRuns) {
+    Fixture two = Fixture.withNodes(2);
+    JobId leader =
+        two.acceptedTogether(
+            Fixture.batch().requiredNodes("n1"), Fixture.batch().requiredNodes("n2"));
+    JobId component = JobId.of(leader.value() + 1);
+    two.schedule();
+    two.register(N1, script(leader));
+    two.apply(RestoreCluster.builder().time(two.now()).idsSkipped(SKIPPED).build());
+    two.register(NodeName.of("n2"));
+    if (stillRuns) {
+      two.register(N1, script(leader));
+    } else {
+      two.register(N1);
+    }
+    assertEquals(JobState.RUNNING, two.job(component).state());
+    assertEquals(!stillRuns, two.job(component).restored());
+  }
+
   @Test
   void theAbortOfAnEarlierRunIsNotRepeated() {
     JobId id = cluster.accepted(Fixture.batch().requeue(true));
