@@ -116,7 +116,12 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
                   Map.of(ControlField.OPERATION, ControlField.PROBE),
                   trust,
                   ANSWER_WITHIN);
-          answers.add(new PeerResponse(peer.getKey(), peer.getValue(), wire));
+          if (wire.get(ControlField.OUTCOME).equals(ControlField.WAIT)) {
+            missing.add(
+                peer.getKey() + "=" + peer.getValue() + " (" + wire.get(ControlField.WHY) + ")");
+          } else {
+            answers.add(new PeerResponse(peer.getKey(), peer.getValue(), wire));
+          }
         } catch (IOException e) {
           missing.add(peer.getKey() + "=" + peer.getValue() + " (" + FailureText.of(e) + ")");
         }

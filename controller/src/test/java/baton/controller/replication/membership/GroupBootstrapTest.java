@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.replication.OwnAddress;
+import baton.controller.replication.control.AuthenticatingEndpoint;
 import baton.controller.replication.identity.MemberIdentity;
+import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.identity.Trust;
+import baton.controller.replication.peer.PeerNetwork;
 import baton.controller.replication.peer.SharedSeal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,6 +112,24 @@ final class GroupBootstrapTest {
     start("c", peers);
     awaitWord("a", "creating a group");
     assertEquals(1, entered("a"));
+  }
+
+  @Test
+  void whoHasOnlyOpenedItsPortIsMissing() throws Exception {
+    GroupOptions options =
+        new GroupOptions(data("b"), Optional.of("b"), peers, Optional.empty(), ALONE);
+    GroupEntry entry = GroupEntry.read(options, trust, words -> {});
+    try (PeerNetwork _ =
+        OwnAddress.listen(() ->
+            new PeerNetwork(
+                PeerAddress.resolve(entry.address()),
+                new AuthenticatingEndpoint(trust),
+                entry.certificate()))) {
+      start("a", peers);
+      start("c", peers);
+      awaitWord("a", "waiting for b=" + peers.get("b") + " (this controller is starting)");
+      assertEquals(0, records());
+    }
   }
 
   /** Waits until a controller has its place, and returns how many directories name one. */
