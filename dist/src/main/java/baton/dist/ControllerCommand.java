@@ -168,7 +168,7 @@ final class ControllerCommand implements Callable<Integer> {
         "Default: the version that Baton took over from (with --standby, that of the cluster's"
             + " slurmctld), else that of the installed slurmctld or slurmd, else "
             + SlurmVersion.DEFAULT
-            + "."
+            + ". The last two yield to a newer release of the cluster."
       })
   private String slurmVersion;
 
@@ -182,6 +182,8 @@ final class ControllerCommand implements Callable<Integer> {
 
   /** Where that was found; null if it was told. */
   private EmulatedReleaseProbe found;
+
+  private boolean versionAssumed;
 
   @Override
   public Integer call() throws InterruptedException {
@@ -287,7 +289,8 @@ final class ControllerCommand implements Callable<Integer> {
         elections(),
         standby,
         this::controllers,
-        slurmVersion);
+        slurmVersion,
+        versionAssumed);
   }
 
   /** A controller that is alone in its list founds a group if its data is gone. */
@@ -347,7 +350,9 @@ final class ControllerCommand implements Callable<Integer> {
         found = new EmulatedReleaseProbe(data, slurmConf);
         return found.version();
       }
-      return SlurmVersion.rememberedIn(data).orElseGet(InstalledSlurm::version);
+      Optional<String> remembered = SlurmVersion.rememberedIn(data);
+      versionAssumed = remembered.isEmpty();
+      return remembered.orElseGet(InstalledSlurm::version);
     } catch (IOException e) {
       throw new ParameterException(spec.commandLine(), FailureText.of(e));
     }

@@ -69,6 +69,7 @@ final class DataImport {
         ReplicationSettings.ELECTION_MILLIS,
         false,
         conf -> List.of(),
-        slurmVersion);
+        slurmVersion,
+        false);
   }
 }

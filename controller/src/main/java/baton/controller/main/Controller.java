@@ -252,7 +252,8 @@ public final class Controller implements AutoCloseable {
     configurator =
         new Configurator(
             configuration,
-            new Configurator.StartMode(options.standby(), membership.isEmpty()),
+            new Configurator.StartMode(
+                options.standby(), membership.isEmpty(), options.versionAssumed()),
             foreignControllers,
             log,
             formats,
@@ -717,7 +718,7 @@ public final class Controller implements AutoCloseable {
     return "cluster "
         + state.config().clusterName()
         + ", Slurm "
-        + options.slurmVersion()
+        + configuration.slurmVersion()
         + ", ports "
         + (open.isEmpty() ? "none until baton takeover moves the cluster here" : open)
         + ", "

@@ -68,6 +68,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
   private final LoadedConfiguration configuration;
   private final boolean standby;
   private final boolean alone;
+  private final boolean versionAssumed;
   private final ForeignControllers foreignControllers;
   private final ReplicatorLog log;
   private final ExecutorService background;
@@ -101,8 +102,9 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
    *
    * @param standby whether a cluster that has no configuration yet is slurmctld's
    * @param alone whether there is no other controller, whose slurm.conf could be a later one
+   * @param versionAssumed as in {@link ControllerOptions#versionAssumed()}
    */
-  public record StartMode(boolean standby, boolean alone) {}
+  public record StartMode(boolean standby, boolean alone, boolean versionAssumed) {}
 
   /**
    * @param foreignControllers are looked for before the cluster is run from here
@@ -118,6 +120,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
     this.configuration = configuration;
     this.standby = mode.standby();
     this.alone = mode.alone();
+    this.versionAssumed = mode.versionAssumed();
     this.foreignControllers = foreignControllers;
     this.log = log;
     this.formats = formats;
@@ -180,7 +183,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
       return;
     }
     try {
-      configuration.reload();
+      readFiles();
       if (isInForceHere()) {
         return;
       }
@@ -196,6 +199,37 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
       }
     } catch (StartRefused e) {
       LOG.error("slurm.conf on this host was not applied: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * A host that joins may have an older Slurm installed, or none. Its release is part of what it
+   * applies, so a start or reconfiguration here would take the whole cluster back to that release.
+   */
+  private boolean assumesOlderRelease() {
+    return versionAssumed
+        && !configuration.conf().release().atLeast(EmulatedRelease.of(log.state().config()));
+  }
+
+  private void readFiles() throws StartRefused {
+    if (assumesOlderRelease()) {
+      Release release = EmulatedRelease.of(log.state().config());
+      LOG.info("the cluster emulates Slurm {}: this controller will too", release);
+      configuration.emulate(release + ".0");
+    }
+    configuration.reload();
+  }
+
+  /** False if the files here cannot be read as the cluster's release. */
+  private boolean adoptRelease() {
+    try {
+      if (assumesOlderRelease()) {
+        readFiles();
+      }
+      return true;
+    } catch (StartRefused e) {
+      LOG.error("slurm.conf on this host was not applied: {}", e.getMessage());
+      return false;
     }
   }
 
@@ -291,7 +325,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
             // Read first: if the agent replaces the file meanwhile, the older stamp is refused.
             String stamp = configuration.stamp();
             Runnable rollback = configuration.checkpoint();
-            configuration.reload();
+            readFiles();
             Result result =
                 attempt(fromFiles(false).toBuilder().byAgent(byAgent).stamp(stamp).build(), true);
             if (result != Result.APPLIED) {
@@ -343,12 +377,13 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
           "slurm.conf on this host does not match the active configuration and was not"
               + " applied");
     }
+    boolean keepsActive = !adoptRelease() || isOld;
     boolean committed =
-        isOld
+        keepsActive
             ? commit(configure(state.config(), state.facts().confDigest(), true), false)
             : commit(fromFiles(true), false);
     if (committed && !isInForceHere()) {
-      if (!isOld) {
+      if (!keepsActive) {
         LOG.warn("{}", whyNotTaken());
       }
       background.execute(() -> reloadAsOthersDid(RELOADS));

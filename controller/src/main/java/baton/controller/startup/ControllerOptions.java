@@ -28,6 +28,7 @@ import java.util.function.Function;
  *     stand by
  * @param controllers who answers at the SlurmctldHosts of that slurm.conf; blocks
  * @param slurmVersion what it stands in for and announces, as {@code 22.05.8}
+ * @param versionAssumed that version is only this host's, and yields to a newer one of the cluster
  */
 public record ControllerOptions(
     Path slurmConf,
@@ -41,7 +42,8 @@ public record ControllerOptions(
     int electionMillis,
     boolean standby,
     Function<SlurmConf, List<SeenController>> controllers,
-    String slurmVersion) {
+    String slurmVersion,
+    boolean versionAssumed) {
 
   /** The release of {@link #slurmVersion}. */
   public Release release() {

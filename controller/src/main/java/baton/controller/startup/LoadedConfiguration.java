@@ -133,6 +133,11 @@ public final class LoadedConfiguration implements SharedConfiguration {
     slurmVersion = version;
   }
 
+  /** The version that this controller emulates now. */
+  public String slurmVersion() {
+    return slurmVersion;
+  }
+
   /** Nobody could be answered else, and nobody would be told why. */
   private static void requireKnownPlugins(SlurmConf conf) throws StartRefused {
     Optional<String> key = AuthPlugins.unsupportedKey(conf);

@@ -63,7 +63,8 @@ final class StoppedControllerTest {
             ReplicationSettings.ELECTION_MILLIS,
             false,
             asked -> List.of(),
-            "24.11.0"),
+            "24.11.0",
+            false),
         new RecordingFaultHandler());
   }
 

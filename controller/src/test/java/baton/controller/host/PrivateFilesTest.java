@@ -104,7 +104,8 @@ final class PrivateFilesTest {
         ReplicationSettings.ELECTION_MILLIS,
         false,
         asked -> List.of(),
-        "24.11.0");
+        "24.11.0",
+        false);
   }
 
   @Test

@@ -66,6 +66,7 @@ public final class ControllersInTurn {
         ReplicationSettings.ELECTION_MILLIS,
         false,
         asked -> List.of(),
-        version);
+        version,
+        false);
   }
 }

@@ -59,6 +59,8 @@ final class ConfiguratorTest {
 
   @TempDir private Path directory;
   private final ExecutorService background = Executors.newSingleThreadExecutor();
+  private String version = "25.11.0";
+  private boolean versionAssumed;
 
   @AfterEach
   void stop() {
@@ -104,8 +106,8 @@ final class ConfiguratorTest {
   private Configurator configurator(ReplicatorLog log, boolean alone) throws StartRefused {
     TimeSource time = TimeSource.system();
     return new Configurator(
-        LoadedConfiguration.read(directory.resolve("slurm.conf"), "25.11.0"),
-        new Configurator.StartMode(false, alone),
+        LoadedConfiguration.read(directory.resolve("slurm.conf"), version),
+        new Configurator.StartMode(false, alone, versionAssumed),
         new ForeignControllers(List::of, log::state, false),
         log,
         new FormatAdoption(log, Format::newest, time),
@@ -146,6 +148,37 @@ final class ConfiguratorTest {
     start(false, (configurator, log) -> assertEquals(2, nodes(log), "it is a new one"));
     write(3);
     start(true, (configurator, log) -> assertEquals(3, nodes(log), "there is no other"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05.8, true, 25.11", "26.05.5, true, 26.05", "24.11.5, false, 24.11"})
+  void aReconfigurationGoesBackOnlyToAReleaseThatWasNamed(
+      String joiner, boolean assumed, String expected) throws Exception {
+    write(1);
+    start(
+        false,
+        (leader, log) -> {
+          version = joiner;
+          versionAssumed = assumed;
+          reconfigure(configurator(log, false));
+          assertEquals(expected, log.state().config().release());
+        });
+  }
+
+  @Test
+  void aStartOnAHostWithoutSlurmKeepsTheRelease() throws Exception {
+    write(1);
+    start(false, (configurator, log) -> {});
+    version = SlurmVersion.DEFAULT;
+    versionAssumed = true;
+    write(2);
+    start(
+        false,
+        (configurator, log) -> {
+          assertEquals(2, nodes(log));
+          assertEquals("25.11", log.state().config().release());
+          assertTrue(configurator.isInForceHere());
+        });
   }
 
   /** A configless cluster's nodes and clients would fetch it. */

@@ -146,7 +146,8 @@ final class PlayedSite implements AutoCloseable {
         ReplicationSettings.ELECTION_MILLIS,
         true,
         any -> List.of(),
-        RELEASE + ".0");
+        RELEASE + ".0",
+        false);
   }
 
   private static void copy(Path from, Path to) throws IOException {
