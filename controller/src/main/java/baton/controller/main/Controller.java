@@ -647,6 +647,7 @@ public final class Controller implements AutoCloseable {
     }
     if (!replicator.isLeader()) {
       configurator.otherLeads();
+      refuseRival();
     }
     if (membership.isEmpty() && log.state().facts().ownership() == Ownership.IMPORTING) {
       throw new StartRefused(
@@ -685,7 +686,9 @@ public final class Controller implements AutoCloseable {
           List.of(
               configurator.rival().get(),
               "To take the cluster over, start controllers with --standby and an empty data"
-                  + " directory, then baton takeover."));
+                  + " directory, then baton takeover.",
+              "If that is Baton, restored from a backup, move this data directory away and join"
+                  + " it."));
     }
   }
 

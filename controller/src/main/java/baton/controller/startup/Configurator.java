@@ -140,10 +140,21 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
     return inForce || (others && log.state().facts().bootTime() != null);
   }
 
-  /** Another member leads: what it has put in force stays so when this one leads. */
-  public void otherLeads() {
+  /**
+   * Another member leads: what it has put in force stays so when this one leads. Blocks while it
+   * looks for a {@link #rival}. That leader may be about to exit for one, and its successor would
+   * launch jobs from an outdated state without looking.
+   */
+  public void otherLeads() throws InterruptedException {
     othersLed = true;
     background.execute(() -> reloadAsOthersDid(RELOADS));
+    if (log.state().facts().ownership().runs()) {
+      // a handback may have begun meanwhile
+      foreignControllers
+          .whileRunning()
+          .filter(_ -> log.state().facts().ownership().runs())
+          .ifPresent(found -> rival = Optional.of(found));
+    }
   }
 
   @Override

@@ -44,6 +44,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -61,6 +62,7 @@ final class ConfiguratorTest {
   private final ExecutorService background = Executors.newSingleThreadExecutor();
   private String version = "25.11.0";
   private boolean versionAssumed;
+  private volatile List<SeenController> seen = List.of();
 
   @AfterEach
   void stop() {
@@ -108,7 +110,7 @@ final class ConfiguratorTest {
     return new Configurator(
         LoadedConfiguration.read(directory.resolve("slurm.conf"), version),
         new Configurator.StartMode(false, alone, versionAssumed),
-        new ForeignControllers(List::of, log::state, false),
+        new ForeignControllers(() -> seen, log::state, false),
         log,
         new FormatAdoption(log, Format::newest, time),
         new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
@@ -179,6 +181,28 @@ final class ConfiguratorTest {
           assertEquals("25.11", log.state().config().release());
           assertTrue(configurator.isInForceHere());
         });
+  }
+
+  /** Lost controllers boot again after a restore, and their first leader exits. */
+  @Test
+  void aFollowerLooksForRivalsBeforeItServes() throws Exception {
+    write(1);
+    start(
+        false,
+        (leader, log) -> {
+          long own = log.state().facts().bootTime().getEpochSecond();
+          assertEquals(Optional.empty(), rivalOfFollower(log, own));
+          assertTrue(rivalOfFollower(log, own + 1).orElseThrow().contains("ctl:6817"));
+        });
+  }
+
+  private Optional<String> rivalOfFollower(ReplicatorLog log, long bootSeconds) throws Exception {
+    seen =
+        List.of(
+            new SeenController("ctl:6817", SeenController.Role.IN_CHARGE, bootSeconds, () -> true));
+    Configurator follower = configurator(log, false);
+    follower.otherLeads();
+    return follower.rival();
   }
 
   /** A configless cluster's nodes and clients would fetch it. */
