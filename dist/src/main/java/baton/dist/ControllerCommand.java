@@ -348,6 +348,7 @@ final class ControllerCommand implements Callable<Integer> {
     try {
       if (standby) {
         found = new EmulatedReleaseProbe(data, slurmConf);
+        versionAssumed = found.isAssumed();
         return found.version();
       }
       Optional<String> remembered = SlurmVersion.rememberedIn(data);

@@ -51,6 +51,11 @@ final class EmulatedReleaseProbe {
     return version;
   }
 
+  /** Whether nothing has told the version yet, so that it is only this host's. */
+  boolean isAssumed() {
+    return known.isEmpty();
+  }
+
   /** Keeps to it for as long as the controller stands by. */
   void follow(Controller controller) {
     Thread watch = new Thread(() -> watch(controller), "slurmctld-version");

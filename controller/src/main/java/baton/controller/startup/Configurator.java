@@ -218,7 +218,9 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
    * applies, so a start or reconfiguration here would take the whole cluster back to that release.
    */
   private boolean assumesOlderRelease() {
+    // in standby, the group's release may itself be assumed, and slurmctld's is still to come
     return versionAssumed
+        && log.state().facts().ownership().runs()
         && !configuration.conf().release().atLeast(EmulatedRelease.of(log.state().config()));
   }
 

@@ -10,6 +10,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
@@ -95,7 +96,8 @@ public final class RestoredNodes {
     for (Holding holding :
         off.stream().flatMap(name -> change.holdingsOn(name).stream()).toList()) {
       Job job = change.job(holding.jobId());
-      if (job.restored() && JobLifecycle.isActive(job)) {
+      // a component counts as confirmed by its leader's script, although it may have ended
+      if ((job.restored() || HetGroups.isFollower(job)) && JobLifecycle.isActive(job)) {
         // Not as a node failure, which would overwrite the true end in slurmdbd.
         Requeueing.lost(change, job);
       }

@@ -369,6 +369,10 @@ final class RestoredJobsTest {
   }
 
   private void savePower() {
+    savePower(cluster);
+  }
+
+  private static void savePower(Fixture cluster) {
     cluster.configure(config ->
         config.parameters(
             List.of(
@@ -392,6 +396,28 @@ final class RestoredJobsTest {
     assertEquals(NodeFlag.POWERED_DOWN.bit(), node().flags());
     cluster.accepted(Fixture.batch());
     assertEquals(1, cluster.schedule().starts().size());
+  }
+
+  /** The component was cancelled after the backup. */
+  @Test
+  void aComponentWhoseNodeIsOffSinceEndsWithoutItsLeader() {
+    Fixture two = Fixture.withNodes(2);
+    savePower(two);
+    JobId leader =
+        two.acceptedTogether(
+            Fixture.batch().requiredNodes("n1"), Fixture.batch().requiredNodes("n2"));
+    two.schedule();
+    two.register(N1, script(leader));
+    two.apply(RestoreCluster.builder().time(two.now()).idsSkipped(SKIPPED).build());
+    NodeSilence silence =
+        NodeSilence.builder().node(NodeName.of("n2")).askedTime(two.now().plusSeconds(1)).build();
+    two.pass(1);
+    two.apply(NodesSilent.builder().time(two.now()).nodes(List.of(silence)).build());
+    two.register(N1, script(leader));
+    two.pass(400);
+    two.apply(TimePassed.builder().time(two.now()).build());
+    assertEquals(JobState.NODE_FAIL, two.job(JobId.of(leader.value() + 1)).state());
+    assertEquals(JobState.RUNNING, two.job(leader).state());
   }
 
   @Test
