@@ -106,24 +106,14 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
   /** The cores that a job may get of a node that it shares. */
   public NodeCapacity cores(
       NodeCapacity capacity, JobRequest request, GresRequest gres, int selectParameters) {
-    NodeCapacity left;
-    if (gres.isNone()) {
-      left = wholeTasks ? capacity.forTasks(request) : capacity.forSockets(request);
-    } else {
-      left = forDevices(capacity, request);
-    }
+    // devices choose the cores, but only among those that the options for sockets leave
+    NodeCapacity left =
+        wholeTasks && gres.isNone() ? capacity.forTasks(request) : capacity.forSockets(request);
     // a bound job needs the sockets of its devices, which may not be the first
     boolean bySocket =
         SelectTypeParameter.CR_SOCKET.isIn(selectParameters)
             && !RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags());
     return bySocket ? WholeCores.socketsInMemory(left, request) : left;
-  }
-
-  /** Devices choose the cores, but not among those that --cores-per-socket rules out. */
-  static NodeCapacity forDevices(NodeCapacity capacity, JobRequest request) {
-    return request.coresPerSocket() == NoVal.NO_VAL16
-        ? capacity
-        : capacity.forSockets(request.toBuilder().tasksPerSocket(NoVal.INFINITE16).build());
   }
 
   /** slurmctld takes a limit of tasks per socket or core for a minimum per node, too. */

@@ -123,12 +123,15 @@ final class GresFit {
         format.atLeast(Format.V5) && NodeCapacity.areWholeNodes(config, request, partition);
     if (system != null && !whole) {
       NodeCapacity left = unrestricted.withCores(BitString.of(idle.cores().size(), cores));
-      cores = CpuFit.forDevices(left, request).free().cores().toBitSet();
+      cores = left.forSockets(request).free().cores().toBitSet();
     }
     if (offer == null || !offer.limit(request, usable, memoryMiB, cores, whole)) {
       return 0;
     }
     GresOffer.Share share = offer.share(request, usable, cores, false);
+    if (rules.bound() && rules.followCores() && format.atLeast(Format.V5)) {
+      share = larger(share, offer.share(request, usable, cores, true));
+    }
     if (share == null) {
       return 0;
     }
@@ -136,6 +139,18 @@ final class GresFit {
       found.computeIfAbsent(need, first -> new LargestSum(mostNodes)).add(share.of(need));
     }
     return share.cpus();
+  }
+
+  /**
+   * A selection first pairs the devices with the CPUs of their tasks, which may give a bound job
+   * more sockets. Either share may be null.
+   */
+  private GresOffer.Share larger(GresOffer.Share plain, GresOffer.Share paired) {
+    if (plain == null || paired == null) {
+      return plain == null ? paired : plain;
+    }
+    boolean hasAsMany = asked.needs().stream().allMatch(need -> paired.of(need) >= plain.of(need));
+    return hasAsMany && paired.cpus() > plain.cpus() ? paired : plain;
   }
 
   /** True if these nodes have what the request asks for as a whole. Reads no more than it must. */
