@@ -167,6 +167,11 @@ final class PendingJobs {
         stage == Stage.BEHIND_OTHERS && hasMetLimit(entry.job())
             ? null
             : reasons.insteadOf(entry, stage, limit);
+    PendingJob known = waiting.get(entry.job().id());
+    if (known != null && otherwise != null && otherwise.reason() == JobReason.PRIORITY) {
+      // or the Resources of an earlier partition would outlast this turn
+      known.refused(entry, JobReason.PRIORITY, null);
+    }
     if (otherwise != null || PendingJob.hasSeveralPartitions(entry.job())) {
       unconfirmed
           .computeIfAbsent(entry.job().id(), id -> new ArrayList<>(1))

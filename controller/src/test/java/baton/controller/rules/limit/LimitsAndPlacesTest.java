@@ -388,6 +388,20 @@ final class LimitsAndPlacesTest {
   }
 
   @Test
+  void aLimitedTurnBehindOthersReplacesTheResourcesOfAnEarlierPartition() {
+    Partition.Builder debug = Partition.builder().name(DEBUG).members(List.of(N2)).priorityTier(3);
+    limited.partitionQos(qos -> qos.maxTresPerJob(TresAmounts.of("1=3")));
+    Partition main = cluster.state().config().partitions().get(0);
+    List<Partition> apart =
+        List.of(main.toBuilder().members(List.of(NodeName.of("n1"))).build(), debug.build());
+    limited.configure(config -> config.schedulerType("sched/builtin").partitions(apart));
+    sbatch(job().minCpus(3));
+    assertEquals(JobReason.RESOURCES, sbatch(job().minCpus(3)).reason());
+    sbatch(job().minCpus(4).partitions(List.of(DEBUG)));
+    assertEquals(JobReason.PRIORITY, sbatch(job().minCpus(4).partitions(BOTH)).reason());
+  }
+
+  @Test
   void immediateReportsALimitBeforeTooFewNodes() {
     limited.qos(qos -> qos.maxTresPerUser(TresAmounts.of("1=2")));
     SubmitJob asked = placed(job().minCpus(5).maxNodes(1)).toBuilder().immediate(true).build();
