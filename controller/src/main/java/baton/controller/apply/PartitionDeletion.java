@@ -73,7 +73,7 @@ final class PartitionDeletion {
     return job.toBuilder()
         .partition(current)
         .request(job.request().toBuilder().partitions(left).build())
-        .triedPartitions(others(job.triedPartitions(), name));
+        .triedPartitions(others(TierOrder.tried(job), name));
   }
 
   private static List<PartitionName> others(List<PartitionName> names, PartitionName name) {

@@ -59,7 +59,7 @@ final class ReservationConditions {
               .map(this::notBegun)
               .orElseGet(() -> unusable("is over")));
     }
-    if (new ReservationFit(state, now).reason(request, partition) != null) {
+    if (new ReservationFit(state, now).reason(job, partition) != null) {
       return Optional.of(unusable("has too few suitable nodes in this partition"));
     }
     List<Reservation> named = Reservations.namedBy(state.reservations(), request).toList();
@@ -102,7 +102,7 @@ final class ReservationConditions {
     Instant start = Reservations.span(own, now).start();
     String when = inquiry.shows(own) ? "begins " + Words.when(start, now) : "has not begun";
     String text = "Its reservation %s %s".formatted(own.name().value(), when);
-    boolean lacksNodes = new ReservationFit(state, start).reason(job.request(), partition) != null;
+    boolean lacksNodes = new ReservationFit(state, start).reason(job, partition) != null;
     String lack = lacksNodes ? "has too few suitable nodes" : TOO_FEW_PARTS;
     Condition waits =
         lacksNodes || lacksParts(own)

@@ -5,12 +5,12 @@ import baton.controller.command.Preemption;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.job.EligibleTime;
+import baton.controller.rules.job.PartitionList;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
@@ -73,26 +73,23 @@ public final class ImmediateStart {
 
   /** Looks for a place for a job with --immediate. */
   public static Decision of(ClusterState snapshot, Job job, Instant now) {
-    return decide(snapshot, job, job.request(), now, false);
+    return decide(snapshot, job, now, false);
   }
 
   /**
    * Looks for a place for a new job.
    *
-   * @param asked the request as its client sent it
    * @param mayWait false with --immediate. Otherwise the client is told of missing nodes even
    *     behind other jobs
    */
-  public static Decision decide(
-      ClusterState snapshot, Job job, JobRequest asked, Instant now, boolean mayWait) {
+  public static Decision decide(ClusterState snapshot, Job job, Instant now, boolean mayWait) {
     SlurmError notNext = whyNotNext(snapshot, job, now, mayWait);
     if (notNext != null && !mayWait) {
       return hindered(notNext);
     }
     ImmediateSelection selection = new ImmediateSelection(snapshot, now);
     FirstAttempt.Result result =
-        new FirstAttempt(snapshot, selection)
-            .of(job, FirstAttempt.hasChoices(asked), notNext == null && !needsPlan(snapshot, job));
+        new FirstAttempt(snapshot, selection).of(job, notNext == null && !needsPlan(snapshot, job));
     if (result.error() == SlurmError.ESLURM_NODES_BUSY && !mayWait) {
       return new Decision(null, result.error(), selection.preemptions(job));
     }
@@ -236,11 +233,14 @@ public final class ImmediateStart {
         && Eligibility.reason(snapshot.config(), other, now) == null
         && EligibleTime.isOldEnoughForSlot(snapshot.config(), other, now)
         && !isKeptBack(snapshot, other.reason())
-        && (other.request().partitions().size() > 1
+        && (PartitionList.existsFor(other)
             || !isKeptOutOfItsPartition(snapshot, partitionFilter, other));
   }
 
-  /** With one partition, {@code BadConstraints} has no other cause, so no search is needed. */
+  /**
+   * Without a list of partitions, {@code BadConstraints} has no other cause, so no search is
+   * needed.
+   */
   private static boolean isKeptOutOfItsPartition(
       ClusterState snapshot, PartitionFilter partitionFilter, Job job) {
     Partition partition = JobQueue.partition(snapshot, job, job.partition());

@@ -12,6 +12,7 @@ import baton.controller.rules.attempt.NodeTrial;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.PartitionList;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
@@ -55,13 +56,15 @@ final class PartitionFilter {
   private final ExtraFilter extra;
   private final Map<RequestShape, Optional<Feasibility.Infeasible>> verdicts = new HashMap<>();
   private final Map<Reserved, Boolean> tooSmall = new HashMap<>();
-  private final Map<RequestShape, Optional<JobReason>> unfitReasons = new HashMap<>();
+  private final Map<Listed, Optional<JobReason>> unfitReasons = new HashMap<>();
   private final Map<PartitionName, List<NodeName>> available = new HashMap<>();
   private final Map<RequestShape, Boolean> lacking = new HashMap<>();
 
   // made when first needed, because they read all running jobs
   private StartLimits limits;
   private IdleClusterFit idle;
+
+  private record Listed(RequestShape shape, boolean hasList) {}
 
   private record Reserved(String reservation, PartitionName partition, long nodes) {}
 
@@ -267,7 +270,7 @@ final class PartitionFilter {
       return false;
     }
     Feasibility.Infeasible verdict = verdict(entry.job(), entry.partition()).orElse(null);
-    boolean alone = entry.job().request().partitions().size() == 1;
+    boolean alone = !PartitionList.existsFor(entry.job());
     return verdict != null
         && (alone || verdict.nowhere())
         && !(found == JobReason.NODE_NOT_AVAILABLE
@@ -281,7 +284,7 @@ final class PartitionFilter {
   boolean isHeldDespiteLimits(JobQueue.Entry entry) {
     Job job = entry.job();
     return !entry.prefers()
-        && job.request().partitions().size() == 1
+        && !PartitionList.existsFor(job)
         && job.request().reservation() == null
         && neverFits(job, entry.partition())
         && (suitsNoNode(job, entry.partition())
@@ -372,8 +375,8 @@ final class PartitionFilter {
   private JobReason unfit(ReservationFit fit, Job job, Partition partition) {
     return unfitReasons
         .computeIfAbsent(
-            RequestShape.of(job, partition),
-            shape -> Optional.ofNullable(fit.reason(job.request(), partition)))
+            new Listed(RequestShape.of(job, partition), PartitionList.existsFor(job)),
+            any -> Optional.ofNullable(fit.reason(job, partition)))
         .orElse(null);
   }
 

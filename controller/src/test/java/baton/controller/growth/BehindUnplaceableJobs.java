@@ -44,8 +44,7 @@ final class BehindUnplaceableJobs {
           cluster.schedule();
           assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(last).reason());
           Job job = cluster.job(cluster.accepted(Fixture.batch()));
-          return () ->
-              ImmediateStart.decide(cluster.state(), job, job.request(), cluster.now(), true);
+          return () -> ImmediateStart.decide(cluster.state(), job, cluster.now(), true);
         });
   }
 

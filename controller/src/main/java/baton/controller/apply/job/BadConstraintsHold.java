@@ -11,6 +11,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.fit.ReservationFit;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.PartitionList;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
@@ -30,10 +31,10 @@ public final class BadConstraintsHold {
 
   private BadConstraintsHold() {}
 
-  /** A job with another partition is never held for one of them. */
+  /** A job with a list of partitions is never held for one of them. */
   static boolean is(Change change, Job job) {
     Partition partition = partition(change, job, job.partition());
-    if (job.request().partitions().size() != 1 || partition == null) {
+    if (PartitionList.existsFor(job) || partition == null) {
       return false;
     }
     if (Reservations.namesOf(job.request()).isEmpty()
@@ -90,7 +91,7 @@ public final class BadConstraintsHold {
         });
   }
 
-  /** Unplaceable jobs and jobs with several partitions show the reason without being held. */
+  /** Unplaceable jobs and jobs with a list of partitions show the reason without being held. */
   public static boolean showsReason(Job job) {
     return JobLifecycle.isPending(job) && job.reason() == JobReason.BAD_CONSTRAINTS;
   }
@@ -110,8 +111,7 @@ public final class BadConstraintsHold {
   private static boolean fits(Change change, Job job, Partition partition) {
     return partition != null
         && change.feasibility().check(job.request(), partition) == null
-        && new ReservationFit(change.state(), change.now()).reason(job.request(), partition)
-            == null;
+        && new ReservationFit(change.state(), change.now()).reason(job, partition) == null;
   }
 
   public static void release(Change change, Job.Builder next) {

@@ -3,11 +3,13 @@ package baton.controller.apply.job;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.SubmissionRule;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.attempt.FirstAttempt;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.PartitionList;
 import baton.controller.rules.partition.TierOrder;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
@@ -52,8 +54,8 @@ public final class PartitionOrder {
   }
 
   /** Fixes the order in which a new job tries its partitions. */
-  public static void submitted(Change change, Job.Builder job) {
-    if (job.request().partitions().size() > 1) {
+  public static void submitted(Change change, Job.Builder job, boolean isList) {
+    if (isList) {
       job.triedPartitions(byTier(change, job.request().partitions()));
     }
   }
@@ -66,7 +68,21 @@ public final class PartitionOrder {
           change.jobs().values().stream().filter(PartitionOrder::hasChoice).toList(),
           Job::id,
           job -> useShownOrder(change, job));
+      change.each(
+          "forgetting the list of partitions of job",
+          change.jobs().values().stream().filter(PartitionList::hasOneLeft).toList(),
+          Job::id,
+          job -> forgetList(change, job));
     }
+  }
+
+  /** A plan reports only new reasons, and its report is what holds a job that fits no nodes. */
+  private static void forgetList(Change change, Job job) {
+    boolean wasSpared = BadConstraintsHold.showsReason(job) && job.priority() != 0;
+    change.put(
+        job.toBuilder()
+            .triedPartitions(List.of())
+            .reason(wasSpared ? JobReason.NONE : job.reason()));
   }
 
   /** False once a job has run: its start has moved its partition to the front. */

@@ -41,7 +41,7 @@ final class JobCreation {
 
   /**
    * @param follows whether limits gave it its time limit
-   * @param hadChoices whether its client named several partitions or reservations
+   * @param isList whether its client named several partitions, including closed ones
    * @param mayStart whether it is of a kind that may start at its submission
    */
   static Reply accept(
@@ -50,7 +50,7 @@ final class JobCreation {
       boolean follows,
       Dependencies.Parsed parsed,
       JobAssociation standing,
-      boolean hadChoices,
+      boolean isList,
       boolean mayStart) {
     Optional<JobId> given = JobIds.next(change);
     if (given.isEmpty()) {
@@ -73,7 +73,7 @@ final class JobCreation {
     change.put(facts.toBuilder().submitted(facts.submitted() + count));
     TrialSelection.Verdict verdict =
         change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)
-            ? TrialSelection.of(change, job, hadChoices, mayStart)
+            ? TrialSelection.of(change, job, isList, mayStart)
             : RunnableCheck.ofAllPartitions(change, job);
     if (verdict.refusal() != null) {
       return failed(change, job, verdict.refusal(), verdict.text());

@@ -77,6 +77,11 @@ public final class PartitionChoice {
         : new Choice(open, null, null);
   }
 
+  /** True if a client names several partitions, even if only one of them takes jobs. */
+  public static boolean isList(List<PartitionName> asked) {
+    return asked.stream().distinct().count() > 1;
+  }
+
   /** The order in which partitions check a job, which decides the error. */
   static List<PartitionName> asChecked(Change change, List<PartitionName> names) {
     boolean byTier =

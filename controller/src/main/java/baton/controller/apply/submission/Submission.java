@@ -172,9 +172,9 @@ public final class Submission {
     request = withinMinuteLimits(change, request, whose, isOpen);
     boolean follows =
         full.timeLimitMinutes() != open.timeLimitMinutes() || request.timeLimitMinutes() != minutes;
-    boolean hadChoices = FirstAttempt.hasChoices(command.request());
+    boolean isList = PartitionChoice.isList(command.request().partitions());
     Reply reply =
-        JobCreation.accept(change, request, follows, dependency, standing, hadChoices, mayStart);
+        JobCreation.accept(change, request, follows, dependency, standing, isList, mayStart);
     if (reply instanceof Reply.JobFailed failed) {
       return withFirstError(change, command, failed);
     }
@@ -218,11 +218,7 @@ public final class Submission {
             && FirstAttempt.needsAllPartitions(change.config());
     if (command.immediate() || isDenied) {
       SlurmError error = hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance;
-      String text =
-          triesEach
-              ? TrialSelection.textAfter(
-                  change, job, FirstAttempt.hasChoices(command.request()), error)
-              : null;
+      String text = triesEach ? TrialSelection.textAfter(change, job, error) : null;
       if (JobLifecycle.isPending(job)) { // else its dependency has killed it already
         command.preemptions().stream()
             .findFirst()

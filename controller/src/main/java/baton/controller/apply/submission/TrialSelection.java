@@ -28,8 +28,6 @@ final class TrialSelection implements FirstAttempt.Selection {
   /** The answer of each partition that the job fits; null to leave it to the trial. */
   private final SlurmError whereItFits;
 
-  private final boolean hadChoices;
-
   private boolean checksLimits;
   private String text;
   private boolean hasFoundNodes;
@@ -58,32 +56,31 @@ final class TrialSelection implements FirstAttempt.Selection {
     }
   }
 
-  private TrialSelection(Change change, SlurmError whereItFits, boolean hadChoices) {
+  private TrialSelection(Change change, SlurmError whereItFits) {
     this.change = change;
     this.whereItFits = whereItFits;
-    this.hadChoices = hadChoices;
   }
 
   /**
    * Why no node suits the job in the last partition of a failed start; null if one does. Unlike a
    * trial, a start goes on after a partition whose cores are busy.
    */
-  static String textAfter(Change change, Job job, boolean hadChoices, SlurmError failure) {
+  static String textAfter(Change change, Job job, SlurmError failure) {
     boolean isDenied = failure == SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
     if (!isDenied && !FirstAttempt.letsJobWait(failure)) {
       // An error about the queue comes before any trial, and so has no detail.
       return null;
     }
     // A denial is the answer of a partition that was not searched, so it leaves the earlier text.
-    TrialSelection trial = new TrialSelection(change, isDenied ? null : failure, hadChoices);
+    TrialSelection trial = new TrialSelection(change, isDenied ? null : failure);
     trial.run(job, true);
     return trial.text;
   }
 
   /** Also stores in the job what the trial leaves behind, such as its current partition. */
-  static Verdict of(Change change, Job.Builder job, boolean hadChoices, boolean mayStart) {
-    PartitionOrder.submitted(change, job);
-    TrialSelection trial = new TrialSelection(change, null, hadChoices);
+  static Verdict of(Change change, Job.Builder job, boolean isList, boolean mayStart) {
+    PartitionOrder.submitted(change, job, isList);
+    TrialSelection trial = new TrialSelection(change, null);
     FirstAttempt.Result result = trial.run(job.build(), mayStart);
     job.partition(result.partition());
     if (!result.isBarred()) {
@@ -135,7 +132,7 @@ final class TrialSelection implements FirstAttempt.Selection {
     JobRequest request = job.request();
     long mostNodes = request.maxNodes() == 0 ? request.minCpus() : request.maxNodes();
     if (request.batch() && request.partitions().size() == 1 && mostNodes <= 1) {
-      FirstAttempt.Result result = attempt.of(job, hadChoices, false);
+      FirstAttempt.Result result = attempt.of(job, false);
       if (!result.isFatal(change.config())) {
         return result;
       }
@@ -144,7 +141,7 @@ final class TrialSelection implements FirstAttempt.Selection {
     // An allocation may start before it meets a partition that would refuse it.
     boolean isEligible =
         job.priority() != 0 && job.dependencySatisfied() && request.beginTime() == null;
-    return attempt.of(job, hadChoices, mayStart && isEligible);
+    return attempt.of(job, mayStart && isEligible);
   }
 
   /** True if a limit that the shortcut left out prevents the trial, and clients could tell. */

@@ -76,7 +76,11 @@ final class NewPartitions {
       }
     }
     request.partitions(ordered).partitionGiven(true);
-    next.triedPartitions(List.of());
+    boolean isLeftWithOne =
+        ordered.size() == 1
+            && PartitionChoice.isList(names)
+            && change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION);
+    next.triedPartitions(isLeftWithOne ? ordered : List.of());
     // Listing them leaves slurmctld at the last, whose defaults the job shows.
     boolean endsAtLast =
         change.follows(SubmissionRule.NEW_JOBS_TRY_EACH_PARTITION)

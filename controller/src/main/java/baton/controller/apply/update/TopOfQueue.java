@@ -12,6 +12,7 @@ import baton.controller.model.job.Nice;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.PartitionList;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -66,7 +67,7 @@ public final class TopOfQueue {
       }
       if (!JobLifecycle.isPending(job)) {
         passedOver = SlurmError.ESLURM_JOB_NOT_PENDING;
-      } else if (job.request().partitions().size() > 1) {
+      } else if (PartitionList.existsFor(job)) {
         return Reply.rejected(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
       } else if (job.priority() == 0) {
         passedOver = SlurmError.ESLURM_JOB_HELD;
@@ -137,7 +138,7 @@ public final class TopOfQueue {
                 && Objects.equals(request.qos(), model.qos());
     return JobLifecycle.isPending(job)
         && job.priority() > 1
-        && request.partitions().size() == 1
+        && !PartitionList.existsFor(job)
         && request.userId().equals(model.userId())
         && countsAlike
         && Objects.equals(job.partition(), first.partition());

@@ -47,7 +47,7 @@ public final class StartNow {
     Job job = outcome.next().jobs().require(accepted.jobId());
     ClusterState next = ReservationTimes.untilRepeated(outcome.next(), plain.time());
     ImmediateStart.Decision answer =
-        ImmediateStart.decide(next, job, plain.request(), plain.time(), !plain.immediate());
+        ImmediateStart.decide(next, job, plain.time(), !plain.immediate());
     if (answer.start() != null) {
       return plain.toBuilder().starts(List.of(answer.start())).build();
     }

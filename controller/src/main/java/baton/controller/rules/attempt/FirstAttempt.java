@@ -4,12 +4,12 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.PartitionList;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
@@ -113,20 +113,12 @@ public final class FirstAttempt {
     return isPrinted ? error : null;
   }
 
-  /** True if a request, as its client sent it, names several partitions or reservations. */
-  public static boolean hasChoices(JobRequest asked) {
-    return asked.partitions().stream().distinct().count() > 1
-        || Reservations.namesOf(asked).size() > 1;
-  }
-
-  /**
-   * Tries a job, all of whose partitions must exist.
-   *
-   * @param hadChoices see {@link #hasChoices}; the job itself has lost its closed partitions
-   */
-  public Result of(Job job, boolean hadChoices, boolean mayStart) {
+  /** Tries a job, all of whose partitions must exist. */
+  public Result of(Job job, boolean mayStart) {
     List<Turn> turns = turns(job);
-    if (hadChoices || turns.size() > 1 || Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release)) {
+    boolean hasList =
+        PartitionList.existsFor(job) || Reservations.namesOf(job.request()).size() > 1;
+    if (hasList || turns.size() > 1 || Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release)) {
       return best(turns, mayStart);
     }
     Turn only = turns.get(0);

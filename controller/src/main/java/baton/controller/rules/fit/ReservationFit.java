@@ -11,6 +11,7 @@ import baton.controller.model.collection.LargeSets;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Feasibility.Infeasible;
+import baton.controller.rules.job.PartitionList;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
@@ -43,12 +44,12 @@ public record ReservationFit(ClusterState state, Instant now) {
   }
 
   /** The reason of a pending job that does not fit; null if it fits. */
-  public JobReason reason(JobRequest request, Partition partition) {
-    Infeasible unfit = check(request, partition, ReservedNodes.NONE);
+  public JobReason reason(Job job, Partition partition) {
+    Infeasible unfit = check(job.request(), partition, ReservedNodes.NONE);
     if (unfit == null) {
       return null;
     }
-    if (holds(unfit) && request.partitions().size() == 1) {
+    if (holds(unfit) && !PartitionList.existsFor(job)) {
       return JobReason.BAD_CONSTRAINTS;
     }
     if (unfit.equals(OUTSIDE)) {
@@ -57,7 +58,7 @@ public record ReservationFit(ClusterState state, Instant now) {
     return unfit.nowhere() ? JobReason.BAD_CONSTRAINTS : JobReason.RESOURCES;
   }
 
-  /** True if a pending job with no other partition is to be held. */
+  /** True if a pending job without a list of partitions is to be held. */
   public boolean holds(JobRequest request, Partition partition) {
     Infeasible unfit = check(request, partition, ReservedNodes.NONE);
     return unfit != null && holds(unfit);

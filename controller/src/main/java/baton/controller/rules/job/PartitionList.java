@@ -1,0 +1,21 @@
+package baton.controller.rules.job;
+
+import baton.controller.model.Job;
+
+/**
+ * Whether a job counts as having several partitions. Closed or deleted ones may leave it with one,
+ * but slurmctld keeps the list until it reads the job's partitions again.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c and read_config.c.
+ */
+public final class PartitionList {
+  private PartitionList() {}
+
+  public static boolean existsFor(Job job) {
+    return job.request().partitions().size() > 1 || hasOneLeft(job);
+  }
+
+  public static boolean hasOneLeft(Job job) {
+    return job.triedPartitions().size() == 1;
+  }
+}
