@@ -333,7 +333,15 @@ class JobShapesTest {
   private static Map<String, JobRequest> gpuShapes(String gpu) {
     List<Map<String, UnaryOperator<JobRequest.Builder>>> choices =
         List.of(
-            Map.of("", job -> job, " --exclusive", job -> job.shareMode(0)),
+            Map.of(
+                "",
+                job -> job,
+                " --exclusive",
+                job -> job.shareMode(0),
+                " --ntasks-per-socket=1",
+                job -> job.tasksPerSocket(1),
+                " --ntasks-per-socket=3",
+                job -> job.tasksPerSocket(3)),
             Map.of(
                 "",
                 job -> job,
