@@ -128,6 +128,7 @@ public final class RestoredJobs {
             .prologNodes(List.of())
             .unseen(false)
             .mayBeUnsent(false)
+            .completionDoubtTime(null)
             .reason(job.reason() == JobReason.PROLOG ? JobReason.NONE : job.reason());
     // What runs under the id of a scrontab job may be a later run.
     if (JobLifecycle.isConfiguring(job) || Cron.isOf(job)) {

@@ -3,6 +3,7 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.job.Requeueing;
+import baton.controller.apply.job.Resizing;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
@@ -96,13 +97,21 @@ public final class RestoredNodes {
     for (Holding holding :
         off.stream().flatMap(name -> change.holdingsOn(name).stream()).toList()) {
       Job job = change.job(holding.jobId());
-      // a component counts as confirmed by its leader's script, although it may have ended
-      if ((job.restored() || HetGroups.isFollower(job)) && JobLifecycle.isActive(job)) {
+      if (JobLifecycle.isActive(job)
+          && (job.restored() || isLostComponent(change, job, holding.node()))) {
         // Not as a node failure, which would overwrite the true end in slurmdbd.
-        Requeueing.lost(change, job);
+        Requeueing.lost(change, job.toBuilder().restored(true).build());
       }
     }
     NodeFailure.endJobsOn(change, off);
     return Set.copyOf(off);
+  }
+
+  /** A component counts as confirmed by its leader's script, although it may have ended. */
+  private static boolean isLostComponent(Change change, Job job, NodeName off) {
+    boolean hasNodeLeft =
+        Holding.heldBy(job).stream()
+            .anyMatch(held -> !NodeLifecycle.isOff(change.node(held.node())));
+    return HetGroups.isFollower(job) && !(hasNodeLeft && Resizing.survives(change, job, off));
   }
 }

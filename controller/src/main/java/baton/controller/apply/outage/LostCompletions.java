@@ -68,6 +68,7 @@ public final class LostCompletions {
   private static boolean mayHaveGivenUp(Change change, Job job, Node host) {
     return change.follows(LaunchRule.COMPLETIONS_MAY_BE_LOST)
         && JobLifecycle.isActive(job)
+        && !job.restored() // it is never requeued, and may have another batch host by now
         && !Cron.isOf(job) // nobody could release it, and it waits for its next time anyway
         && (job.launchState() == LaunchState.SENDING || job.launchState() == LaunchState.ACCEPTED)
         && isLongAgo(change, Instants.later(job.startTime(), lastContact(host)))

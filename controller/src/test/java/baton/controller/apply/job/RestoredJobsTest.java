@@ -16,6 +16,7 @@ import baton.controller.command.UpdateNodes;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -401,23 +402,38 @@ final class RestoredJobsTest {
   /** The component was cancelled after the backup. */
   @Test
   void aComponentWhoseNodeIsOffSinceEndsWithoutItsLeader() {
-    Fixture two = Fixture.withNodes(2);
-    savePower(two);
-    JobId leader =
-        two.acceptedTogether(
-            Fixture.batch().requiredNodes("n1"), Fixture.batch().requiredNodes("n2"));
-    two.schedule();
-    two.register(N1, script(leader));
-    two.apply(RestoreCluster.builder().time(two.now()).idsSkipped(SKIPPED).build());
+    Job component = afterN2HasTimedOut(Fixture.batch().requiredNodes("n2"));
+    assertEquals(JobState.NODE_FAIL, component.state());
+    assertTrue(component.restored(), "slurmdbd must keep its true end");
+  }
+
+  @Test
+  void aComponentWithNoKillGoesOnWithoutThatNode() {
+    JobRequest.Builder request =
+        Fixture.batch().requiredNodes("n[2-3]").minNodes(2).minCpus(2).killOnNodeFail(false);
+    assertEquals(JobState.RUNNING, afterN2HasTimedOut(request).state());
+  }
+
+  /** Restores a heterogeneous job whose script must go on, and returns its second component. */
+  private static Job afterN2HasTimedOut(JobRequest.Builder component) {
+    Fixture cluster = Fixture.withNodes(3);
+    savePower(cluster);
+    JobId leader = cluster.acceptedTogether(Fixture.batch().requiredNodes("n1"), component);
+    cluster.schedule();
+    cluster.register(N1, script(leader));
+    cluster.apply(RestoreCluster.builder().time(cluster.now()).idsSkipped(SKIPPED).build());
     NodeSilence silence =
-        NodeSilence.builder().node(NodeName.of("n2")).askedTime(two.now().plusSeconds(1)).build();
-    two.pass(1);
-    two.apply(NodesSilent.builder().time(two.now()).nodes(List.of(silence)).build());
-    two.register(N1, script(leader));
-    two.pass(400);
-    two.apply(TimePassed.builder().time(two.now()).build());
-    assertEquals(JobState.NODE_FAIL, two.job(JobId.of(leader.value() + 1)).state());
-    assertEquals(JobState.RUNNING, two.job(leader).state());
+        NodeSilence.builder()
+            .node(NodeName.of("n2"))
+            .askedTime(cluster.now().plusSeconds(1))
+            .build();
+    cluster.pass(1);
+    cluster.apply(NodesSilent.builder().time(cluster.now()).nodes(List.of(silence)).build());
+    cluster.register(N1, script(leader));
+    cluster.pass(400);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.RUNNING, cluster.job(leader).state());
+    return cluster.job(JobId.of(leader.value() + 1));
   }
 
   @Test

@@ -8,6 +8,7 @@ import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodesResponded;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.RestoreCluster;
 import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.JobRequest;
@@ -200,6 +201,19 @@ final class ControllerOutageTest {
     cluster.pass(COMES_WITHIN_SECONDS);
     cluster.register(N1, external);
     assertWaits(id, true);
+  }
+
+  /** It was requeued after the backup, and its script now runs on another node. */
+  @Test
+  void aRestoredJobLivesOnAnyOfItsSteps() {
+    JobId id = launchedForADay();
+    cluster.pass(2 * HOUR);
+    cluster.apply(RestoreCluster.builder().time(cluster.now()).build());
+    for (int i = 0; i < 3; i++) {
+      cluster.register(N1, RunningStep.builder().jobId(id).stepId(0).build());
+      cluster.pass(60);
+    }
+    assertEquals(JobState.RUNNING, state(id));
   }
 
   /** A site that has lost power expects its jobs to start again. */
