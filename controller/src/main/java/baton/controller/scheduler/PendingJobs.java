@@ -168,7 +168,10 @@ final class PendingJobs {
             ? null
             : reasons.insteadOf(entry, stage, limit);
     PendingJob known = waiting.get(entry.job().id());
-    if (known != null && otherwise != null && otherwise.reason() == JobReason.PRIORITY) {
+    if (known != null
+        && known.reason() == JobReason.RESOURCES
+        && otherwise != null
+        && otherwise.reason() == JobReason.PRIORITY) {
       // or the Resources of an earlier partition would outlast this turn
       known.refused(entry, JobReason.PRIORITY, null);
     }

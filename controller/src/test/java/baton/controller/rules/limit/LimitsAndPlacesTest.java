@@ -18,6 +18,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.rules.job.JobLifecycle;
@@ -399,6 +400,26 @@ final class LimitsAndPlacesTest {
     assertEquals(JobReason.RESOURCES, sbatch(job().minCpus(3)).reason());
     sbatch(job().minCpus(4).partitions(List.of(DEBUG)));
     assertEquals(JobReason.PRIORITY, sbatch(job().minCpus(4).partitions(BOTH)).reason());
+  }
+
+  @Test
+  void aLimitedTurnBehindOthersShowsItsLimitIfTheEarlierPartitionIsDown() {
+    Partition down =
+        Partition.builder()
+            .name(DEBUG)
+            .members(List.of(N2))
+            .priorityTier(3)
+            .stateUp(PartitionStateFlag.SUBMIT.bit())
+            .build();
+    limited.partitionQos(qos -> qos.maxTresPerJob(TresAmounts.of("1=3")));
+    Partition main = cluster.state().config().partitions().get(0);
+    List<Partition> apart =
+        List.of(main.toBuilder().members(List.of(NodeName.of("n1"))).build(), down);
+    limited.configure(config -> config.schedulerType("sched/backfill").partitions(apart));
+    sbatch(job().minCpus(3).timeLimitMinutes(10));
+    assertEquals(JobReason.RESOURCES, sbatch(job().minCpus(3).timeLimitMinutes(10)).reason());
+    Job job = sbatch(job().minCpus(4).timeLimitMinutes(10).partitions(BOTH));
+    assertEquals(JobReason.QOS_MAX_CPU_PER_JOB, job.reason());
   }
 
   @Test
