@@ -113,7 +113,16 @@ public record CpuFit(SystemCores system, boolean wholeTasks) {
     boolean bySocket =
         SelectTypeParameter.CR_SOCKET.isIn(selectParameters)
             && !RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags());
-    return bySocket ? WholeCores.socketsInMemory(left, request) : left;
+    if (!bySocket) {
+      return left;
+    }
+    NodeCapacity inMemory = WholeCores.socketsInMemory(left, request);
+    if (gres.isNone() || inMemory.free().cores().equals(left.free().cores())) {
+      return inMemory;
+    }
+    // the tasks of the sockets that lack memory need cores on the others
+    JobRequest unlimited = request.toBuilder().tasksPerSocket(NoVal.INFINITE16).build();
+    return WholeCores.socketsInMemory(capacity.forSockets(unlimited), request);
   }
 
   /** slurmctld takes a limit of tasks per socket or core for a minimum per node, too. */

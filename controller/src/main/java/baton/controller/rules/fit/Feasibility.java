@@ -134,6 +134,16 @@ public record Feasibility(ClusterState state) {
   }
 
   private Infeasible checkAsIs(JobRequest request, Partition partition, List<NodeName> among) {
+    Infeasible verdict = checkAsIs(request, partition, among, false);
+    boolean fitsPaired =
+        verdict != null
+            && GresFit.mayBePaired(state, request)
+            && checkAsIs(request, partition, among, true) == null;
+    return fitsPaired ? null : verdict;
+  }
+
+  private Infeasible checkAsIs(
+      JobRequest request, Partition partition, List<NodeName> among, boolean paired) {
     ClusterConfig config = state.config();
     Set<String> excluded = excluded(request);
     RequiredNodes named = RequiredNodes.of(request);
@@ -149,7 +159,7 @@ public record Feasibility(ClusterState state) {
     long counted = sinceV5 ? Math.max(allowed, least) : Long.MAX_VALUE;
     long withTasks =
         sinceV5 ? Math.min(counted, TaskCount.mostNodes(state, request, least)) : counted;
-    GresFit gres = new GresFit(config, request, state.facts().format(), withTasks);
+    GresFit gres = new GresFit(config, request, state.facts().format(), withTasks, paired);
     long minCpus = leastCpus(request);
     boolean hasRoom = !sinceV5 || allowsNodesForTasks(request);
     TopologyFit near = new TopologyFit(state, request, partition, among, least, counted);
@@ -359,7 +369,7 @@ public record Feasibility(ClusterState state) {
     RequiredNodes named = RequiredNodes.of(request);
     Set<String> skipped = excluded(request);
     FeatureRequest features = FeatureRequest.of(config, request);
-    GresFit gres = new GresFit(config, request, state.facts().format(), Long.MAX_VALUE);
+    GresFit gres = new GresFit(config, request, state.facts().format(), Long.MAX_VALUE, false);
     long least = leastNodes(request, partition);
     boolean memory = allocatesMemory(partition);
     long missingCpus = request.overcommit() ? 0 : request.minCpus();

@@ -20,6 +20,7 @@ import baton.controller.rules.node.SystemCores;
 import baton.protocol.type.BitString;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -39,11 +40,14 @@ final class GresFit {
   private final long mostNodes;
   private final Format format;
   private final CpuFit cpuFit;
+  private final boolean paired;
 
   /**
    * @param mostNodes of how many nodes the devices count together
+   * @param paired whether each device goes with the CPUs of its tasks ({@link #mayBePaired})
    */
-  GresFit(ClusterConfig config, JobRequest request, Format format, long mostNodes) {
+  GresFit(ClusterConfig config, JobRequest request, Format format, long mostNodes, boolean paired) {
+    this.paired = paired;
     this.mostNodes = mostNodes;
     this.format = format;
     this.config = config;
@@ -51,6 +55,18 @@ final class GresFit {
     this.asked = GresRequest.of(request, format);
     this.cpuFit = CpuFit.of(config);
     this.system = format.atLeast(Format.V5) ? cpuFit.system() : null;
+  }
+
+  /**
+   * A selection first pairs the devices with the CPUs of their tasks, which may give a bound job
+   * more sockets. It does so on all of the job's nodes, or on none.
+   */
+  static boolean mayBePaired(ClusterState state, JobRequest request) {
+    if (!state.facts().format().atLeast(Format.V5) || GresRequest.asksForNothing(request)) {
+      return false;
+    }
+    GresRules rules = GresRules.of(state.config(), request);
+    return rules.bound() && rules.followCores();
   }
 
   /** CPUs that the request can use of a node that nobody else uses. */
@@ -128,10 +144,7 @@ final class GresFit {
     if (offer == null || !offer.limit(request, usable, memoryMiB, cores, whole)) {
       return 0;
     }
-    GresOffer.Share share = offer.share(request, usable, cores, false);
-    if (rules.bound() && rules.followCores() && format.atLeast(Format.V5)) {
-      share = larger(share, offer.share(request, usable, cores, true));
-    }
+    GresOffer.Share share = offer.share(request, usable, cores, paired);
     if (share == null) {
       return 0;
     }
@@ -141,18 +154,6 @@ final class GresFit {
     return share.cpus();
   }
 
-  /**
-   * A selection first pairs the devices with the CPUs of their tasks, which may give a bound job
-   * more sockets. Either share may be null.
-   */
-  private GresOffer.Share larger(GresOffer.Share plain, GresOffer.Share paired) {
-    if (plain == null || paired == null) {
-      return plain == null ? paired : plain;
-    }
-    boolean hasAsMany = asked.needs().stream().allMatch(need -> paired.of(need) >= plain.of(need));
-    return hasAsMany && paired.cpus() > plain.cpus() ? paired : plain;
-  }
-
   /** True if these nodes have what the request asks for as a whole. Reads no more than it must. */
   static boolean suffices(
       ClusterState state,
@@ -160,9 +161,14 @@ final class GresFit {
       Partition partition,
       long mostNodes,
       Stream<Node> nodes) {
-    GresFit gres = new GresFit(state.config(), request, state.facts().format(), mostNodes);
+    Format format = state.facts().format();
+    List<GresFit> ways =
+        (mayBePaired(state, request) ? Stream.of(false, true) : Stream.of(false))
+            .map(paired -> new GresFit(state.config(), request, format, mostNodes, paired))
+            .toList();
     boolean memory = SelectPlugin.allocatesMemory(state.config(), partition);
-    return nodes.anyMatch(node -> gres.cpus(node, partition, memory) > 0 && gres.suffices());
+    return nodes.anyMatch(node ->
+        ways.stream().anyMatch(way -> way.cpus(node, partition, memory) > 0 && way.suffices()));
   }
 
   /** True if the nodes so far have what is asked for as a whole. */

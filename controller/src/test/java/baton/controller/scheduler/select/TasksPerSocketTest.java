@@ -18,6 +18,7 @@ import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -58,6 +59,34 @@ final class TasksPerSocketTest {
     JobRequest.Builder request =
         Fixture.batch().taskCount(6).minCpus(6).tresPerJob(gpus(release, 2)).bitFlags(BOUND);
     assertEquals("{0, 1, 2, 4, 5, 6}", coresOf(cluster(release, 1), request));
+  }
+
+  /** Paired with CPUs, only the large node serves. Unpaired, the two have eight CPUs. */
+  @Test
+  void aBoundJobIsRefusedIfItsNodesWouldHaveToBindDifferently() {
+    Fixture cluster = cluster("24.11", 2);
+    List<NodeDefinition> nodes = cluster.state().config().nodes();
+    NodeDefinition small =
+        nodes.getLast().toBuilder().cpus(4).coresPerSocket(2).gres("gpu:2").build();
+    cluster.configure(config -> config.nodes(List.of(nodes.getFirst(), small)));
+    GresLine.Builder one = GresLine.builder().name("gpu").count(1).flags(GresFlag.HAS_FILE.bit());
+    List<GresLine> lines = Stream.of("0-1", "2-3").map(near -> one.cores(near).build()).toList();
+    cluster.register(small.name(), told -> told.sockets(2).coresPerSocket(2).gres(lines));
+    JobRequest.Builder request =
+        Fixture.batch().minNodes(2).maxNodes(2).tresPerJob("gres/gpu:3").bitFlags(BOUND);
+    assertInstanceOf(
+        Reply.JobFailed.class, cluster.submit(request.taskCount(9).minCpus(9).build()));
+    assertEquals("{0, 1, 2, 3} {0, 1, 2, 3}", coresOf(cluster, request.taskCount(8).minCpus(8)));
+  }
+
+  @Test
+  void aJobStartsIfItsMemorySufficesForOneWholeSocket() {
+    Fixture cluster = cluster("24.11", 1);
+    int bySocket = SelectTypeParameter.CR_SOCKET.bit() | SelectTypeParameter.CR_MEMORY.bit();
+    cluster.configure(config -> config.selectTypeParameters(bySocket));
+    JobRequest.Builder request =
+        twoTasks().tresPerJob("gres/gpu:1").memoryPerCpu(true).memoryMiB(200);
+    assertEquals("{0, 1, 2, 3}", coresOf(cluster, request));
   }
 
   private static JobRequest.Builder twoTasks() {
