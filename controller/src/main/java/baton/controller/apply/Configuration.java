@@ -2,6 +2,7 @@ package baton.controller.apply;
 
 import baton.controller.apply.accounting.DerivedTimeLimits;
 import baton.controller.apply.accounting.MovedLicenses;
+import baton.controller.apply.accounting.RelativeQos;
 import baton.controller.apply.accounting.UsageRounding;
 import baton.controller.apply.accrue.AgeAccrual;
 import baton.controller.apply.change.Change;
@@ -78,6 +79,7 @@ final class Configuration {
     List<Partition> partitions = List.copyOf(change.partitions().values());
     ConfiguredPartitions.configure(change, command, before);
     TopologyUpdates.reconfigured(change, keepsManualChanges(command));
+    RelativeQos.reconfigured(change);
     DerivedTimeLimits.partitionsChanged(change, partitions);
     PartitionOrder.reconfigured(change);
     if (command.start() || hasNewInactiveLimit(change, before)) {

@@ -1,5 +1,6 @@
 package baton.controller.apply;
 
+import baton.controller.apply.accounting.RelativeQos;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.node.NodeFailure;
@@ -53,6 +54,7 @@ final class DeletedNodes {
         .forEach(one -> ConfiguredPartitions.follow(change, one));
     NodeFailure.gone(change, gone.stream().sorted().toList());
 
+    RelativeQos.nodesChanged(change);
     ReservationTimes.reconfigured(change);
     Triggers.nodesEdited(change);
     return Reply.ACCEPTED;

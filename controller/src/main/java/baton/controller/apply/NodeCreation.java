@@ -1,5 +1,6 @@
 package baton.controller.apply;
 
+import baton.controller.apply.accounting.RelativeQos;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.BadConstraintsHold;
@@ -193,6 +194,7 @@ final class NodeCreation {
         change.put(grown);
       }
     }
+    RelativeQos.nodesChanged(change);
     ReservationTimes.reconfigured(change);
   }
 }

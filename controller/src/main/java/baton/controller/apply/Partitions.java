@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import baton.controller.apply.accounting.DerivedTimeLimits;
+import baton.controller.apply.accounting.RelativeQos;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
@@ -78,6 +79,10 @@ final class Partitions {
       noOtherDefault(change, wanted.name());
     }
     change.put(next.build());
+    if (wanted.qos() != null || wanted.nodes() != null) {
+      RelativeQos.partitionChanged(change, known == null ? null : known.qos());
+      RelativeQos.partitionChanged(change, wanted.qos());
+    }
     DerivedTimeLimits.partitionsChanged(change, known == null ? List.of() : List.of(known));
     PartitionReservations.partitionUpdated(change, wanted);
     return Reply.ACCEPTED;

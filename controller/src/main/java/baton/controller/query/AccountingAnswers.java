@@ -14,6 +14,7 @@ import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.PriorityPlugin;
 import baton.controller.rules.limit.LimitUse;
+import baton.controller.rules.limit.RelativeLimits;
 import baton.controller.rules.limit.RunningUsage;
 import baton.controller.rules.share.ShareNode;
 import baton.controller.rules.share.ShareTree;
@@ -247,19 +248,20 @@ public final class AccountingAnswers {
     RunningUsage used = use.of(one);
     JobCounts.OfQos jobs = counts.of(one.id());
     JobCounts.Count count = jobs.all();
+    Qos numbers = RelativeLimits.of(state, one);
     return QosWithUsage.builder()
         .record(record(one))
-        .groupTresMinutes(columns.limits(one.groupTresMinutes()))
-        .groupTresRunMinutes(columns.limits(one.groupTresRunMinutes()))
-        .groupTres(columns.limits(one.groupTres()))
-        .maxTresMinutesPerJob(columns.limits(one.maxTresMinutesPerJob()))
-        .maxTresRunMinutesPerAccount(columns.limits(one.maxTresRunMinutesPerAccount()))
-        .maxTresRunMinutesPerUser(columns.limits(one.maxTresRunMinutesPerUser()))
-        .maxTresPerAccount(columns.limits(one.maxTresPerAccount()))
-        .maxTresPerJob(columns.limits(one.maxTresPerJob()))
-        .maxTresPerNode(columns.limits(one.maxTresPerNode()))
-        .maxTresPerUser(columns.limits(one.maxTresPerUser()))
-        .minTresPerJob(columns.limits(one.minTresPerJob()))
+        .groupTresMinutes(columns.limits(numbers.groupTresMinutes()))
+        .groupTresRunMinutes(columns.limits(numbers.groupTresRunMinutes()))
+        .groupTres(columns.limits(numbers.groupTres()))
+        .maxTresMinutesPerJob(columns.limits(numbers.maxTresMinutesPerJob()))
+        .maxTresRunMinutesPerAccount(columns.limits(numbers.maxTresRunMinutesPerAccount()))
+        .maxTresRunMinutesPerUser(columns.limits(numbers.maxTresRunMinutesPerUser()))
+        .maxTresPerAccount(columns.limits(numbers.maxTresPerAccount()))
+        .maxTresPerJob(columns.limits(numbers.maxTresPerJob()))
+        .maxTresPerNode(columns.limits(numbers.maxTresPerNode()))
+        .maxTresPerUser(columns.limits(numbers.maxTresPerUser()))
+        .minTresPerJob(columns.limits(numbers.minTresPerJob()))
         .accrueCount(count.accruing())
         .groupUsedJobs(used.jobs())
         .groupUsedSubmitJobs(count.submitted())

@@ -17,6 +17,7 @@ import baton.controller.model.accounting.WckeyId;
 import baton.controller.rules.accounting.AccountingDifference;
 import baton.controller.rules.accounting.AccountingRecords;
 import baton.controller.rules.accounting.ClusterRecords;
+import baton.controller.rules.limit.RelativeLimits;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.QosRecord;
 import baton.protocol.message.UserDetail;
@@ -42,8 +43,13 @@ final class DbdLists {
   private final DbdQueries queries;
   private final UserIds ids;
   private final Quarantine quarantine;
+  private final boolean flagsLag;
 
-  DbdLists(DbdQueries queries, UserIds ids, Quarantine quarantine) {
+  /**
+   * @param flagsLag whether a change of a QOS's Relative flag waits for a reconfiguration
+   */
+  DbdLists(DbdQueries queries, UserIds ids, Quarantine quarantine, boolean flagsLag) {
+    this.flagsLag = flagsLag;
     this.queries = queries;
     this.ids = ids;
     this.quarantine = quarantine;
@@ -138,10 +144,15 @@ final class DbdLists {
           with(
               kept,
               "QOS " + one.name(),
-              all -> all.with(AccountingRecords.of(one)),
+              all -> all.with(succeeding(known, AccountingRecords.of(one))),
               all -> known.qos().get(QosId.of(one.id())).map(all::with).orElse(all));
     }
     return kept;
+  }
+
+  private Qos succeeding(Accounting known, Qos read) {
+    Qos before = known.qos().get(read.id()).orElse(null);
+    return flagsLag && before != null ? RelativeLimits.succeeding(before, read) : read;
   }
 
   private Accounting with(Accounting before, Listed read, Accounting known) {

@@ -5,7 +5,6 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.QosId;
-import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.AccountingSettings;
 import java.time.Instant;
 import java.util.HashMap;
@@ -90,7 +89,7 @@ final class LimitLedger {
   }
 
   private Qos inNumbers(PartitionName partition, Qos one) {
-    return !QosFlag.RELATIVE.isIn(one.flags())
+    return !RelativeLimits.applyTo(one)
         ? one
         : relative.computeIfAbsent(
             new QosInPartition(one.id(), partition),

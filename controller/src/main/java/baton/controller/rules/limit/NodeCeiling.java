@@ -37,7 +37,9 @@ final class NodeCeiling {
     this(
         state,
         state.accounting().associations().get(job.associationId()).orElse(null),
-        QosOrder.of(state, partition.name(), job.qosId()));
+        QosOrder.of(state, partition.name(), job.qosId()).stream()
+            .map(one -> RelativeLimits.ofNodes(state, partition.name(), one))
+            .toList());
   }
 
   NodeCeiling(ClusterState state, Association own, List<Qos> qos) {

@@ -2,6 +2,7 @@ package baton.controller.dispatch.dbd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -38,6 +39,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
@@ -51,6 +53,7 @@ import baton.protocol.message.DbdJobList;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdStepStart;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.QosRecord;
 import baton.protocol.message.TresRecord;
 import baton.protocol.message.UserDetail;
 import baton.protocol.message.UserRecord;
@@ -825,6 +828,21 @@ class DbdAgentTest {
     assertTrue(association(7).isEmpty());
     assertTrue(association(3).isPresent());
     assertEquals(List.of(job), started());
+  }
+
+  @Test
+  void aRelativeFlagAppliesAtTheStartAndOtherwiseWaits() {
+    Qos normal = Qos.builder().id(QosId.of(1)).name("normal").build();
+    log.apply(AccountingChanged.builder().time(time.now()).qos(List.of(normal)).build());
+    QosRecord.Builder record = QosRecord.builder().id(1).name("normal");
+    slurmdbd.keepQos(record.flags(QosFlag.RELATIVE.bit()).build());
+    settle();
+    assertEquals(0, log.state().accounting().qos().require(normal.id()).laggingLimits());
+
+    slurmdbd.keepQos(record.flags(0).build());
+    agent.listsChanged(List.of());
+    settle();
+    assertNotEquals(0, log.state().accounting().qos().require(normal.id()).laggingLimits());
   }
 
   @Test

@@ -15,6 +15,7 @@ import baton.protocol.message.DbdWckeyList;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.OptionalAssociationCondition;
 import baton.protocol.message.PersistReturnCode;
+import baton.protocol.message.QosRecord;
 import baton.protocol.message.TresRecord;
 import baton.protocol.message.UserRecord;
 import baton.protocol.net.frame.Message;
@@ -42,6 +43,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
   final Set<JobId> refusedJobs = new HashSet<>();
 
   final List<AssociationRecord> associations = new ArrayList<>();
+  private List<QosRecord> qos = List.of();
 
   /** What happens while associations are listed. */
   Runnable whileListing = () -> {};
@@ -75,6 +77,10 @@ public final class FakeSlurmdbd implements Slurmdbd {
       throw new IOException("nobody there");
     }
     return new Session();
+  }
+
+  void keepQos(QosRecord one) {
+    qos = List.of(one);
   }
 
   /** It has these associations from now on. */
@@ -150,7 +156,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
         case DBD_GET_TRES ->
             new Message(MessageType.DBD_GOT_TRES, DbdTresList.builder().tres(tres).build());
         case DBD_GET_QOS ->
-            new Message(MessageType.DBD_GOT_QOS, DbdQosList.builder().qos(List.of()).build());
+            new Message(MessageType.DBD_GOT_QOS, DbdQosList.builder().qos(qos).build());
         case DBD_GET_USERS ->
             new Message(
                 MessageType.DBD_GOT_USERS, DbdUserList.builder().users(List.copyOf(users)).build());
