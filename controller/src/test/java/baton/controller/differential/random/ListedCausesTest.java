@@ -1625,6 +1625,21 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aStepsTimeLimitLeavesItsJobUnlimited() throws IOException {
+    Results refusals =
+        new Results(
+            "26.05",
+            "stderr: Access/permission denied for job {b};exit code 1",
+            "stderr: scontrol: error: Cannot increment/decrement TimeLimit when set to UNLIMITED.;"
+                + "exit code 1");
+    String steps =
+        "a = bob sbatch --time=10 x;b = bob sbatch x;root scontrol update %s TimeLimit=10;"
+            + "bob scontrol update JobId={b} TimeLimit+=5";
+    assertTrue(refusals.passAfter(steps.formatted("StepId={b}.0")));
+    assertFalse(refusals.passAfter(steps.formatted("JobId={b}")));
+  }
+
+  @Test
   void onlyAnUnlimitedJobExcusesARefusedIncrement() throws IOException {
     String error = "Cannot increment/decrement TimeLimit when set to UNLIMITED.";
     Results refusal =
