@@ -5,6 +5,7 @@ import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
  * them for one job. Immutable.
  *
  * @param all what those of the configuration have together
+ * @param kinds those of the configuration, by what they have
  * @param partitions the nodes of each partition
  * @param features how often nodes have each feature, active or available
  * @param knownFeatures the same with the features that nodes are defined with, but have lost
@@ -23,6 +25,7 @@ import java.util.TreeMap;
  */
 public record NodeGroups(
     NodeTotals all,
+    List<Kind> kinds,
     SortedTable<PartitionName, Members> partitions,
     SortedTable<String, Integer> features,
     SortedTable<String, Integer> knownFeatures,
@@ -31,6 +34,7 @@ public record NodeGroups(
   public static final NodeGroups NONE =
       new NodeGroups(
           NodeTotals.NONE,
+          List.of(),
           SortedTable.empty(),
           SortedTable.empty(),
           SortedTable.empty(),
@@ -64,6 +68,31 @@ public record NodeGroups(
     }
   }
 
+  /**
+   * Configured nodes with equal CPUs, memory and generic resources. Most clusters have few kinds.
+   *
+   * @param sample the first of them
+   * @param places where they stand in the cluster's order
+   */
+  public record Kind(NodeDefinition sample, BitString places) {
+    private record Size(int cpus, int effectiveCpus, long memoryMiB, String gres) {}
+
+    private static List<Kind> of(List<NodeDefinition> nodes) {
+      Map<Size, BitSet> kinds = new LinkedHashMap<>();
+      int place = 0;
+      for (NodeDefinition node : nodes) {
+        Size size =
+            new Size(
+                node.cpus(), NodeResources.effectiveCpus(node), node.realMemoryMiB(), node.gres());
+        kinds.computeIfAbsent(size, _ -> new BitSet()).set(place++);
+      }
+      return kinds.values().stream()
+          .map(places ->
+              new Kind(nodes.get(places.nextSetBit(0)), BitString.of(places.length(), places)))
+          .toList();
+    }
+  }
+
   static NodeGroups of(
       ClusterConfig config,
       NodeOrder order,
@@ -83,6 +112,7 @@ public record NodeGroups(
     }
     return new NodeGroups(
         NodeTotals.of(config.nodes()),
+        Kind.of(config.nodes()),
         SortedTable.copyOf(members),
         SortedTable.copyOf(features),
         SortedTable.copyOf(known),
@@ -114,6 +144,7 @@ public record NodeGroups(
     }
     return new NodeGroups(
         NodeTotals.of(config.nodes()),
+        Kind.of(config.nodes()),
         SortedTable.copyOf(resized),
         features,
         knownFeatures,
@@ -140,6 +171,7 @@ public record NodeGroups(
             : Members.of(order, nodes, next);
     return new NodeGroups(
         all,
+        kinds,
         partitions.with(next.name(), members),
         features,
         knownFeatures,
@@ -149,7 +181,7 @@ public record NodeGroups(
 
   NodeGroups without(PartitionName name) {
     return new NodeGroups(
-        all, partitions.without(name), features, knownFeatures, activeFeatures, topologies);
+        all, kinds, partitions.without(name), features, knownFeatures, activeFeatures, topologies);
   }
 
   /** The groups once {@code next} has replaced {@code old}; null stands for no such node. */
@@ -171,6 +203,7 @@ public record NodeGroups(
     int place = order.indexOf((next == null ? old : next).name());
     return new NodeGroups(
         all,
+        kinds,
         same || place < 0 ? partitions : replaced(place, before, after),
         sameFeatures ? features : recounted(features, featuresOf(old), featuresOf(next)),
         sameFeatures

@@ -5,10 +5,16 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.Partition;
 import baton.controller.model.PriorityConfig;
+import baton.controller.model.Qos;
 import baton.controller.model.TresKind;
+import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.QosFlag;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.accounting.ClusterRecords;
+import baton.controller.rules.limit.RelativeLimits;
+import baton.controller.rules.tres.TresId;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -44,6 +50,8 @@ final class AmongManyNodes {
                   cluster, AmongManyJobs.submission(cluster, Fixture.batch().build()));
             }),
         Event.ofOne(
+            "a limit is a percentage of the cluster's billing", AmongManyNodes::relativeBilling),
+        Event.ofOne(
             "a node that registers is told what the cluster has",
             size -> {
               Fixture cluster = cluster(size);
@@ -59,6 +67,25 @@ final class AmongManyNodes {
                 }
               };
             }));
+  }
+
+  private static Runnable relativeBilling(int size) {
+    Fixture cluster = cluster(size);
+    Partition main = cluster.state().config().partitions().getFirst();
+    cluster.configure(
+        config -> config.partitions(List.of(main.toBuilder().billingWeights("CPU=10").build())));
+    Qos half =
+        Qos.builder()
+            .name("half")
+            .flags(QosFlag.RELATIVE.bit())
+            .maxTresPerJob(TresAmounts.of("5=50"))
+            .build();
+    ClusterState state = cluster.state();
+    return () -> {
+      if (RelativeLimits.of(state, half).maxTresPerJob().of(TresId.BILLING, 0) != 20L * size) {
+        throw new IllegalStateException("the limit is of another billing");
+      }
+    };
   }
 
   private static Event submitted(String name, UnaryOperator<JobRequest.Builder> asks) {

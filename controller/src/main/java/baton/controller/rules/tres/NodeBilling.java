@@ -2,8 +2,11 @@ package baton.controller.rules.tres;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeGroups;
 import baton.controller.model.Partition;
-import baton.controller.model.resource.Tres;
+import baton.controller.model.PartitionName;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -13,6 +16,8 @@ import java.util.List;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/controller.c, set_cluster_tres().
  */
 public final class NodeBilling {
+  private record Price(PartitionName partition, double amount) {}
+
   private final ClusterState state;
   private final List<Partition> weighted;
 
@@ -33,24 +38,53 @@ public final class NodeBilling {
   }
 
   public long of(NodeDefinition node) {
-    Tres has = ConfiguredTres.ofNode(state, node);
     if (weighted.isEmpty()) {
-      return has.cpus();
+      return billed(node, 0);
     }
-    // as in slurmctld, a weight for nodes counts for jobs alone
-    Billing billing =
-        new Billing(has.onNodes(0), OtherTres.ofNodes(state.accounting(), List.of(node)));
+    Billing billing = billing(node);
     double highest = 0;
     for (Partition partition : weighted) {
       if (state.has(partition.name(), node.name())) {
         highest = Math.max(highest, billing.in(partition, state.config()));
       }
     }
-    return highest == 0 ? has.cpus() : (long) highest;
+    return billed(node, highest);
   }
 
-  /** The sum over all nodes. */
+  /** The sum over all nodes. Limits ask for it for each job, so it prices kinds and not nodes. */
   public long ofCluster() {
-    return state.config().nodes().stream().mapToLong(this::of).sum();
+    return weighted.isEmpty()
+        ? ConfiguredTres.ofCluster(state).cpus()
+        : state.groups().kinds().stream().mapToLong(this::ofAll).sum();
+  }
+
+  private long ofAll(NodeGroups.Kind kind) {
+    BitSet unpriced = kind.places().toBitSet();
+    long sum = 0;
+    for (Price price : highestFirst(kind.sample())) {
+      long before = unpriced.cardinality();
+      unpriced.andNot(state.groups().partitions().require(price.partition()).places().toBitSet());
+      sum += (before - unpriced.cardinality()) * billed(kind.sample(), price.amount());
+    }
+    return sum + unpriced.cardinality() * billed(kind.sample(), 0);
+  }
+
+  private List<Price> highestFirst(NodeDefinition node) {
+    Billing billing = billing(node);
+    return weighted.stream()
+        .map(one -> new Price(one.name(), Math.max(0, billing.in(one, state.config()))))
+        .sorted(Comparator.comparingDouble(Price::amount).reversed())
+        .toList();
+  }
+
+  /** As in slurmctld, a weight for nodes counts for jobs alone. */
+  private Billing billing(NodeDefinition node) {
+    return new Billing(
+        ConfiguredTres.ofNode(state, node).onNodes(0),
+        OtherTres.ofNodes(state.accounting(), List.of(node)));
+  }
+
+  private long billed(NodeDefinition node, double highest) {
+    return highest == 0 ? ConfiguredTres.ofNode(state, node).cpus() : (long) highest;
   }
 }
