@@ -1625,6 +1625,16 @@ final class ListedCausesTest {
   }
 
   @Test
+  void aRestoredReservationOfCoresExcusesNoCoreOfAJob() throws IOException {
+    assertFalse(
+        new Results("26.05", "{a}: CPU_IDs=1", "{a}: CPU_IDs=6")
+            .passAfter(
+                "conf SelectTypeParameters=CR_CPU;conf NodeName=n1 ThreadsPerCore=2 RealMemory=2000;"
+                    + "root scontrol create ReservationName=one CoreCnt=2 Users=bob;"
+                    + "event reconfigure;a = alice sbatch x"));
+  }
+
+  @Test
   void aStepsTimeLimitLeavesItsJobUnlimited() throws IOException {
     Results refusals =
         new Results(
